@@ -86,7 +86,7 @@ fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     let serious = in_timeline
         .iter()
         .filter(|entry| entry.severity.level() >= lowest_level);
-    for entry in serious.take(text::MAX_IN_FULL) {
+    for entry in serious.take(50) {
         diagnostic::print(out, entry);
     }
 

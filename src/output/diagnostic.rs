@@ -39,7 +39,8 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
     let highest_line_number = sites.iter().filter_map(DiagnosticSite::shown_line).max();
     let gutter_width = highest_line_number.map_or(1, |number| number.to_string().len());
 
-    let message = wrap(entry.message, heading_width(entry), out.style);
+    let heading_width = entry.heading().len() + ": ".len();
+    let message = wrap(entry.message, heading_width, out.style);
     let title_height = message.lines().count();
     let mut title = Level::ERROR
         .with_name(entry.severity.word())
@@ -61,15 +62,6 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
         out.raw_line(line);
     }
     out.end_line();
-}
-
-/// Returns the width of what precedes the message: `error[TYPE_CHANGED]: ` or `error: `.
-fn heading_width(entry: &Entry<'_>) -> usize {
-    let rule_width = match entry.finding() {
-        Some(finding) => finding.rule.id.len() + "[]".len(),
-        None => 0,
-    };
-    entry.severity.word().len() + rule_width + ": ".len()
 }
 
 /// Escapes a text that starts after `indent` columns, and breaks it into lines that fit beside

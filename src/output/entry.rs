@@ -4,7 +4,7 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::impact;
-use super::printer::{CYAN, Color, MAGENTA, RED, YELLOW, escape};
+use super::printer::{CYAN, Color, MAGENTA, RED, Verbosity, YELLOW, escape};
 use super::words::{self, Detail};
 use crate::model::{
     Direction, Finding, InputError, Level, Location, Origin, Outcome, Report, Status, UsedBy,
@@ -118,6 +118,15 @@ impl<'a> Entry<'a> {
                 kind.as_str().unwrap_or_default().to_owned()
             }
             EntrySource::Notice => "note".to_owned(),
+        }
+    }
+
+    /// Returns what precedes the message in text: `error[TYPE_CHANGED]`, or `error` without a rule.
+    pub(super) fn heading(&self) -> String {
+        let word = self.severity.word();
+        match self.finding() {
+            Some(finding) => format!("{word}[{}]", finding.rule.id),
+            None => word.to_owned(),
         }
     }
 
@@ -295,6 +304,15 @@ impl Severity {
             Self::Invalid | Self::Error | Self::Undecided => Level::Error,
             Self::Warning => Level::Warning,
             Self::Accepted | Self::Info | Self::Notice => Level::Info,
+        }
+    }
+
+    /// Returns whether text with this verbosity shows such an entry.
+    pub(super) fn is_shown(self, verbosity: Verbosity) -> bool {
+        match verbosity {
+            Verbosity::Quiet => self.level() == Level::Error,
+            Verbosity::Normal => self != Self::Info,
+            Verbosity::Verbose => true,
         }
     }
 

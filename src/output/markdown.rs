@@ -7,9 +7,10 @@ use itertools::Itertools;
 
 use super::entry::{self, Entry, Severity};
 use super::history::{AuditedHistory, GridSign, TimelineStep, VerdictSentence};
+use super::listing::{self, ReportSection};
 use super::overview::OverviewTable;
-use super::printer::escape;
-use super::summary::{self, Summary};
+use super::printer::{Style, escape};
+use super::summary::{self, ShownSummaries};
 use super::words::{self, Detail};
 use super::{admission, text};
 use crate::model::{Cell, Level, Origin, Outcome, Report, Verdict};
@@ -28,29 +29,32 @@ const MIN_CHANGES_PER_VERSION: usize = 2;
 const LINE_BREAK: &str = "  ";
 
 /// Renders the result of a check or an audit.
-pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
+pub(super) fn render(report: &Report, style: Style, paths: &RepoPaths) -> String {
     let icon = verdict_icon(report.verdict());
     let headline = summary::headline(report);
     let mut comment = MarkdownComment::new(format!("### {icon} protoward: {headline}\n"));
 
     let mut entries: Vec<Entry<'_>> = entry::errors(report).collect();
-    if report.is_overview {
-        add_overview(&mut comment, report);
-        add_finding_tables(&mut comment, &entries, paths);
-    } else {
+    if !report.is_overview {
         // The findings of an audit are listed in its timeline instead.
         let findings = entry::distinct_findings(report).into_iter();
         entries.extend(findings.filter(|entry| !entry.is_in_timeline()));
+    }
+    let sections = listing::sections(entries, listing::ROOM_FOR_FINDINGS, style);
 
-        add_summaries(&mut comment, report);
-        add_finding_tables(&mut comment, &entries, paths);
+    if report.is_overview {
+        add_overview(&mut comment, report);
+        add_finding_tables(&mut comment, &sections, paths);
+    } else {
+        add_summaries(&mut comment, report, style);
+        add_finding_tables(&mut comment, &sections, paths);
         for outcome in &report.outcomes {
             add_audit(&mut comment, outcome);
         }
     }
 
-    add_notices_and_hints(&mut comment, report);
-    add_harmless_changes(&mut comment, &entries);
+    add_notices_and_hints(&mut comment, report, style);
+    add_harmless_changes(&mut comment, &sections);
     comment.finish()
 }
 
@@ -129,48 +133,69 @@ fn add_overview(comment: &mut MarkdownComment, report: &Report) {
     comment.add_block(&table_head(&table.head), rows);
 }
 
-/// Adds a line that sums up each outcome.
-fn add_summaries(comment: &mut MarkdownComment, report: &Report) {
-    let lines = Summary::for_each_outcome(report)
-        .map(|(_, summary)| prose(&summary.to_string()) + LINE_BREAK);
-    comment.add_lines(lines);
+/// Adds a line that sums up each outcome that has room.
+fn add_summaries(comment: &mut MarkdownComment, report: &Report, style: Style) {
+    let ShownSummaries { summaries, rest } = ShownSummaries::new(report, style);
+    let sentences = summaries.iter().map(|(_, summary)| summary.to_string());
+    comment.add_lines(
+        sentences
+            .chain(rest)
+            .map(|sentence| prose(&sentence) + LINE_BREAK),
+    );
 }
 
 /// Adds a table of the errors and warnings, and another one of the accepted findings.
-fn add_finding_tables(comment: &mut MarkdownComment, entries: &[Entry<'_>], paths: &RepoPaths) {
+fn add_finding_tables(
+    comment: &mut MarkdownComment,
+    sections: &[ReportSection<'_>],
+    paths: &RepoPaths,
+) {
     let head = table_head(&["where", "what happens"]);
 
-    let problem_rows = entries
+    let problem_rows = sections
         .iter()
-        .filter(|entry| entry.severity.level() >= Level::Warning)
-        .map(|entry| finding_row(entry, paths));
+        .filter(|section| section.first().severity.level() >= Level::Warning)
+        .flat_map(|section| section_rows(section, paths));
     comment.add_block(&head, problem_rows);
 
-    let accepted_rows = entries
+    let accepted_rows = sections
         .iter()
-        .filter(|entry| entry.severity == Severity::Accepted)
-        .map(|entry| finding_row(entry, paths));
+        .filter(|section| section.first().severity == Severity::Accepted)
+        .flat_map(|section| section_rows(section, paths));
     comment.add_block(&format!("#### Accepted\n\n{head}"), accepted_rows);
 }
 
-/// Returns the row of an entry: its severity and line in one cell, and everything else in the
-/// other. The full names of declarations are too long for a table with more columns.
-///
-/// ```text
-/// | ❌&nbsp;error<br>[a.proto:5](a.proto#L5) | MESSAGE (`TYPE_CHANGED`)<br>**help:** HELP |
-/// ```
-fn finding_row(entry: &Entry<'_>, paths: &RepoPaths) -> String {
-    let icon = severity_prefix(entry.severity);
-    let word = entry.severity.word();
-    let where_cell = format!("{icon}{word}<br>{}", file_reference(entry, paths));
+/// Returns a row for each entry of a rule that is shown, and one that counts the others.
+fn section_rows(section: &ReportSection<'_>, paths: &RepoPaths) -> Vec<String> {
+    let first = section.first();
+    let severity = format!(
+        "{}{}",
+        severity_prefix(first.severity),
+        first.severity.word()
+    );
+    let rule = code(&first.id());
 
-    let mut lines = vec![format!("{} ({})", prose(entry.message), code(&entry.id()))];
-    for Detail { keyword, text } in entry.details() {
-        lines.push(format!("**{keyword}:** {}", prose(&text)));
+    // The full names of declarations are too long for a table with more columns.
+    let row = |entry: &Entry<'_>, what_happens: String| {
+        let place = format!("{severity}<br>{}", file_reference(entry, paths));
+        table_row([place, what_happens])
+    };
+
+    let mut rows = Vec::new();
+    for entry in section.in_full() {
+        let mut lines = vec![format!("{} ({rule})", prose(entry.message))];
+        for Detail { keyword, text } in entry.details() {
+            lines.push(format!("**{keyword}:** {}", prose(&text)));
+        }
+        rows.push(row(entry, lines.join("<br>")));
     }
-    let what_cell = lines.join("<br>");
-
-    table_row([where_cell, what_cell])
+    for entry in section.in_short() {
+        rows.push(row(entry, format!("{} ({rule})", prose(&entry.sentence()))));
+    }
+    if let Some(rest) = section.describe_rest() {
+        rows.push(table_row([severity, format!("{rule}: {}", prose(&rest))]));
+    }
+    rows
 }
 
 /// Returns the name of an entry's file, without directories, and the line if it is known. It is a
@@ -299,7 +324,7 @@ fn sentence_item(sentence: &VerdictSentence) -> String {
 }
 
 /// Adds a block quote with the notices and, for a check, the ways to make it pass.
-fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report) {
+fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report, style: Style) {
     let is_audit = report
         .outcomes
         .iter()
@@ -310,22 +335,36 @@ fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report) {
         text::hints(report)
     };
 
-    let lines = entry::notices(report)
-        .map(|notice| notice.message)
-        .chain(hints.iter().map(String::as_str))
-        .map(|text| format!("> {}{LINE_BREAK}", prose(text)));
+    let lines = text::notices(report, style)
+        .into_iter()
+        .chain(hints)
+        .map(|text| format!("> {}{LINE_BREAK}", prose(&text)));
     comment.add_lines(lines);
 }
 
 /// Adds a collapsed list of the harmless changes.
-fn add_harmless_changes(comment: &mut MarkdownComment, entries: &[Entry<'_>]) {
-    let harmless = entries
-        .iter()
-        .filter(|entry| entry.severity == Severity::Info);
+fn add_harmless_changes(comment: &mut MarkdownComment, sections: &[ReportSection<'_>]) {
+    let mut total = 0;
+    let mut items = Vec::new();
+    for section in sections {
+        if section.first().severity != Severity::Info {
+            continue;
+        }
+        total += section.entry_count();
+        for entry in section.in_short() {
+            items.push(format!("- {}", prose(&entry.sentence())));
+        }
+        if let Some(rest) = section.describe_rest() {
+            items.push(format!(
+                "- {}: {}",
+                code(&section.first().id()),
+                prose(&rest)
+            ));
+        }
+    }
 
-    let count = words::count(harmless.clone().count(), "harmless change");
+    let count = words::count(total, "harmless change");
     let header = format!("<details><summary>{count}</summary>\n\n");
-    let items = harmless.map(|entry| format!("- {}", prose(&entry.sentence())));
     comment.add_block_with_footer(&header, items, "\n</details>\n");
 }
 

@@ -9,9 +9,10 @@ mod words;
 mod impact;
 mod entry;
 mod tracking;
-mod summary;
 mod diagnostic;
 mod short;
+mod listing;
+mod summary;
 mod text;
 mod broker;
 mod history;
@@ -83,7 +84,7 @@ pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoP
         Format::Text => style.render(|out| text::print(out, report)),
         Format::Short => style.render(|out| short::print(out, report)),
         Format::Json => json::render(report),
-        Format::Markdown => markdown::render(report, paths),
+        Format::Markdown => markdown::render(report, style, paths),
         Format::Github => style.render(|out| github::print(out, report, paths)),
         Format::Gitlab => gitlab::render(report, paths),
         Format::Sarif => sarif::render(report, paths),
@@ -102,7 +103,7 @@ pub fn render_audit(
     match format {
         AuditFormat::Text if report.is_overview => style.render(|out| overview::print(out, report)),
         AuditFormat::Text => style.render(|out| audit::print(out, report)),
-        AuditFormat::Markdown => markdown::render(report, paths),
+        AuditFormat::Markdown => markdown::render(report, style, paths),
         AuditFormat::Json => json::render(report),
         AuditFormat::Html => html::render(report),
     }
@@ -141,7 +142,7 @@ pub fn render_details(
     })
 }
 
-/// Prints the errors about inputs that could not be checked, each in full.
+/// Prints the errors about inputs that could not be checked.
 fn print_input_errors(out: &mut Printer, report: &Report) {
     // The table of an overview shows the errors of its subjects, which are usually alike. So print
     // only the errors of the run itself, which come first, and one error of a subject.
@@ -150,7 +151,8 @@ fn print_input_errors(out: &mut Printer, report: &Report) {
     } else {
         usize::MAX
     };
-    for error in entry::errors(report).take(limit) {
-        diagnostic::print(out, &error);
+    let errors = entry::errors(report).take(limit);
+    for section in listing::sections(errors, listing::ROOM_FOR_ERRORS, out.style) {
+        text::print_section(out, &section);
     }
 }

@@ -1,19 +1,14 @@
 //! One line for each finding, for editors and `grep`.
 
-use super::entry::{self, Entry, Severity};
-use super::printer::{Printer, Verbosity};
-use crate::model::{Level, Report};
+use super::entry::{self, Entry};
+use super::printer::Printer;
+use crate::model::Report;
 
 /// Prints a line for each input error, and for each finding that the verbosity asks for.
 pub(super) fn print(out: &mut Printer, report: &Report) {
     let entries = entry::errors(report).chain(entry::distinct_findings(report));
     for entry in entries {
-        let is_shown = match out.style.verbosity {
-            Verbosity::Quiet => entry.severity.level() == Level::Error,
-            Verbosity::Normal => entry.severity != Severity::Info,
-            Verbosity::Verbose => true,
-        };
-        if is_shown {
+        if entry.severity.is_shown(out.style.verbosity) {
             print_line(out, &entry);
         }
     }
@@ -41,19 +36,12 @@ pub(super) fn print_line(out: &mut Printer, entry: &Entry<'_>) {
 
 /// Prints what [`print_line`] prints after the position.
 pub(super) fn print_without_position(out: &mut Printer, entry: &Entry<'_>) {
-    let word = entry.severity.word();
-    let color = entry.severity.color();
+    out.paint(entry.severity.color(), entry.heading())
+        .put(": ")
+        .put(entry.sentence());
 
-    if let Some(finding) = entry.finding() {
-        out.paint(color, format!("{word}[{}]", finding.rule.id))
-            .put(": ")
-            .line(entry.sentence());
-        return;
-    }
-
-    out.paint(color, word).put(": ").put(entry.message);
     // Unlike a rule, an error has no page that says what to do.
-    if let Some(help) = entry.help {
+    if let (None, Some(help)) = (entry.finding(), entry.help) {
         out.put("; ").put(help);
     }
     out.end_line();

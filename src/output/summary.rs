@@ -1,19 +1,20 @@
 //! Sums up the result of each outcome, and of a whole run, in one sentence.
 
+use std::cmp::Reverse;
 use std::fmt;
 
 use foldhash::HashSet;
 
 use super::entry::{self, Entry, Severity};
-use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
-use super::words;
+use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED, Style};
+use super::{listing, words};
 use crate::model::{
     Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, SchemaSize,
     Verdict,
 };
 
-/// Prints a line for each outcome. A line with the totals follows if there are several outcomes,
-/// or if there is one outcome and an error that does not belong to it.
+/// Prints a line for each outcome that has room. A line with the totals follows if there are
+/// several outcomes, or if there is one outcome and an error that does not belong to it.
 ///
 /// ```text
 /// orders: 1 breaking change (…). Details: protoward explain TYPE_CHANGED
@@ -21,7 +22,8 @@ use crate::model::{
 /// 2 subjects: 1 incompatible, 1 compatible
 /// ```
 pub(super) fn print(out: &mut Printer, report: &Report) {
-    for (outcome, summary) in Summary::for_each_outcome(report) {
+    let ShownSummaries { summaries, rest } = ShownSummaries::new(report, out.style);
+    for (outcome, summary) in summaries {
         out.paint(verdict_color(outcome.verdict()), summary.result)
             .put(summary.rest);
 
@@ -37,6 +39,10 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         out.end_line();
     }
 
+    if let Some(rest) = rest {
+        out.line(rest);
+    }
+
     let needs_total = match report.outcomes.len() {
         0 => false,
         1 => !report.errors.is_empty(),
@@ -44,6 +50,25 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     };
     if needs_total {
         print_total(out, report);
+    }
+}
+
+/// The summaries that a report for people has room for.
+pub(super) struct ShownSummaries<'a> {
+    /// Those of all outcomes or, if there are many, of those with the worst verdicts.
+    pub(super) summaries: Vec<(&'a Outcome, Summary)>,
+    /// A sentence that counts the others, if there are any.
+    pub(super) rest: Option<String>,
+}
+
+impl<'a> ShownSummaries<'a> {
+    pub(super) fn new(report: &'a Report, style: Style) -> Self {
+        let mut summaries: Vec<_> = Summary::for_each_outcome(report).collect();
+        if summaries.len() > listing::MAX_SUMMARIES {
+            summaries.sort_by_cached_key(|(outcome, _)| Reverse(outcome.verdict()));
+        }
+        let rest = listing::abridge(&mut summaries, listing::MAX_SUMMARIES, "subject", style);
+        Self { summaries, rest }
     }
 }
 

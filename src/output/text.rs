@@ -2,19 +2,11 @@
 //!
 //! Input errors are not part of it. They go to standard error instead.
 
-use std::collections::BTreeMap;
-
 use super::entry::{self, Entry, Severity};
-use super::printer::{CYAN, HANGING_INDENT, Printer};
+use super::listing::{self, ReportSection};
+use super::printer::{CYAN, Printer, Style};
 use super::{diagnostic, impact, short, summary};
-use crate::model::{Comparison, Level, Profile, Report};
-use crate::wording;
-
-/// How many findings in a row are shown in full. The others take one line each, so that a large
-/// change stays readable.
-pub(super) const MAX_IN_FULL: usize = 50;
-/// If a rule has more warnings than this, they take one line together.
-const MAX_WARNINGS_PER_RULE: usize = 5;
+use crate::model::{Comparison, Profile, Report};
 
 /// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
 pub(super) fn print(out: &mut Printer, report: &Report) {
@@ -32,98 +24,66 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
 }
 
 /// Prints the accepted findings, those that fail the check, the warnings and the harmless changes,
-/// as far as the verbosity asks for them.
+/// rule by rule, as far as the verbosity asks for them and there is room.
 pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
-    let failing = findings
+    let (harmless, serious): (Vec<Entry<'_>>, Vec<Entry<'_>>) = findings
         .iter()
-        .filter(|entry| entry.severity.level() == Level::Error);
-    if out.style.is_quiet() {
-        print_in_full(out, failing);
-        return;
+        .filter(|entry| entry.severity.is_shown(out.style.verbosity))
+        .partition(|entry| entry.severity == Severity::Info);
+
+    let mut sections = listing::sections(serious, listing::ROOM_FOR_FINDINGS, out.style);
+    // What needs no action comes first, so that it is what scrolls out of sight.
+    sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
+    for section in &sections {
+        print_section(out, section);
     }
 
-    print_in_short(out, with_severity(findings, Severity::Accepted));
-    print_in_full(out, failing);
-    print_warnings(out, findings);
-    if out.style.is_verbose() {
-        print_in_short(out, with_severity(findings, Severity::Info));
-    }
-}
-
-fn with_severity<'a>(
-    entries: &'a [Entry<'a>],
-    severity: Severity,
-) -> impl Iterator<Item = &'a Entry<'a>> {
-    entries
-        .iter()
-        .filter(move |entry| entry.severity == severity)
-}
-
-/// Prints the warnings among the findings, rule by rule. Without `--verbose`, a rule with many
-/// warnings takes only one line.
-fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
-    let mut warnings_by_rule: BTreeMap<String, Vec<&Entry<'_>>> = BTreeMap::new();
-    for warning in with_severity(findings, Severity::Warning) {
-        warnings_by_rule
-            .entry(warning.id())
-            .or_default()
-            .push(warning);
-    }
-
-    for (rule, warnings) in warnings_by_rule {
-        if warnings.len() <= MAX_WARNINGS_PER_RULE || out.style.is_verbose() {
-            print_in_full(out, warnings.into_iter());
-        } else {
-            print_collapsed_warnings(out, &rule, &warnings);
-        }
-    }
-}
-
-/// Prints all warnings of one rule as a single sentence, followed by an empty line.
-///
-/// ```text
-/// warning[NOT_RESERVED]: 12 warnings, on `shop.Order.a`, … and 4 more (`-v` shows them)
-/// ```
-fn print_collapsed_warnings(out: &mut Printer, rule: &str, warnings: &[&Entry<'_>]) {
-    let number = warnings.len();
-    let findings = warnings.iter().filter_map(|warning| warning.finding());
-    let elements = wording::list(findings.map(|finding| &finding.element));
-
-    let heading = format!("{}[{rule}]", Severity::Warning.word());
-    let message = format!("{number} warnings, on {elements} (`-v` shows them)");
-    out.paint(Severity::Warning.color(), heading)
-        .put(": ")
-        .put(message)
-        .wrap(HANGING_INDENT);
-    out.end_line();
-}
-
-/// Prints the first [`MAX_IN_FULL`] entries in full, and one line for each entry after those.
-fn print_in_full<'a>(out: &mut Printer, mut entries: impl Iterator<Item = &'a Entry<'a>>) {
-    for entry in entries.by_ref().take(MAX_IN_FULL) {
-        diagnostic::print(out, entry);
-    }
-    print_in_short(out, entries);
-}
-
-/// Prints a line for each entry, followed by an empty line. Prints nothing if there is no entry.
-fn print_in_short<'a>(out: &mut Printer, entries: impl Iterator<Item = &'a Entry<'a>>) {
-    let mut entries = entries.peekable();
-    if entries.peek().is_none() {
-        return;
-    }
-
-    for entry in entries {
+    // Only `--verbose` shows harmless changes, so they need no limit.
+    for entry in &harmless {
         short::print_line(out, entry);
     }
+    if !harmless.is_empty() {
+        out.end_line();
+    }
+}
+
+/// Prints the entries of one rule, followed by an empty line.
+pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
+    for entry in section.in_full() {
+        diagnostic::print(out, entry);
+    }
+
+    let rest = section.describe_rest();
+    if section.in_short().is_empty() && rest.is_none() {
+        return;
+    }
+    for entry in section.in_short() {
+        short::print_line(out, entry);
+    }
+    if let Some(rest) = rest {
+        let first = section.first();
+        out.paint(first.severity.color(), first.heading())
+            .put(": ")
+            .line(rest);
+    }
     out.end_line();
 }
 
-/// Prints each notice of the run after `note: `.
+/// Prints the notices of the run, each after `note: `.
 pub(super) fn print_notices(out: &mut Printer, report: &Report) {
-    for notice in entry::notices(report) {
-        print_aside(out, "note", notice.message);
+    for notice in notices(report, out.style) {
+        print_aside(out, "note", &notice);
     }
+}
+
+/// Returns the first notices of the run, and a sentence that counts the others.
+pub(super) fn notices(report: &Report, style: Style) -> Vec<String> {
+    let mut notices = entry::notices(report)
+        .map(|notice| notice.message.to_owned())
+        .collect();
+    let rest = listing::abridge(&mut notices, listing::MAX_NOTICES, "note", style);
+    notices.extend(rest);
+    notices
 }
 
 /// Prints `keyword: text`. If that needs several lines, they all start where the text does.

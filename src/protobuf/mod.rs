@@ -38,7 +38,7 @@ mod fix;
 mod taken_members;
 
 pub use claim::{
-    Claims, ComparisonRequest, FieldPair, FreeNumbers, MessagePair, ProtobufClaim, ProtobufSite,
+    Claims, ComparisonRequest, FieldPair, Leeway, MessagePair, ProtobufClaim, ProtobufSite,
     Reading, Renames,
 };
 pub use comparison::Compared;

@@ -2,8 +2,8 @@
 //!
 //! A random `schema` is `generate`d with some `options`, and changed by an `edit`. `spell` writes
 //! it down, each time in another way. A `version` is the result on disk, and what `protoc` makes of
-//! it. `differences` and `moves` each test one law. So do `reading` and `avro_files`, with
-//! schemas of their own.
+//! it. `differences`, `moves` and `fixable` each test one law. So do `reading` and `avro_files`,
+//! with schemas of their own.
 
 mod schema;
 mod options;
@@ -13,5 +13,6 @@ mod spell;
 mod version;
 mod differences;
 mod moves;
+mod fixable;
 mod reading;
 mod avro_files;

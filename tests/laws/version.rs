@@ -111,6 +111,22 @@ impl Version {
         report
     }
 
+    /// Runs the program on its sources, which `--fix` edits, and returns what it prints.
+    pub fn run_check(&self, old: &Self, profile: Profile, options: &[&str]) -> String {
+        let against = old.folder.path.join("sources");
+        let against = against.to_string_lossy();
+        let profile = profile.to_string();
+        let args = [
+            "sources",
+            "--against",
+            &against,
+            "--no-config",
+            "--profile",
+            &profile,
+        ];
+        self.folder.check(".", &[&args, options].concat()).text
+    }
+
     fn source(&self, form: InputForm) -> Source {
         let path = match form {
             InputForm::Sources => self.folder.path.join("sources"),

@@ -34,8 +34,8 @@ impl AvroSite {
                 avro_values_affected::describe_displaced(element, taker)
             }
             AvroCause::Added(noun) => added::describe(noun, element),
-            AvroCause::FieldRemoved => field_removed::describe("field", element),
-            AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
+            AvroCause::FieldRemoved => field_removed::describe_in_avro("field", element),
+            AvroCause::SymbolRemoved => field_removed::describe_in_avro("symbol", element),
             AvroCause::TypeUnused(noun) => {
                 Description::new(format!("the schema no longer uses {noun} `{element}`"), "")
             }

@@ -19,7 +19,10 @@ pub(in crate::avro) fn describe(problem: &Problem) -> Description {
 
     let message = format!("`{element}` changed from {old} to {new}");
     let help = match problem.direction {
-        Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
+        Direction::Backward => {
+            "keep the type, and add a new field with a default; \
+             only new readers follow the `aliases` of a renamed type"
+        }
         Direction::Forward => "keep the type, and add a new field with a default",
     };
     Description::new(message, help).label_values(problem.change.texts())

@@ -26,11 +26,12 @@ pub(in crate::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::UnknownSymbol, Direction::Forward) => Description::new(
             format!("symbol `{element}` was added, and old readers fail on it"),
-            "give the enum a `default` in an earlier version",
+            "leave the symbol out until all readers have a `default` for the enum",
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{new}`"),
-            "keep it as long as old data contains it; a renamed record needs `aliases`",
+            "keep it as long as old data contains it; \
+             only new readers follow the `aliases` of a renamed record",
         ),
         (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{old}`"),

@@ -217,20 +217,28 @@ impl<'a> Describer<'a> {
             return None;
         }
 
-        let fix = group.claims().find_map(|judged| {
-            let effect = if judged.claim.rule == group.main().claim.rule {
-                FixEffect::RemovesFinding
-            } else {
-                FixEffect::LeavesFinding
-            };
-            self.protobuf.fix(judged, effect)
-        })?;
-
         // What is accepted as it is needs no correction.
-        if fix.is_complete && *status != Status::Open {
+        let asks_to_reserve = protobuf::needed_reservations(group.main().claim).is_some();
+        if asks_to_reserve && *status != Status::Open {
             return None;
         }
-        Some(fix)
+
+        group
+            .claims()
+            .filter(|judged| protobuf::needed_reservations(judged.claim).is_some())
+            .find_map(|judged| self.protobuf.fix(judged, effect_of_fix(group, judged)))
+    }
+}
+
+/// Returns what becomes of a finding once one of its claims is corrected. It is only gone if no
+/// other error or warning takes its place: in `api`, a removed field fails even if it is reserved.
+fn effect_of_fix(group: &ClaimGroup<'_>, corrected: JudgedClaim<'_>) -> FixEffect {
+    let reserved = protobuf::needed_reservations(corrected.claim);
+    let mut claims = group.errors_and_warnings().chain([group.main()]);
+    if claims.all(|judged| protobuf::needed_reservations(judged.claim) == reserved) {
+        FixEffect::RemovesFinding
+    } else {
+        FixEffect::LeavesFinding
     }
 }
 

@@ -7,17 +7,17 @@ use super::super::merge::JudgedClaim;
 use super::super::pair::{AnyClaim, AnySite, Pair};
 use super::super::timeline::{Mode, Timeline};
 use crate::model::{
-    Component, Description, Evidence, Fix, InputError, Levels, Location, Occurrence, OldNew,
+    Component, Description, Evidence, Fix, InputError, Level, Levels, Location, Occurrence, OldNew,
 };
 use crate::protobuf::schema::{ElementId, Pool, Reserved};
-use crate::protobuf::{FixEffect, Fixer, FreeNumbers, ProtobufSite, Usage, Users};
-use crate::source::{ForkPoints, History, Input, VersionedDeclaration};
+use crate::protobuf::{FixEffect, Fixer, Leeway, ProtobufSite, Usage, Users};
+use crate::source::{ForkPoints, Input, VersionedDeclaration};
 
 /// Describes and fixes the claims about Protobuf in one timeline.
 pub struct ProtobufDescriber<'a> {
     timeline: &'a Timeline<'a>,
-    /// The numbers that the help can suggest for new fields.
-    numbers: FreeNumbers<'a>,
+    /// What a help can suggest.
+    leeway: Leeway<'a>,
     fixer: Fixer,
     forks: ForkPoints<'a>,
     /// Why git could not tell whether a fix is right.
@@ -27,9 +27,15 @@ pub struct ProtobufDescriber<'a> {
 impl<'a> ProtobufDescriber<'a> {
     /// Makes a describer that has not suggested any number yet.
     pub fn new(timeline: &'a Timeline<'a>) -> Self {
+        let history = timeline.history;
+        let leeway = Leeway::new(
+            || history.versions.iter().flat_map(Input::pools).collect(),
+            &history.memory,
+            |rule| timeline.highest_level(rule) == Level::Error,
+        );
         Self {
             timeline,
-            numbers: FreeNumbers::new(|| known_pools(timeline.history)),
+            leeway,
             fixer: Fixer::default(),
             forks: ForkPoints::new(timeline.history, &timeline.subject.inputs),
             errors: Vec::new(),
@@ -47,7 +53,7 @@ impl<'a> ProtobufDescriber<'a> {
         let proposed = timeline.later_version(pair.proposed);
         let places = Occurrence::places_of(existing, proposed.as_deref());
         let pools = pools.as_ref().map(Arc::as_ref);
-        site.describe(claim, pools, &places, &mut self.numbers)
+        site.describe(claim, pools, &places, &mut self.leeway)
     }
 
     /// Returns the edit that reserves what a claim asks for, as far as the branch itself has
@@ -147,6 +153,14 @@ impl<'a> UsageFinder<'a> {
     }
 }
 
+/// Returns what has to be reserved to correct a claim, or `None` if that cannot correct it.
+pub fn needed_reservations(claim: &AnyClaim) -> Option<&Reserved> {
+    match &claim.site {
+        AnySite::Protobuf(site) if !site.fix.is_empty() => Some(&site.fix),
+        _ => None,
+    }
+}
+
 /// Returns the declarations that a claim points at in both versions.
 pub fn declarations(site: &ProtobufSite) -> OldNew<Option<ElementId>> {
     site.location.positions()
@@ -174,13 +188,4 @@ fn pools(timeline: &Timeline<'_>, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {
     pair.indices()?
         .map(|index| timeline.pool(index, pair.component))
         .both()
-}
-
-/// Returns the declarations of all versions, including those that only git remembers.
-fn known_pools(history: &History) -> Vec<Arc<Pool>> {
-    let mut pools: Vec<_> = history.versions.iter().flat_map(Input::pools).collect();
-    for earlier in &history.memory {
-        pools.push(Arc::clone(&earlier.pool));
-    }
-    pools
 }

@@ -1,6 +1,6 @@
-//! What a rule has at hand when it puts a claim into words, and the phrases that rules share.
+//! What a rule has at hand when it puts a claim into words, and how it names the element.
 
-use super::numbers::FreeNumbers;
+use super::leeway::Leeway;
 use crate::model::{Change, Description, OldNew};
 use crate::protobuf::diff::Site;
 use crate::protobuf::schema::{Field, Pool};
@@ -18,7 +18,7 @@ pub struct Context<'c, 'h> {
     pub changes: &'c [Change],
     /// Where both versions are, for a sentence: `on main` and `here`.
     pub places: &'c OldNew<String>,
-    pub(super) numbers: &'c mut FreeNumbers<'h>,
+    pub(super) leeway: &'c mut Leeway<'h>,
 }
 
 impl<'c> Context<'c, '_> {
@@ -65,54 +65,5 @@ impl<'c> Context<'c, '_> {
     pub fn fields(&self) -> OldNew<Option<&'c Field>> {
         let sides = self.pools.zip(self.site.declarations);
         sides.map(|(pool, declaration)| pool.field(declaration?))
-    }
-
-    /// Returns `, for example 7` with a number that a new member can have, or else nothing.
-    pub fn example_number(&mut self) -> String {
-        self.example_number_above(0)
-    }
-
-    /// Like [`Self::example_number`], if those up to `taken` were used under another name of the
-    /// type.
-    pub fn example_number_above(&mut self, taken: i32) -> String {
-        match self.numbers.next_above(self.pools, self.site, taken) {
-            Some(number) => format!(", for example {number}"),
-            None => String::new(),
-        }
-    }
-
-    /// Suggests a new field instead of a changed one. `suffix` is appended to its name.
-    pub fn add_field_instead(&mut self, suffix: &str) -> String {
-        let (Some(OldNew { old, new }), Some(id)) =
-            (self.fields().both(), self.site.declarations.new)
-        else {
-            return format!("keep `{}`, and add a new field", self.name());
-        };
-
-        let name = &new.name;
-        if old.name != *name {
-            let example = self.example_number();
-            let old_name = &old.name;
-            return format!(
-                "give `{name}` a new number{example}, and keep `{old_name}` or reserve its number"
-            );
-        }
-
-        let advice = format!("keep `{name}`, and add a new field");
-        let Some(number) = self.numbers.next(self.pools, self.site) else {
-            return advice;
-        };
-        let pool = self.pools.new;
-        let file = pool.file(id);
-        let label = match new {
-            Field { is_map: true, .. } => "",
-            Field {
-                is_repeated: true, ..
-            } => "repeated ",
-            Field { oneof: None, .. } if pool[file].dialect == "proto2" => "optional ",
-            _ => "",
-        };
-        let type_name = pool.type_name(file, new);
-        format!("{advice}, for example `{label}{type_name} {name}{suffix} = {number};`")
     }
 }

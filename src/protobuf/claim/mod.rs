@@ -6,14 +6,15 @@
 //! function that puts it into words. That is only called for the findings that are reported, with a
 //! [`Context`].
 
-mod numbers;
+mod leeway;
 mod context;
+mod help;
 mod site;
 mod reading;
 mod ledger;
 
 pub use context::Context;
 pub use ledger::{Claims, ComparisonRequest};
-pub use numbers::FreeNumbers;
+pub use leeway::Leeway;
 pub use reading::{FieldPair, MessagePair, Reading, Renames};
 pub use site::{ProtobufClaim, ProtobufSite};

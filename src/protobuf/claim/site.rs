@@ -1,7 +1,7 @@
 //! Claims about Protobuf declarations.
 
 use super::context::Context;
-use super::numbers::FreeNumbers;
+use super::leeway::Leeway;
 use crate::model::{Change, Claim, Concern, Description, Direction, Impact, Levels, OldNew, Rule};
 use crate::protobuf::diff::{Diff, Edit, Site};
 use crate::protobuf::example::ProtobufEvidence;
@@ -89,7 +89,7 @@ impl ProtobufClaim {
     /// Puts another claim about the same schemas into words, as part of a description.
     pub fn describe_within(&self, outer: &mut Context<'_, '_>) -> Description {
         self.site
-            .describe(self, outer.pools, outer.places, outer.numbers)
+            .describe(self, outer.pools, outer.places, outer.leeway)
     }
 }
 
@@ -116,7 +116,7 @@ impl ProtobufSite {
         claim: &Claim<S>,
         pools: OldNew<&Pool>,
         places: &OldNew<String>,
-        numbers: &mut FreeNumbers<'_>,
+        leeway: &mut Leeway<'_>,
     ) -> Description {
         let mut description = (self.describe)(&mut Context {
             pools,
@@ -124,7 +124,7 @@ impl ProtobufSite {
             element: &claim.element,
             changes: &claim.changes,
             places,
-            numbers,
+            leeway,
         });
         if claim.levels == Levels::Route {
             description.message += ", and clients of an HTTP route use JSON";

@@ -9,7 +9,8 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::addresses::TypeAddress;
-use super::{Diff, TypeDiff};
+use super::{Diff, Edit, TypeDiff};
+use crate::model::Property;
 use crate::protobuf::matching::{Member, Members};
 use crate::protobuf::schema::{ElementId, Pool, Target};
 
@@ -219,6 +220,17 @@ impl<'a> Diff<'a> {
     pub fn old_types_with_newcomers(&self) -> Vec<Target> {
         let types = self.types_with_newcomers();
         types.map(|types| types.ids.old).collect()
+    }
+
+    /// Returns the old types in which a field has another type or label. A help suggests a new
+    /// field for it, so their other versions matter, too.
+    pub fn old_types_with_retyped_fields(&self) -> Vec<Target> {
+        let is_retyped = |edit: &Edit| edit.has(&Property::Type) || edit.has(&Property::Label);
+        self.types
+            .iter()
+            .filter(|types| types.edits.iter().any(is_retyped))
+            .map(|types| types.ids.old)
+            .collect()
     }
 
     fn types_with_newcomers(&self) -> impl Iterator<Item = &TypeDiff<'a>> {

@@ -147,7 +147,7 @@ fn describe(
         Some(ElementId::Method(..)) => {
             format!("keep `{old}`, and add a new method that uses `{new}`")
         }
-        _ => context.add_field_instead("_v2"),
+        _ => context.add_field_instead(),
     };
     Description {
         difference: Some(worst.describe_within(context).message),

@@ -35,8 +35,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let values = fields.map(|field| field.map(cardinality).unwrap_or_default());
     let OldNew { old, new } = values;
     let message = format!("{} changed from {old} to {new}", context.subject());
-
-    let is_list = fields.new.is_some_and(|field| field.is_repeated);
-    let suffix = if is_list { "_list" } else { "_single" };
-    Description::new(message, context.add_field_instead(suffix)).label_values(values)
+    Description::new(message, context.add_field_instead()).label_values(values)
 }

@@ -21,7 +21,7 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.element;
     let Some(successor) = context.site.declarations.new else {
-        return super::field_removed::describe("enum", name);
+        return super::field_removed::describe(context);
     };
 
     let new_name = context.pools.new.full_name(successor);

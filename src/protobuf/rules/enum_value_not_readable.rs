@@ -75,7 +75,7 @@ fn describe_value(context: &mut Context<'_, '_>) -> Description {
     match context.site.declarations {
         OldNew { old: None, .. } => Description::new(
             format!("{subject} is a new value of a closed enum"),
-            format!("upgrade all readers before any writer uses `{name}`"),
+            format!("upgrade all readers before any writer uses `{name}`, and accept the change"),
         )
         .labels(context.without(), "new value"),
         OldNew { new: None, .. } => Description::new(
@@ -85,9 +85,10 @@ fn describe_value(context: &mut Context<'_, '_>) -> Description {
         .labels("", context.without() + " now"),
         _ => {
             let OldNew { old, new } = context.values();
+            let restore = context.restore_number();
             Description::new(
                 format!("the number of {subject} changed from {old} to {new}"),
-                format!("change `{name}` back to number {old}, and give new values unused numbers"),
+                format!("{restore}, and give new values unused numbers"),
             )
             .labels(format!("number {old}"), format!("number {new} now"))
         }

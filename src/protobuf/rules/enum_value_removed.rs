@@ -2,7 +2,7 @@
 //!
 //! `ENUM_VALUE_REMOVED.md` explains it to users.
 
-use super::field_removed::describe_member;
+use super::field_removed::describe;
 use super::prelude::*;
 
 /// The rule.
@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Api, "an enum value was remove
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::EnumValue(..)) = edit.removed() {
-            claims.add(diff.claim(&RULE, edit, change, describe_member));
+            claims.add(diff.claim(&RULE, edit, change, describe));
         }
     }
 }

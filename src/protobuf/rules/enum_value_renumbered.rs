@@ -46,12 +46,12 @@ fn describe(context: &Context<'_, '_>, old_name: &str, read_as: &str) -> Descrip
     let numbers = context.values();
     let OldNew { old, new } = numbers;
     let subject = context.subject();
-    let name = context.name();
+    let restore = context.restore_number();
     let places = context.places;
 
     Description::new(
         format!("the number of {subject} (was `{old_name}`) changed from {old} to {new}"),
-        format!("change `{name}` back to number {old}, and give new values unused numbers"),
+        format!("{restore}, and give new values unused numbers"),
     )
     .label_values(numbers.map(|number| format!("number {number}")))
     .consequence(format!(

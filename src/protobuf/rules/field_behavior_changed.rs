@@ -104,7 +104,7 @@ impl BrokenExpectation {
     fn describe(&self, context: &Context<'_, '_>) -> Description {
         let behavior: &str = self.behavior.into();
         let message = format!("{} is {} {behavior}", context.subject(), self.when);
-        let help = "keep its behavior, and add a new field; \
+        let help = "keep its old behavior; \
                     if the server has always behaved like this, accept the change";
         Description::new(message, help)
             .label_values(context.values())
@@ -124,7 +124,8 @@ fn describe_added(context: &mut Context<'_, '_>) -> Description {
 fn describe_removed(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("the removed field {} was REQUIRED", context.subject()),
-        "mark it as OPTIONAL first; or upgrade all servers first, and use `--strategy BACKWARD`",
+        "keep it, and mark it as OPTIONAL first; \
+         or upgrade all servers first, and use `--strategy BACKWARD`",
     )
     .labels("", context.without() + " now")
     .consequence("new clients do not send it, so old servers refuse their requests")

@@ -61,10 +61,17 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
         "the number of {} changed from {old} to {new}",
         context.subject()
     );
-    let help = format!(
-        "change `{}` back to number {old}; \
-         if it is a new field, give it a new name and an unused number",
-        context.name()
-    );
+    let help = if context.has_other_type() {
+        format!(
+            "keep `{}` with its old type and number {old}, \
+             and give the new field another name and an unused number",
+            context.name()
+        )
+    } else {
+        format!(
+            "{}; a new field needs a new name and an unused number",
+            context.restore_number()
+        )
+    };
     Description::new(message, help).label_values(numbers.map(|number| format!("number {number}")))
 }

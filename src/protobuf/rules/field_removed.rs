@@ -7,22 +7,27 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(FIELD_REMOVED, Api, "a field was removed");
 
+/// For how long a declaration has to stay.
+pub(super) const WHILE_USED: &str = "as long as other programs use it";
+
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::Field(..)) = edit.removed() {
-            claims.add(diff.claim(&RULE, edit, change, describe_member));
+            claims.add(diff.claim(&RULE, edit, change, describe));
         }
     }
 }
 
-pub(super) fn describe_member(context: &mut Context<'_, '_>) -> Description {
-    describe(context.site.noun(), context.element)
+/// Says that a field, an enum value or an enum was removed.
+pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
+    let message = format!("{} `{}` was removed", context.site.noun(), context.element);
+    Description::new(message, context.keep_removed(WHILE_USED))
 }
 
-/// Says that a declaration was removed.
-pub fn describe(noun: &str, name: &str) -> Description {
+/// Says that a field or a symbol of Avro was removed. Avro cannot mark them as deprecated.
+pub fn describe_in_avro(noun: &str, name: &str) -> Description {
     Description::new(
         format!("{noun} `{name}` was removed"),
-        "keep it, marked as deprecated, as long as other programs use it",
+        format!("keep it {WHILE_USED}"),
     )
 }

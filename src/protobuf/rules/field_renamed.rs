@@ -23,8 +23,15 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     let noun = context.site.noun();
     let old_name = context.values().old;
-    Description::new(
-        format!("{noun} `{old_name}` was renamed to `{}`", context.element),
-        "if the meaning changed, too, use a new number: readers cannot tell the two apart",
-    )
+    let message = format!("{noun} `{old_name}` was renamed to `{}`", context.element);
+    if context.has_other_type() {
+        return Description::new(message, context.add_field_instead());
+    }
+
+    let help = format!(
+        "keep `{old_name}`; if the meaning changed, too, add `{}` with a new number: \
+         readers cannot tell the two apart",
+        context.name()
+    );
+    Description::new(message, help)
 }

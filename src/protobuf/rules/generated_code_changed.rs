@@ -2,11 +2,14 @@
 //!
 //! `GENERATED_CODE_CHANGED.md` explains it to users.
 
+use std::collections::BTreeMap;
+
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::prelude::*;
 use crate::protobuf::options::{self, OptionMeaning};
-use crate::protobuf::schema::Visibility;
+use crate::protobuf::schema::{FileId, Visibility};
 use crate::wording;
 
 /// The rule.
@@ -16,11 +19,15 @@ pub static RULE: Rule = rule!(
     "generated code changes, but data does not"
 );
 
+const HELP: &str = "undo it, or tell those who generate code from it, and accept the change";
+
 const USERS: &str = "code that uses it";
 const IMPORTERS: &str = "code that imports it";
 const IMPORTING_SCHEMAS: &str = "a schema that imports it";
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    check_dissolved_files(diff, claims);
+
     for edit in diff.edits() {
         for change in &edit.changes {
             // A new name or package explains why something is elsewhere, too.
@@ -53,6 +60,64 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             describe,
         ));
     }
+}
+
+/// Makes one claim for each file whose declarations went to other files, without any of these being
+/// a version of it: it was split, or merged into another one.
+fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let kept_files: HashSet<FileId> = diff.matching.files.iter().map(|ids| ids.old).collect();
+
+    let mut moves_by_file: BTreeMap<&str, Vec<DeclarationMove<'_>>> = BTreeMap::new();
+    for (edit, change) in diff.changes_of(Property::File) {
+        let Some(files) = edit.kept().map(|ids| diff.pools.file_ids(ids)) else {
+            continue;
+        };
+        if !kept_files.contains(&files.old) && !claims.reports(edit.site, change) {
+            let moves = moves_by_file.entry(change.texts().old).or_default();
+            moves.push(DeclarationMove {
+                site: edit.site,
+                change,
+                files,
+            });
+        }
+    }
+
+    for (file, moves) in moves_by_file {
+        // For a single declaration, its name says more than that of the file.
+        let [first, _, ..] = &moves[..] else {
+            continue;
+        };
+        let site = Site::of(first.files.map(ElementId::File));
+        let changes = moves
+            .iter()
+            .map(|moved| moved.change)
+            .unique()
+            .cloned()
+            .collect();
+        let claim = Claim::about(&RULE, diff.pools, site, changes, describe_dissolved_file);
+        let covered = moves.iter().map(|moved| (moved.site, moved.change));
+        claims.add_covering(claim.named(file.to_owned()), covered);
+    }
+}
+
+/// A declaration that is in another file now.
+struct DeclarationMove<'d> {
+    site: Site,
+    /// Its change of `file`.
+    change: &'d Change,
+    files: OldNew<FileId>,
+}
+
+fn describe_dissolved_file(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    let destinations = wording::list(context.changes.iter().map(|change| change.texts().new));
+    let effect = describe_effect(IMPORTERS);
+    let message = format!("the declarations of {subject} were moved to {destinations}: {effect}");
+    Description::new(message, HELP)
+}
+
+fn describe_effect(affected: &str) -> String {
+    format!("{affected} may stop compiling, but data is not affected")
 }
 
 /// Returns what may stop compiling after a change, or `None` if nothing does.
@@ -120,12 +185,11 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
         return Description::default();
     };
     let subject = context.subject();
-    let help = "undo it, or tell those who generate code from it, and accept the change";
-    let effect = format!("{affected} may stop compiling, but data is not affected");
+    let effect = describe_effect(affected);
 
     if change.property == Property::Name && context.site.declarations.new.is_none() {
         let noun = context.site.noun();
-        return Description::new(format!("{noun} {subject} was removed: {effect}"), help);
+        return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP);
     }
 
     let what = match &change.property {
@@ -141,5 +205,5 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     });
     let OldNew { old, new } = &labels;
     let message = format!("the {what} of {subject} changed from {old} to {new}: {effect}");
-    Description::new(message, help).label_values(labels)
+    Description::new(message, HELP).label_values(labels)
 }

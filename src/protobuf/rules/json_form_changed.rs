@@ -126,9 +126,13 @@ fn message_form(message: &Message) -> &'static str {
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
+    let help = match context.fields().new {
+        Some(_) => "give the new field a JSON name that was never used",
+        None => "keep the old type",
+    };
     Description::new(
         format!("in JSON, {} is {new} instead of {old}", context.subject()),
-        "give the new field a JSON name that was never used",
+        help,
     )
     .consequence("JSON that one version writes cannot be parsed by the other")
 }

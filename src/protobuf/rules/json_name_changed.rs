@@ -2,6 +2,7 @@
 //!
 //! `JSON_NAME_CHANGED.md` explains it to users.
 
+use super::field_renamed;
 use super::prelude::*;
 
 /// The rule.
@@ -47,14 +48,28 @@ fn accepts_name_of(reader: &Field, writer: &Field) -> bool {
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let element = context.element;
-    let description = Description::new(
-        format!("the JSON name of `{element}` changed from `{old}` to `{new}`"),
-        format!(
-            "restore the old name, or set `[json_name = \"{old}\"]` \
-             if all writers use JSON names, not field names"
-        ),
-    );
-    with_json_names(description, context)
+    let message = format!("the JSON name of `{element}` changed from `{old}` to `{new}`");
+    with_json_names(Description::new(message, help(context)), context)
+}
+
+fn help(context: &mut Context<'_, '_>) -> String {
+    let set_json_name = format!("set `[json_name = \"{}\"]`", context.values().old);
+    let Some(OldNew { old, new }) = context.fields().both() else {
+        return set_json_name;
+    };
+
+    // Under its old name, readers would get a value that they cannot parse.
+    if context.has_other_type() {
+        return context.add_field_instead();
+    }
+    if old.name == new.name {
+        return set_json_name;
+    }
+    let restore = format!("restore the name `{}`", old.name);
+    if !context.passes(&field_renamed::RULE) {
+        return restore;
+    }
+    format!("{restore}, or {set_json_name} if all writers use JSON names, not field names")
 }
 
 /// Adds the names that JSON has in both versions, which are the values of the first change.

@@ -22,11 +22,10 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
+    let help = context.add_field_instead();
     if context.fields().new.is_some_and(|field| field.is_map) {
-        let help = context.add_field_instead("_map");
         Description::new(format!("{subject} became a map"), help).labels("not a map", "a map now")
     } else {
-        let help = context.add_field_instead("_v2");
         Description::new(format!("{subject} is no longer a map"), help)
             .labels("a map", "not a map now")
     }

@@ -21,10 +21,10 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
+    let keep = context.keep_removed("until no client calls it any more");
     Description::new(
         format!("method {} was removed", context.subject()),
-        "keep it, marked as deprecated, until no client calls it any more; \
-         a renamed method is a new one",
+        format!("{keep}; a renamed method is a new one"),
     )
     .labels("", context.without() + " now")
     .consequence("old clients get the error UNIMPLEMENTED")

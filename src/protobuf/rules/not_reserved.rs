@@ -3,6 +3,7 @@
 //! `NOT_RESERVED.md` explains it to users.
 
 use super::prelude::*;
+use super::{enum_value_removed, field_removed};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -59,11 +60,21 @@ fn check_removed(
     };
 
     let statements = members.reserving(free_range.as_slice(), free_name.as_slice());
-    let help = format!("add `{}`", statements.join(" "));
+    let reserve = format!("add `{}`", statements.join(" "));
+    let removal = match removed.field {
+        Some(_) => &field_removed::RULE,
+        None => &enum_value_removed::RULE,
+    };
     let describe = move |context: &mut Context<'_, '_>| {
         let noun = context.site.noun();
         let message = format!("{noun} {} was removed but {state}", context.subject());
-        Description::new(message, &help).labels("", context.without() + " now")
+        let help = if context.passes(removal) {
+            reserve.clone()
+        } else {
+            let keep = context.keep_removed(field_removed::WHILE_USED);
+            format!("{keep}; to remove it now, {reserve} and accept the change")
+        };
+        Description::new(message, help).labels("", context.without() + " now")
     };
     let claim = Claim::about(&RULE, diff.pools, edit.site, edit.changes.clone(), describe);
     Some(claim.with_fix(free_range.as_slice(), free_name.as_slice()))

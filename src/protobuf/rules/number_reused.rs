@@ -36,12 +36,17 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
 
             let number = member.number;
             let highest = memory.highest_number(types);
+            let needs = if has_known_name(&types.members, member, memory) {
+                "a new name and a new number"
+            } else {
+                "a new number"
+            };
             let describe = move |context: &mut Context<'_, '_>| {
                 let example = context.example_number_above(highest);
                 let subject = context.subject();
                 Description::new(
                     format!("{subject} uses number {number}, which {}", conflict.reason),
-                    format!("use a new number{example}{}", conflict.further_help),
+                    format!("use {needs}{example}{}", conflict.further_help),
                 )
             };
             let changes = edit.changes_among(&[Property::Number]);
@@ -50,6 +55,15 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
             claims.add_covering(claim, types.reserved_change());
         }
     }
+}
+
+/// Whether another version uses or reserves the name of a new member. With another number, it would
+/// then be a reused name.
+fn has_known_name(members: &OldNew<Members<'_>>, member: Member<'_>, memory: &Memory) -> bool {
+    let is_on_branch = memory.on_branches(&member).iter().any(|on_branch| {
+        on_branch.precedent.with_name.is_some() || on_branch.precedent.reserves_name
+    });
+    is_on_branch || memory.of_name(&member).is_some() || members.old.reserved.has_name(member.name)
 }
 
 /// Finds out whether the number of a new member was reserved, or that of a removed one.

@@ -21,9 +21,10 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         .map(|field| field.is_some_and(|field| field.has_presence));
     let OldNew { old, new } = context.places;
     let subject = context.subject();
+    let name = context.name();
     let help = format!(
-        "make sure that readers treat a missing `{}` like zero, or add a new field",
-        context.name()
+        "keep `{name}` as it was, and add a new field; \
+         or make sure that readers treat a missing `{name}` like zero, and accept the change"
     );
 
     if has_presence.new {

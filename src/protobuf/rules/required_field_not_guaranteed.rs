@@ -64,9 +64,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             .labels(context.without(), "new and required"),
         (_, None) => Description::new(
             format!("required field {subject} was removed"),
-            format!(
-                "make `{name}` optional, and have writers set it until all readers are updated"
-            ),
+            format!("keep `{name}` as long as any reader requires it"),
         )
         .labels("required", context.without() + " now"),
         _ => {

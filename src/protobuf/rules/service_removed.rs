@@ -42,7 +42,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     } else {
         Description::new(
             format!("service {subject} was removed"),
-            "keep it, marked as deprecated, until no client calls it any more",
+            context.keep_removed("until no client calls it any more"),
         )
         .labels("", context.without() + " now")
     };

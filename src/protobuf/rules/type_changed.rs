@@ -19,12 +19,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let types = context.values();
     let OldNew { old, new } = types;
     let message = format!("{} changed from {old} to {new}", context.subject());
-
-    let suffix = match context.fields().new {
-        Some(field) if field.kind == Kind::String => "text",
-        Some(field) if field.target == Target::Scalar => new,
-        _ => "v2",
-    };
-    let help = context.add_field_instead(&format!("_{suffix}"));
-    Description::new(message, help).label_values(types)
+    Description::new(message, context.add_field_instead()).label_values(types)
 }

@@ -26,7 +26,7 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("{} now has to be valid UTF-8", context.subject()),
-        "make sure that all stored text is valid UTF-8, \
+        "make sure that all stored text is valid UTF-8, and accept the change; \
          or turn validation off (possible in editions)",
     )
     .labels("any bytes", "valid UTF-8 only now")

@@ -250,17 +250,25 @@ fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     if fields.old.is_some() && fields.new.is_none() {
         return Description::new(
             format!("{subject} was removed from a request, but old servers demand it"),
-            "drop its rules first; or upgrade all servers first, and use `--strategy BACKWARD`",
+            "keep it, and drop its rules first; \
+             or upgrade all servers first, and use `--strategy BACKWARD`",
         )
         .labels(wording::list(&proof.rules.old), context.without() + " now")
         .consequence(format!("{example} is valid {new}, but refused {old}"));
     }
 
-    let description = if fields.old.is_none() && fields.new.is_some() {
+    let description = if let (None, Some(added)) = (fields.old, fields.new) {
+        let help = if added.is_repeated {
+            "let the new field be empty, as it is in old messages"
+        } else if added.has_presence {
+            "do not require the new field"
+        } else {
+            "make the new field `optional`, and do not require it: \
+             otherwise, it is validated even if it is not set"
+        };
         Description::new(
             format!("the validation of {subject} refuses all old messages"),
-            "make the new field `optional`, and do not require it: \
-             otherwise, it is validated even if it is not set",
+            help,
         )
     } else {
         Description::new(

@@ -1,7 +1,8 @@
 //! Git is the memory of numbers and names: other commits show whether those of a new member are
 //! really free.
 //!
-//! Only the types that have new members are looked for, and mostly in their own files alone.
+//! Only the types that have new members are looked for, and those for which a help suggests one.
+//! Mostly, their own files are all that is read.
 //!
 //! | file | job |
 //! |---|---|
@@ -18,14 +19,14 @@ mod tips;
 use itertools::Itertools;
 
 use crate::model::{OldNew, Origin, Result, Unseen};
-use crate::protobuf::schema::ElementId;
+use crate::protobuf::schema::{ElementId, Target};
 use crate::protobuf::{Diff, Earlier, FileSet, Matching, PackageHistory, TypeAddress};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
 use crate::source::tree::{CheckedRevision, OtherBranches};
 use archive::{Archive, Trail};
 
-/// What git knows about the types that have new members.
+/// What git knows about the types that have or need new members.
 #[derive(Default)]
 pub struct Recalled {
     /// Their other versions.
@@ -34,8 +35,8 @@ pub struct Recalled {
     pub unseen: Option<Unseen>,
 }
 
-/// Finds the other versions of the types that have new members, if the latest existing version is
-/// a commit.
+/// Finds the other versions of the types that have or need new members, if the latest existing
+/// version is a commit.
 pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -> Result<Recalled> {
     let (Some(directory), Some(latest)) = (&existing.repository, existing.versions.last()) else {
         return Ok(Recalled::default());
@@ -45,7 +46,12 @@ pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -
     else {
         return Ok(Recalled::default());
     };
-    let trails = types_with_newcomers(OldNew { old, new });
+
+    let matching = Matching::of_files(OldNew { old, new }, &PackageHistory::default());
+    let diff = Diff::new(&matching);
+    let with_newcomers = diff.old_types_with_newcomers();
+    let retyped = diff.old_types_with_retyped_fields();
+    let trails = trails_in_git(old, with_newcomers.iter().chain(&retyped).copied());
     if trails.is_empty() {
         return Ok(Recalled::default());
     }
@@ -65,21 +71,26 @@ pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -
     }
     earlier.extend(past::recall(&mut archive, &branches.base, trails)?);
 
+    // Without new members, no finding depends on what the clone hides.
+    if with_newcomers.is_empty() {
+        return Ok(Recalled {
+            earlier,
+            unseen: None,
+        });
+    }
     // The command that fetches a missing branch also gets the rest of the history.
     let unseen = branches.unseen.or(archive.unseen);
     Ok(Recalled { earlier, unseen })
 }
 
-/// Returns the types that have new members, if their old files are from git.
-fn types_with_newcomers(files: OldNew<&FileSet>) -> Vec<Trail> {
-    let matching = Matching::of_files(files, &PackageHistory::default());
-    let types = Diff::new(&matching).old_types_with_newcomers();
-    let pool = files.old.pool();
+/// Returns where to start looking for some types, as far as their files are from git.
+fn trails_in_git(files: &FileSet, types: impl Iterator<Item = Target>) -> Vec<Trail> {
+    let pool = files.pool();
 
     let mut trails = Vec::new();
-    for target in types.into_iter().unique() {
+    for target in types.unique() {
         if let Some(declaration) = ElementId::from_target(target)
-            && let Some(origin) = files.old.origin(pool.file(declaration))
+            && let Some(origin) = files.origin(pool.file(declaration))
             && origin.is_in_git()
             && let Some(address) = TypeAddress::of(pool, target)
         {

@@ -1,0 +1,208 @@
+//! Decides how much is said about each finding, so that a report for people stays short.
+//!
+//! The findings of a rule are much alike. So the first ones are shown in full, some more take a
+//! line each, and the rest are counted. If many rules have findings, each of them gets less.
+
+use std::mem;
+
+use foldhash::HashMap;
+use itertools::Itertools;
+
+use super::diagnostic;
+use super::entry::{Entry, Severity};
+use super::printer::Style;
+use super::words;
+use crate::wording;
+
+// Together with the help at the end, these keep a report within 200 lines.
+
+/// How many lines the findings of a report can take.
+pub(super) const ROOM_FOR_FINDINGS: usize = 150;
+/// How many lines its input errors can take.
+pub(super) const ROOM_FOR_ERRORS: usize = 26;
+/// How many of its outcomes get a summary.
+pub(super) const MAX_SUMMARIES: usize = 10;
+/// How many of its notices are shown.
+pub(super) const MAX_NOTICES: usize = 8;
+
+/// How many of the findings that are only counted are named.
+const MAX_NAMED: usize = 3;
+/// What follows each count of things that are left out.
+const SEE_VERBOSE: &str = "(`-v` shows all)";
+
+/// How many entries of a section are shown, and how.
+#[derive(Clone, Copy, Default)]
+struct Quota {
+    in_full: usize,
+    in_short: usize,
+}
+
+/// The steps in which sections grow while there is room. Usually, all of them reach the last one.
+const QUOTAS: [Quota; 4] = [
+    Quota {
+        in_full: 0,
+        in_short: 3,
+    },
+    Quota {
+        in_full: 1,
+        in_short: 3,
+    },
+    Quota {
+        in_full: 1,
+        in_short: 10,
+    },
+    Quota {
+        in_full: 2,
+        in_short: 10,
+    },
+];
+
+/// `--verbose` shows everything. But it takes a while to make the examples of a finding in full.
+const VERBOSE_QUOTA: Quota = Quota {
+    in_full: 50,
+    in_short: usize::MAX,
+};
+
+/// The entries that have the same severity and rule, or the same kind of error.
+pub(super) struct ReportSection<'a> {
+    /// There is at least one.
+    entries: Vec<Entry<'a>>,
+    quota: Quota,
+}
+
+/// Groups entries by their severity and rule, in the order in which these first occur. Without
+/// `--verbose`, the sections together take at most `room` lines of text in this style.
+///
+/// Each section takes a line, though, so that no rule goes unmentioned.
+pub(super) fn sections<'a>(
+    entries: impl IntoIterator<Item = Entry<'a>>,
+    room: usize,
+    style: Style,
+) -> Vec<ReportSection<'a>> {
+    let mut sections = group(entries);
+    if style.is_verbose() {
+        for section in &mut sections {
+            section.quota = VERBOSE_QUOTA;
+        }
+        return sections;
+    }
+
+    let mut heights = sections
+        .iter()
+        .map(|section| section.height(style))
+        .collect_vec();
+    for quota in QUOTAS {
+        for (index, section) in sections.iter_mut().enumerate() {
+            let others = heights.iter().sum::<usize>() - heights[index];
+            let former_quota = mem::replace(&mut section.quota, quota);
+            let height = section.height(style);
+            if others + height <= room {
+                heights[index] = height;
+            } else {
+                section.quota = former_quota;
+            }
+        }
+    }
+    sections
+}
+
+/// Returns sections that only count their entries.
+fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<'a>> {
+    let mut sections = Vec::new();
+    let mut indices = HashMap::default();
+    for entry in entries {
+        let index = *indices
+            .entry((entry.severity, entry.id()))
+            .or_insert(sections.len());
+        if index == sections.len() {
+            sections.push(ReportSection {
+                entries: Vec::new(),
+                quota: Quota::default(),
+            });
+        }
+        sections[index].entries.push(entry);
+    }
+    sections
+}
+
+impl<'a> ReportSection<'a> {
+    /// Returns the first entry, which has the severity and the rule of all.
+    pub(super) fn first(&self) -> &Entry<'a> {
+        &self.entries[0]
+    }
+
+    /// Returns how many entries it has, shown or not.
+    pub(super) fn entry_count(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// Returns the entries that are shown in full. What needs no action never is.
+    pub(super) fn in_full(&self) -> &[Entry<'a>] {
+        if self.first().severity > Severity::Warning {
+            return &[];
+        }
+        &self.entries[..self.quota.in_full.min(self.entries.len())]
+    }
+
+    /// Returns the entries that take one line each.
+    pub(super) fn in_short(&self) -> &[Entry<'a>] {
+        &self.entries[self.in_full().len()..self.shown_count()]
+    }
+
+    /// Counts the entries that are not shown: ``12 more: `a`, `b`, `c`, … (`-v` shows all)``.
+    /// Returns `None` if all are shown.
+    pub(super) fn describe_rest(&self) -> Option<String> {
+        let rest = &self.entries[self.shown_count()..];
+        if rest.is_empty() {
+            return None;
+        }
+
+        let number = if self.shown_count() == 0 {
+            format!("{} not shown", rest.len())
+        } else {
+            format!("{} more", rest.len())
+        };
+        let mut names = Vec::new();
+        for entry in rest.iter().take(MAX_NAMED) {
+            names.push(format!("`{}`", wording::cut(&entry.element())));
+        }
+        if rest.len() > MAX_NAMED {
+            names.push("…".to_owned());
+        }
+        Some(format!("{number}: {} {SEE_VERBOSE}", words::commas(names)))
+    }
+
+    fn shown_count(&self) -> usize {
+        let quota = self.quota.in_full.saturating_add(self.quota.in_short);
+        quota.min(self.entries.len())
+    }
+
+    /// Returns how many lines of text it takes, with the empty one at its end.
+    fn height(&self, style: Style) -> usize {
+        let in_full = style.render(|out| {
+            for entry in self.in_full() {
+                diagnostic::print(out, entry);
+            }
+        });
+
+        let has_rest = self.shown_count() < self.entries.len();
+        let single_lines = self.in_short().len() + usize::from(has_rest);
+        in_full.lines().count() + single_lines + usize::from(single_lines > 0)
+    }
+}
+
+/// Cuts a list down to `limit` items, unless the style is verbose. Returns a sentence that counts
+/// the others, if there are any: ``12 more notes (`-v` shows all)``.
+pub(super) fn abridge<T>(
+    items: &mut Vec<T>,
+    limit: usize,
+    noun: &str,
+    style: Style,
+) -> Option<String> {
+    if style.is_verbose() || items.len() <= limit {
+        return None;
+    }
+    let rest = words::count(items.len() - limit, &format!("more {noun}"));
+    items.truncate(limit);
+    Some(format!("{rest} {SEE_VERBOSE}"))
+}
