@@ -43,11 +43,12 @@ mod cli;
 #[path = "../tests/engine/mod.rs"]
 pub mod engine;
 
-pub use check::{AcceptedBreak, Subject, audit, check};
+pub use check::{Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Broker, Change, Checker, Finding, InnerProperty, InputError, Level, Location, Occurrence,
-    Operation, Outcome, Profile, Property, Report, Rule, Status, Strategy, Verdict,
+    Acceptance, Broker, Change, Checker, Exception, Finding, InnerProperty, InputError, Level,
+    Location, Occurrence, Operation, Outcome, Profile, Property, Report, Rule, Status, Strategy,
+    Verdict,
 };
 pub use source::{Inputs, MemoryFiles, Source};

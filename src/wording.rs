@@ -136,6 +136,12 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     true
 }
 
+/// Whether a pattern matches a path, or a directory above it.
+pub fn matches_path(pattern: &str, path: &str) -> bool {
+    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
+    matches!(pattern, "" | ".") || matches(pattern, path) || matches(&format!("{pattern}/*"), path)
+}
+
 /// Returns a function that tells whether a pattern for `--exclude` excludes a path or a package.
 ///
 /// A pattern with a `/` is about paths, and any other about packages. It also excludes everything

@@ -17,7 +17,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("tempfile", &["cli"]),
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
-    ("toml_edit", &["settings"]),
+    ("toml_edit", &["settings", "source/read/decision.rs"]),
     ("yaml_serde", &["settings/buf.rs"]),
     ("protox_parse", &["protobuf/fix.rs"]),
     ("askama", &["output/html"]),

@@ -32,12 +32,7 @@ fn shop(folder: &Scratch) {
     let subject = "[[subject]]\nname = \"orders\"\nproposed = \"order.proto\"\nagainst = \"history\"\nstrategy = \"FULL_TRANSITIVE\"\n";
     folder.write(
         "protoward.toml",
-        &[
-            subject,
-            &entry("shop.Order.count"),
-            &entry("shop.Order.cuont"),
-        ]
-        .concat(),
+        &[subject, &entry("shop.Order.count")].concat(),
     );
 }
 

@@ -10,7 +10,7 @@ use super::pair::AnyClaim;
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Admission, Change, Checker, Level, Matrix, OldNew, Profile, Rejection, Verdict, WriterReader,
+    Admission, Checker, Finding, Level, Matrix, OldNew, Profile, Rejection, Verdict, WriterReader,
 };
 use crate::parallel;
 use crate::pulsar::{Action, PlannedStep, ReturningClient};
@@ -28,7 +28,11 @@ struct RejectedClaim {
 ///
 /// Returns `None` unless the history is that of a topic, and all of it could be read. The `matrix`
 /// only saves work.
-pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Admission> {
+pub fn admission(
+    timeline: &Timeline<'_>,
+    matrix: Option<&Matrix>,
+    findings: &[Finding],
+) -> Option<Admission> {
     if timeline.profile != Profile::Pulsar {
         return None;
     }
@@ -46,12 +50,12 @@ pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Adm
     }
 
     let consumers = parallel::map(versions, MIN_PARALLEL_VERSIONS, |index| {
-        rejection(timeline, ReturningClient::Consumer, index, matrix)
+        rejection(timeline, ReturningClient::Consumer, index, matrix, findings)
     });
     let producer = ReturningClient::ProducerWithOtherBytes;
     Some(Admission {
         refused_consumers: consumers.into_iter().flatten().collect(),
-        blocked: rejection(timeline, producer, timeline.last(), matrix),
+        blocked: rejection(timeline, producer, timeline.last(), matrix, findings),
     })
 }
 
@@ -82,6 +86,7 @@ fn rejection(
     client: ReturningClient,
     index: usize,
     matrix: Option<&Matrix>,
+    findings: &[Finding],
 ) -> Option<Rejection> {
     let mut question = Question {
         existing: client.relevant_versions(timeline.strategy, timeline.schemas.len()),
@@ -98,7 +103,7 @@ fn rejection(
 
     Some(Rejection {
         version: Arc::clone(timeline.version(index)),
-        verdict: verdict(timeline, &claim),
+        verdict: verdict(timeline, &claim, findings),
         rule: claim.rule,
         element: claim.element,
         broker_line,
@@ -148,8 +153,8 @@ fn is_known_to_pass(step: &PlannedStep, question: &Question, matrix: &Matrix) ->
 }
 
 /// Returns what a refusal means for the audit. It counts like the break that causes it.
-fn verdict(timeline: &Timeline<'_>, claim: &AnyClaim) -> Verdict {
-    if is_accepted(timeline, claim) || timeline.level(claim) < Level::Error {
+fn verdict(timeline: &Timeline<'_>, claim: &AnyClaim, findings: &[Finding]) -> Verdict {
+    if is_accepted(claim, findings) || timeline.level(claim) < Level::Error {
         Verdict::Compatible
     } else if claim.is_undecided {
         Verdict::Undecided
@@ -158,14 +163,12 @@ fn verdict(timeline: &Timeline<'_>, claim: &AnyClaim) -> Verdict {
     }
 }
 
-/// Whether the settings accept the change that a claim is about.
-fn is_accepted(timeline: &Timeline<'_>, claim: &AnyClaim) -> bool {
-    let values = claim.changes.first().map(Change::texts);
-    // A consumer with an old version proposes to undo the change.
-    let undone = values.map(|OldNew { old, new }| OldNew { old: new, new: old });
-
-    timeline.subject.accepted.iter().any(|entry| {
-        entry.is_about(claim.rule, &claim.element)
-            && (entry.has_values(values) || entry.has_values(undone))
-    })
+/// Whether the breaks of the declaration that a claim is about are all accepted.
+///
+/// The claim itself may be none of them: a consumer with an old version proposes to undo a change.
+fn is_accepted(claim: &AnyClaim, findings: &[Finding]) -> bool {
+    let mut about_it = findings
+        .iter()
+        .filter(|finding| finding.element == claim.element);
+    about_it.clone().any(|finding| finding.accepted().is_some()) && !about_it.any(Finding::fails)
 }

@@ -222,7 +222,10 @@ fn rules_that_need(part: &UnseenPart) -> Vec<&'static Rule> {
         UnseenPart::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
         UnseenPart::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
         // All rules still look at the rest.
-        UnseenPart::Commits(_) | UnseenPart::Tags | UnseenPart::Files(_) => Vec::new(),
+        UnseenPart::Commits(_)
+        | UnseenPart::Tags
+        | UnseenPart::Decisions
+        | UnseenPart::Files(_) => Vec::new(),
     }
 }
 

@@ -7,12 +7,11 @@
 //! | compare | `compare`, `pair` | collects the claims about two versions, without prose |
 //! | judge | `judge` | gives each claim a level |
 //! | merge | `merge` | groups the claims about one concern; the highest level counts |
-//! | describe | `describe`, `accept`, `advice` | makes a finding of each group |
+//! | describe | `describe`, `advice` | makes a finding of each group |
 //!
 //! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `remark`
 //! what a compatible verdict promises. Start with `pipeline`, which runs the steps.
 
-mod accept;
 mod subject;
 mod timeline;
 mod judge;
@@ -30,7 +29,7 @@ mod gaps;
 mod remark;
 mod pipeline;
 
-pub use accept::AcceptedBreak;
+pub(crate) use describe::can_be_accepted;
 pub(crate) use pipeline::check_on_branch;
 pub use pipeline::{audit, check};
 pub use subject::Subject;

@@ -64,11 +64,11 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let Loaded {
         histories,
         errors,
+        mut notices,
         log,
         files,
     } = loaded;
 
-    let mut notices = Vec::new();
     if histories.is_empty() && errors.is_empty() {
         let notice = "nothing to check: there is no schema, or no Avro type has changed";
         notices.push(notice.to_owned());
@@ -154,7 +154,7 @@ fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
     }
     findings.sort_by_key(|finding| Reverse(finding.level));
 
-    let admission = admission(timeline, audit.matrix.as_ref());
+    let admission = admission(timeline, audit.matrix.as_ref(), &findings);
     let matrix = if timeline.history.has_no_schema() {
         None
     } else {

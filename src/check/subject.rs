@@ -2,8 +2,7 @@
 //!
 //! The command line and the settings both end up as subjects, so later steps know neither of them.
 
-use super::accept::AcceptedBreak;
-use crate::model::{Broker, Level, Profile, Rule, Strategy};
+use crate::model::{Broker, Exception, Level, Profile, Rule, Strategy};
 use crate::source::{Inputs, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
@@ -35,8 +34,9 @@ pub struct Subject {
     /// In an audit, for how many of the latest versions the matrix also lists why they cannot read
     /// each other.
     pub explained_versions: usize,
-    /// The errors and warnings that do not count.
-    pub accepted: Vec<AcceptedBreak>,
+    /// The kinds of errors and warnings that do not count. Decisions about single changes are in
+    /// [`Inputs::decisions`].
+    pub exceptions: Vec<Exception>,
 }
 
 impl Subject {

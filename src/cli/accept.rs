@@ -1,17 +1,20 @@
-//! `protoward accept`: checks, adds entries to the settings, and checks again.
+//! `protoward accept`: checks, writes a file that accepts what was found, and checks again.
 
-use std::collections::BTreeMap;
 use std::mem;
+use std::path::{Path, PathBuf};
 
 use anyhow::bail;
 use itertools::Itertools;
 
-use super::args::{AcceptArgs, CheckArgs};
-use super::run::{self, Purpose, Run};
-use super::{check, edit};
-use crate::check::AcceptedBreak;
-use crate::model::{Finding, Level, Report, Status, Verdict};
-use crate::source::{Source, is_schema};
+use super::args::{AcceptArgs, CheckArgs, Denial};
+use super::run::{self, Purpose};
+use super::{check, edit, files};
+use crate::check::can_be_accepted;
+use crate::model::{
+    AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
+};
+use crate::output::count;
+use crate::source::{self, Source, is_schema, path_from_directory};
 use crate::wording;
 
 /// Runs `protoward accept`.
@@ -21,7 +24,10 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         check: mut args,
     } = args;
     if args.comparison.no_config {
-        bail!("`accept` writes to the settings, so it cannot ignore them");
+        bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
+    }
+    if args.comparison.deny.contains(&Denial::Accepted) {
+        bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
     }
 
     // Some elements look like paths or topics. Only a check without arguments can tell them apart.
@@ -43,19 +49,26 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
-    if run.settings.len() > 1 {
-        let files = wording::list(run.settings.iter().map(|path| path.to_string_lossy()));
-        bail!("these paths have different settings, {files}: accept their breaks one at a time");
-    }
+    let [folder] = &run.decision_folders.clone()[..] else {
+        let folders = wording::list(
+            run.decision_folders
+                .iter()
+                .map(|path| path.to_string_lossy()),
+        );
+        bail!("these paths have different settings, and so {folders}: accept one at a time");
+    };
     ensure_known(&elements, &run.report)?;
 
     let run = check::fix(&args, run)?;
-    if !add_entries(&args, &run, &elements, &reason.0)? {
+    let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(folder));
+    if breaks.is_empty() {
         edit::note(
             "there is nothing new to accept; warnings and undecided findings count only if named",
         );
         return check::finish(&args, run);
     }
+
+    write_decision(folder, &reason.0, &breaks, &args)?;
     check::finish(&args, run::check(&args, Purpose::Edit)?)
 }
 
@@ -73,9 +86,12 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &Report) -> bool {
     if args.against.contains(argument) || report.findings().any(|finding| finding.element == name) {
         return true;
     }
+
+    // The files of two directories are named from there. But a lone schema may be a deleted one.
+    let may_be_checked = |path| is_schema(path) && args.proposed.is_empty();
     argument
         .path()
-        .is_some_and(|path| !path.exists() && !is_schema(path))
+        .is_some_and(|path| !path.exists() && !may_be_checked(path))
 }
 
 /// Fails unless each element matches an error or a warning.
@@ -101,39 +117,70 @@ fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Adds an entry for each chosen finding to the settings. Returns whether any was new.
-fn add_entries(
-    args: &CheckArgs,
-    run: &Run,
-    elements: &[String],
-    reason: &str,
-) -> anyhow::Result<bool> {
-    let Some(path) = run.settings.first() else {
-        return Ok(false);
-    };
-
-    let mut by_subject: BTreeMap<_, Vec<AcceptedBreak>> = BTreeMap::new();
-    for outcome in &run.report.outcomes {
-        // Entries at the top would also apply to the subjects that were not checked.
-        let subject = if args.proposed.is_empty() {
-            None
-        } else {
-            outcome.name.as_deref()
-        };
-
-        let entries = by_subject.entry(subject).or_default();
-        for finding in &outcome.findings {
-            if is_chosen(finding, elements) {
-                entries.extend(AcceptedBreak::of(finding, reason));
-            }
+/// Returns the chosen findings as breaks, with their paths from a `directory`.
+fn chosen_breaks(report: &Report, elements: &[String], directory: &Path) -> Vec<AcceptedBreak> {
+    let mut breaks = Vec::new();
+    for finding in report.findings() {
+        if !is_chosen(finding, elements) || !can_be_accepted(finding.rule) {
+            continue;
         }
+        let Footprint { changes, files } = &finding.footprint;
+        let mut origins = files.new.iter().chain(&files.old);
+        breaks.push(AcceptedBreak {
+            rule: finding.rule,
+            element: finding.element.clone(),
+            file: origins.find_map(|origin| path_from_directory(directory, origin)),
+            changes: changes.iter().map(AcceptedChange::of).collect(),
+        });
     }
 
-    let mut has_edited = false;
-    for (subject, entries) in by_subject {
-        has_edited |= edit::add_entries(path, subject, entries)?;
+    // Several subjects may have found the same break.
+    breaks.into_iter().unique().collect()
+}
+
+/// Writes a new file into a `folder`, and says so.
+fn write_decision(
+    folder: &Path,
+    reason: &str,
+    breaks: &[AcceptedBreak],
+    args: &CheckArgs,
+) -> anyhow::Result<()> {
+    let text = source::decision_text(reason, breaks);
+    let inputs = args.comparison.reading.inputs();
+    let commit = source::head_commit(Decision::directory_around(folder), &inputs)?;
+
+    let path = free_path(folder, reason, &(commit.unwrap_or_default() + &text));
+    files::create(&path, &text)?;
+    let breaks = count(breaks.len(), "break");
+    edit::note(&format!(
+        "accepted {breaks} in `{}`: commit it with the change",
+        path.display()
+    ));
+    Ok(())
+}
+
+/// Returns the path for a new file: some words of the `reason`, and a hash of its `identity`.
+///
+/// So two branches only take the same name for the same text, which git merges without a conflict.
+fn free_path(folder: &Path, reason: &str, identity: &str) -> PathBuf {
+    const MAX_WORDS: usize = 4;
+    const MAX_WORD_LENGTH: usize = 12;
+
+    let words = reason.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let mut prefix = String::new();
+    for word in words.filter(|word| !word.is_empty()).take(MAX_WORDS) {
+        prefix.extend(word.to_ascii_lowercase().chars().take(MAX_WORD_LENGTH));
+        prefix.push('-');
     }
-    Ok(has_edited)
+
+    let mut hash = wording::short_hash(identity);
+    loop {
+        let path = folder.join(format!("{prefix}{hash:.8}.toml"));
+        if !path.exists() {
+            return path;
+        }
+        hash = wording::short_hash(&hash);
+    }
 }
 
 /// Whether the user wants to accept a finding. Without elements, that is each open error.

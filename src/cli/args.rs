@@ -153,8 +153,7 @@ pub struct CheckArgs {
     /// Reserve removed numbers and names, and check again.
     ///
     /// Adds `reserved` statements to the `.proto` files that are checked, and changes nothing else
-    /// in them. If everything is checked as configured, it also removes the entries in
-    /// protoward.toml whose break no longer occurs.
+    /// in them.
     #[arg(long, conflicts_with = "staged")]
     pub fix: bool,
 
@@ -211,8 +210,9 @@ impl CheckArgs {
 
 /// Record that breaks are intended.
 ///
-/// Adds an entry to protoward.toml for each error that `check` reports with the same arguments, and
-/// checks again. An entry accepts exactly this change. Reports still show it, with the reason.
+/// Writes a new file in .protoward/ with each error that `check` reports with the same arguments,
+/// and checks again. The file accepts exactly these changes, on this branch and in the next release.
+/// Reports still show them, with the reason.
 #[derive(Debug, Args)]
 pub struct AcceptArgs {
     /// Why the breaks are intended. Reviewers see it.
@@ -346,9 +346,10 @@ pub struct ComparisonArgs {
     #[arg(long, value_parser = by_name::<Strategy>)]
     pub strategy: Option<Strategy>,
 
-    /// Fail on a rule, or on all `warnings`.
+    /// Fail on a rule, on all `warnings`, or on what the branch has `accepted`.
     ///
-    /// `protoward explain` lists the rules. Can be repeated.
+    /// `protoward explain` lists the rules. With `accepted`, only the files that the target branch
+    /// has in .protoward/ count. Can be repeated.
     #[arg(long, value_name = "RULE", value_parser = Denial::parse)]
     pub deny: Vec<Denial>,
 
@@ -530,6 +531,8 @@ pub enum InspectFormat {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Denial {
     Warnings,
+    /// The breaks that the branch itself accepts.
+    Accepted,
     Rule(&'static Rule),
 }
 
@@ -537,6 +540,9 @@ impl Denial {
     fn parse(name: &str) -> Result<Self, String> {
         if name.eq_ignore_ascii_case("warnings") {
             return Ok(Self::Warnings);
+        }
+        if name.eq_ignore_ascii_case("accepted") {
+            return Ok(Self::Accepted);
         }
         Rule::named(name).map(Self::Rule)
     }

@@ -9,7 +9,6 @@ use super::args::{AuditArgs, CheckArgs, OutputArgs, ReportFile, repository};
 use super::run::{self, Purpose, Run};
 use super::terminal::{Stream, print_details};
 use super::{edit, files};
-use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, Outcome, Profile, Report, Verdict};
 use crate::output::{self, Destination, Format};
 
@@ -25,47 +24,18 @@ pub fn check(args: &CheckArgs) -> anyhow::Result<Verdict> {
     finish(args, run)
 }
 
-/// With `--fix`, edits the schemas, and then removes obsolete `[[allow]]` entries from the
-/// settings. After each step that has changed a file, the check runs again. Returns the last run.
-pub fn fix(args: &CheckArgs, mut run: Run) -> anyhow::Result<Run> {
-    if !args.fix {
-        return Ok(run);
-    }
-
-    // Schemas come first. A fix can turn one finding into another, and an entry that is unused now
-    // may accept that new finding.
-    if edit::fix_schemas(&run.report)? {
-        run = run::check(args, Purpose::Edit)?;
-    }
-
-    // An entry that is unused here may still be needed: by schemas that the arguments leave out, or
-    // by other repositories that share the file named with `--config`.
-    if !args.proposed.is_empty() || args.comparison.config.is_some() {
-        return Ok(run);
-    }
-
-    let mut obsolete = Vec::new();
-    for unused in &run.unused {
-        if unused.is_obsolete {
-            obsolete.push(&unused.entry);
-        }
-    }
-    if let [settings_path] = run.settings.as_slice()
-        && !obsolete.is_empty()
-        && edit::remove_entries(settings_path, &obsolete)?
-    {
-        run = run::check(args, Purpose::Edit)?;
+/// With `--fix`, edits the schemas and, if that has changed a file, checks again. Returns the last
+/// run.
+pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
+    if args.fix && edit::fix_schemas(&run.report)? {
+        return run::check(args, Purpose::Edit);
     }
     Ok(run)
 }
 
 /// Writes the reports of the last run of a check, and returns its verdict.
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
-    let mut report = run.report;
-    for unused in &run.unused {
-        report.notices.push(unused_notice(&unused.entry));
-    }
-
+    let report = run.report;
     let wants_broker_report = args.report.iter().any(|file| file.format == Format::Broker);
     if wants_broker_report && !report.outcomes.iter().all(is_about_topic) {
         bail!(
@@ -95,20 +65,6 @@ fn is_about_topic(outcome: &Outcome) -> bool {
     // Only a comparison of whole files records their size.
     let compares_whole_files = outcome.size.is_some();
     outcome.profile == Profile::Pulsar && !compares_whole_files
-}
-
-/// Tells the user about an entry in the settings that matches no finding.
-fn unused_notice(entry: &AcceptedBreak) -> String {
-    let position = match &entry.location {
-        Some(location) => format!("{}:{}: ", location.file, location.line),
-        None => String::new(),
-    };
-    let rule = entry.rule.map_or("break", |rule| rule.id);
-    let element = &entry.element;
-    format!(
-        "{position}the accepted {rule} at `{element}` does not occur; correct the entry, or remove \
-         it once no version from before the change is compared: it could hide a later break"
-    )
 }
 
 /// Runs `protoward audit`.

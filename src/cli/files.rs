@@ -80,6 +80,9 @@ pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
 }
 
 fn try_to_create(path: &Path, text: &[u8]) -> io::Result<()> {
+    if let Some(directory) = path.parent() {
+        fs::create_dir_all(directory)?;
+    }
     let file = write_temporary_file(path, text)?;
     file.persist_noclobber(path)?;
     Ok(())

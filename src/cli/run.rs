@@ -10,10 +10,10 @@ use itertools::Itertools;
 use super::args::{AuditArgs, CheckArgs, ComparisonArgs, Denial};
 use super::projects::{self, Project};
 use crate::check::{self, Subject};
-use crate::model::{Broker, InputError, Level, Report};
+use crate::model::{Broker, ErrorKind, InputError, Level, Report, Unseen, UnseenPart};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
-use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
+use crate::settings::{self, FILE_NAME, Selection, Settings};
 use crate::source::rules::settings_changed;
 use crate::source::{
     self, Branch, BranchChanges, BranchSearch, Inputs, Locator, SettingsFile, Source,
@@ -26,10 +26,8 @@ const MIN_PARALLEL_SUBJECTS: usize = 2;
 #[derive(Default)]
 pub struct Run {
     pub report: Report,
-    /// The valid settings files of the checked paths or, for paths without one, where it belongs.
-    pub settings: Vec<PathBuf>,
-    /// The `[[allow]]` entries in the settings file that match no finding.
-    pub unused: Vec<UnusedEntry>,
+    /// For each project that was checked, where its decisions belong.
+    pub decision_folders: Vec<PathBuf>,
 }
 
 impl Run {
@@ -58,8 +56,7 @@ impl FromIterator<Self> for Run {
         let mut reports = Vec::new();
         for run in runs {
             reports.push(run.report);
-            joined.settings.extend(run.settings);
-            joined.unused.extend(run.unused);
+            joined.decision_folders.extend(run.decision_folders);
         }
         joined.report = reports.into_iter().collect();
         joined
@@ -130,8 +127,20 @@ fn check_projects(
         let check = |selection: &Selection, file: Option<&SettingsFile>| {
             check_selection(args, purpose, selection, file, &mut reported)
         };
-        let path = project.settings.as_deref();
-        runs.push(with_settings(path, command_line, template.clone(), check)?);
+        let template = with_decisions(
+            template,
+            &project.decisions,
+            &args.comparison,
+            &command_line,
+        );
+        let mut run = match template {
+            Ok(template) => {
+                with_settings(project.settings.as_deref(), command_line, template, check)?
+            }
+            Err(error) => Run::failed(error),
+        };
+        run.decision_folders.push(project.decisions);
+        runs.push(run);
     }
     Ok(runs.into_iter().collect())
 }
@@ -182,28 +191,44 @@ fn check_selection(
     let mut report = run_all(&subjects, check_subject, args.output.verbosity());
     report.errors.extend(branch_error);
 
-    Ok(Run {
-        unused: selection.unused_entries(&report),
-        settings: vec![settings_path(settings_file, selection)],
-        report,
-    })
+    Ok(Run::from(report))
 }
 
-/// Returns the path of the settings file. Without one, returns where a check of the same arguments
-/// would find a new one: at the top of their repository, or else in the working directory.
-fn settings_path(file: Option<&SettingsFile>, selection: &Selection) -> PathBuf {
-    if let Some(file) = file {
-        return file.path.clone();
+/// Returns the `template` with the decisions in a `folder`, as far as the options let them count.
+fn with_decisions(
+    template: &Subject,
+    folder: &Path,
+    args: &ComparisonArgs,
+    command_line: &Settings,
+) -> Result<Subject, InputError> {
+    let mut subject = template.clone();
+    let on_disk = Source::Path(folder.to_owned());
+    if args.no_config {
+        return Ok(subject);
+    }
+    if !args.deny.contains(&Denial::Accepted) {
+        subject.inputs.decisions = Some(on_disk);
+        return Ok(subject);
     }
 
-    let checked = selection
-        .command_line
-        .proposed
-        .iter()
-        .filter_map(source::place_of);
-    let mut places = checked.chain([PathBuf::from(".")]);
-    let top = places.find_map(|place| source::repository_top(&place));
-    source::relative_to_here(&top.unwrap_or_default().join(FILE_NAME))
+    // The branch may also have edited the files that the target has, so they are read from there.
+    let inputs = Inputs {
+        proposed: command_line.proposed.clone(),
+        against: command_line.against.clone(),
+        ..template.inputs.clone()
+    };
+    match Branch::find(&inputs, None)? {
+        BranchSearch::Found(branch) => subject.inputs.decisions = Some(branch.on_target(&on_disk)),
+        BranchSearch::Hidden(Unseen { why, .. }) if folder.exists() => {
+            let what = UnseenPart::Decisions;
+            let unseen = Unseen { what, why };
+            let message = format!("`accepted` is denied, but {}", unseen.message());
+            let error = InputError::new(ErrorKind::NoRevision, &folder.into(), message);
+            return Err(error.help(unseen.help()));
+        }
+        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
+    }
+    Ok(subject)
 }
 
 /// Fails unless all proposed schemas are on disk.
@@ -308,14 +333,33 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
 
     // No report may overwrite an input, even if the run ends before it reads that input.
     let input_paths = named_files(&command_line);
-    let mut run = match projects::default_settings(&args.comparison, &template.inputs) {
-        Ok(path) => with_settings(path.as_deref(), command_line, template, |selection, _| {
-            audit_selection(args, selection)
-        })?,
+    let mut run = match project_of_audit(args, &template) {
+        Ok((path, template)) => {
+            with_settings(path.as_deref(), command_line, template, |selection, _| {
+                audit_selection(args, selection)
+            })?
+        }
         Err(error) => Run::failed(error),
     };
     run.report.files.extend(input_paths);
     Ok(run)
+}
+
+/// Returns the settings of an audit, which are those of the working directory, and the `template`
+/// with its decisions.
+fn project_of_audit(
+    args: &AuditArgs,
+    template: &Subject,
+) -> Result<(Option<PathBuf>, Subject), InputError> {
+    let project = Project::here(&args.comparison, &template.inputs)?;
+    let no_arguments = Settings::default();
+    let template = with_decisions(
+        template,
+        &project.decisions,
+        &args.comparison,
+        &no_arguments,
+    )?;
+    Ok((project.settings, template))
 }
 
 /// Audits the histories on the command line, with these settings.

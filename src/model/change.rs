@@ -10,7 +10,7 @@ use itertools::Itertools;
 use super::old_new::OldNew;
 use crate::wording;
 
-/// How a value that one version lacks is written in settings and tables.
+/// How a value that one version lacks is written in tables.
 const ABSENT: &str = "absent";
 
 /// A property of a declaration that has another value now.

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::acceptance::{Acceptance, Footprint};
 use super::broker::{BrokerFacts, Component, Fingerprint};
 use super::change::Change;
 use super::fix::Fix;
@@ -34,9 +35,8 @@ pub struct Finding {
     /// What differs from the newest existing version that it affects, with the most important
     /// change first. There are none if a schema is refused as a whole, or could not be compared.
     pub changes: Vec<Change>,
-    /// What `details` in `protoward.toml` refers to: the changes of its errors and warnings that
-    /// are not the first one of an occurrence.
-    pub(crate) details: Vec<String>,
+    /// What it takes to accept exactly this finding. Empty if it is only information.
+    pub(crate) footprint: Footprint,
     /// An edit of the proposed file that helps. There is none in an audit, or for something that is
     /// accepted as it is.
     pub fix: Option<Box<Fix>>,
@@ -58,10 +58,10 @@ impl Finding {
         self.level == Level::Error && self.accepted().is_none()
     }
 
-    /// Returns the reason why it is accepted, or `None` if it is not.
-    pub fn accepted(&self) -> Option<&str> {
+    /// Returns why it is accepted, or `None` if it is not.
+    pub fn accepted(&self) -> Option<&Acceptance> {
         match &self.status {
-            Status::Accepted(reason) => Some(reason),
+            Status::Accepted(acceptance) => Some(acceptance),
             Status::Open | Status::Undecided => None,
         }
     }
@@ -91,7 +91,7 @@ pub enum Status {
     /// It is an error because something could not be compared.
     Undecided,
     /// It does not count, for this reason.
-    Accepted(String),
+    Accepted(Acceptance),
 }
 
 /// A finding in words. All texts are lowercase, without a period, and may contain any character of
@@ -188,8 +188,7 @@ pub struct Occurrence {
     pub direction: Option<Direction>,
     /// The position in the existing schema, if it is known.
     pub location: Option<Location>,
-    /// What differs from the existing version. `from` and `to` in `protoward.toml` refer to the
-    /// first change.
+    /// What differs from the existing version.
     pub changes: Vec<Change>,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,

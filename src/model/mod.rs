@@ -16,6 +16,7 @@ mod change;
 mod impact;
 mod claim;
 mod fix;
+mod acceptance;
 mod finding;
 mod stated;
 mod verdict;
@@ -24,6 +25,7 @@ mod matrix;
 mod admission;
 mod report;
 
+pub use acceptance::{Acceptance, AcceptedBreak, AcceptedChange, Decision, Exception, Footprint};
 pub use admission::{Admission, Rejection};
 pub use broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,

@@ -25,6 +25,8 @@ pub enum UnseenPart {
     EarlierVersions,
     /// The commit that the branch builds on, which shows whether it edits the settings.
     Settings,
+    /// The same commit, which shows which accepted breaks are new.
+    Decisions,
     /// This many unchanged files, which may use the changed ones.
     Files(usize),
 }
@@ -57,6 +59,7 @@ impl Unseen {
             UnseenPart::Settings => {
                 format!("{clone} cannot show whether the branch edits the settings")
             }
+            UnseenPart::Decisions => format!("{clone} cannot show which accepted breaks are new"),
             UnseenPart::Files(count) => {
                 format!("{clone} lacks {count} of the files that may use the changed ones")
             }

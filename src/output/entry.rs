@@ -105,8 +105,8 @@ impl<'a> Entry<'a> {
     }
 
     /// Returns the reason for which the finding is accepted, or `None` if it is not.
-    pub(super) fn accepted_reason(&self) -> Option<&'a str> {
-        self.finding()?.accepted()
+    pub(super) fn accepted_reason(&self) -> Option<String> {
+        self.finding()?.accepted().map(ToString::to_string)
     }
 
     /// Returns the id of the rule, the kind of error as JSON names it, or `note`.
@@ -467,7 +467,7 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
         details.push(Detail::new("difference", difference));
     }
     if let Some(reason) = finding.accepted() {
-        details.push(Detail::new("accepted", reason));
+        details.push(Detail::new("accepted", reason.to_string()));
     }
     details.extend(impact::describe(finding, outcome.profile));
 

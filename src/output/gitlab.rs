@@ -22,7 +22,7 @@ fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
 
     let message = escape(entry.message);
     let description = match entry.accepted_reason() {
-        Some(reason) => format!("{message} (accepted: {})", escape(reason)),
+        Some(reason) => format!("{message} (accepted: {})", escape(&reason)),
         None => message.into_owned(),
     };
     let (first_line, last_line) = match entry.annotated_range() {

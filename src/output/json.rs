@@ -4,6 +4,8 @@
 //! converts a part of the report, and is named for the object that it makes. Its keys are written
 //! in the order in which the function lists them.
 
+use std::path::Path;
+
 use serde::Serialize;
 
 use super::document::{self, array, object};
@@ -119,7 +121,8 @@ fn finding(finding: &Finding) -> impl Serialize {
         message: &finding.description.message,
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
-        allowed: finding.accepted(),
+        allowed: finding.accepted().map(|accepted| accepted.reason.as_str()),
+        accepted_in: finding.accepted().and_then(|accepted| accepted.file.as_deref()).map(Path::to_string_lossy),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),

@@ -167,7 +167,7 @@ impl<'a> TestSuite<'a> {
         out.line(format!("    <testcase {attributes}>"));
 
         if let Some(reason) = entry.accepted_reason() {
-            let reason = escape_xml(reason);
+            let reason = escape_xml(&reason);
             out.line(format!(r#"      <{status} message="accepted: {reason}"/>"#));
         } else {
             let message = escape_xml(entry.message);

@@ -106,7 +106,7 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
         "relatedLocations": existing_location(finding, paths).as_slice(),
     });
     if let Some(reason) = finding.accepted() {
-        result["suppressions"] = json!([suppression(reason)]);
+        result["suppressions"] = json!([suppression(&reason.to_string())]);
     }
     if let Some(fix) = &finding.fix
         && range.is_some()

@@ -8,8 +8,7 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
-use super::layer::{Allow, NonBlank, RuleName, SUBJECT_KEYS, Settings};
-use crate::check::AcceptedBreak;
+use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
 
@@ -43,6 +42,7 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     let mut top = file.deserialize()?;
     file.check_top(&top)?;
     file.check_subjects(&top)?;
+    file.check_exceptions(&top)?;
 
     file.make_independent(&mut top);
     for subject in &mut top.subject {
@@ -127,8 +127,21 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Makes a layer independent of this file: its paths then start at the working directory, and
-    /// its `[[allow]]` entries move to `accepted`, with their lines.
+    /// Fails at the first `[[allow]]` entry that would accept a rule everywhere, or everything.
+    fn check_exceptions(&self, top: &Settings) -> Result<(), InputError> {
+        let layers = std::iter::once(top).chain(top.subjects());
+        for entry in layers.flat_map(|layer| &layer.allow) {
+            let allow = entry.get_ref();
+            if allow.element.is_empty() && allow.path.is_empty() && allow.property.is_empty() {
+                let message = "this entry needs an `element`, a `path` or a `property`";
+                let error = self.error(Some(entry.span()), message);
+                return Err(error.help("to lower a rule everywhere, use `[rules]`"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes a layer independent of this file: its paths then start at the working directory.
     fn make_independent(&self, layer: &mut Settings) {
         for source in layer.proposed.iter_mut().chain(&mut layer.against) {
             *source = source.under(self.directory);
@@ -137,24 +150,6 @@ impl SettingsText<'_> {
             for path in import_directories {
                 *path = self.directory.join(&*path);
             }
-        }
-
-        let entries = layer.allow.drain(..);
-        layer.accepted = entries.map(|entry| self.accepted_break(entry)).collect();
-    }
-
-    /// Converts an `[[allow]]` entry of this file.
-    fn accepted_break(&self, entry: Spanned<Allow>) -> AcceptedBreak {
-        let location = self.location(entry.span());
-        let entry = entry.into_inner();
-        AcceptedBreak {
-            rule: entry.rule.map(|RuleName(rule)| rule),
-            element: entry.element.0,
-            from: entry.from,
-            to: entry.to,
-            details: entry.details,
-            reason: entry.reason.0,
-            location: Some(location),
         }
     }
 

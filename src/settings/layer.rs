@@ -10,8 +10,7 @@ use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
-use crate::check::AcceptedBreak;
-use crate::model::{Checker, Level, Levels, Operation, Profile, Rule, Strategy};
+use crate::model::{Checker, Exception, Level, Levels, Operation, Profile, Rule, Strategy};
 use crate::source::Source;
 use crate::source::rules::settings_changed;
 use crate::wording;
@@ -49,12 +48,9 @@ pub struct Settings {
     pub checker: Option<Checker>,
     /// Whether Pulsar's broker registers new schemas.
     pub auto_update: Option<bool>,
-    /// Accepted breaks. Reports still show them, but they do not fail the check.
+    /// Standing exceptions. Reports still show their findings, but these do not fail the check.
     #[cfg_attr(test, schemars(with = "Vec<Allow>"))]
     pub allow: Vec<Spanned<Allow>>,
-    /// The entries of `allow` with their positions. Reading the file moves them here.
-    #[serde(skip)]
-    pub accepted: Vec<AcceptedBreak>,
 
     /// Schemas with a history and settings of their own. If there are any, only they are checked.
     #[cfg_attr(test, schemars(with = "Vec<Settings>"))]
@@ -79,7 +75,7 @@ pub struct Settings {
 /// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
-/// An accepted break.
+/// A standing exception. It needs at least one of `element`, `path` and `property`, and all that it has must match.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
@@ -87,15 +83,32 @@ pub struct Allow {
     /// The rule. Without it, all rules are accepted.
     pub rule: Option<RuleName>,
     /// The full name of what changed. `*` matches any text.
-    pub element: NonBlank,
-    /// Accepts only a change from this value, such as `int32`.
-    pub from: Option<String>,
-    /// Accepts only a change to this value.
-    pub to: Option<String>,
-    /// Accepts only a change with these details, such as the differences inside a replaced type. `protoward accept` writes them.
-    pub details: Option<Vec<String>>,
-    /// Why the break is accepted.
+    #[serde(default, deserialize_with = "one_or_many")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub element: Vec<String>,
+    /// Its file, or a directory above that. `*` matches any text.
+    #[serde(default, deserialize_with = "one_or_many")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub path: Vec<String>,
+    /// The property of all its changes, such as `go_package` or `(acme.label)`. `*` matches any text.
+    #[serde(default, deserialize_with = "one_or_many")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub property: Vec<String>,
+    /// Why such breaks are fine.
     pub reason: NonBlank,
+}
+
+impl Allow {
+    /// Returns what a check needs of it.
+    pub fn to_exception(&self) -> Exception {
+        Exception {
+            rule: self.rule.map(|RuleName(rule)| rule),
+            elements: self.element.clone(),
+            paths: self.path.clone(),
+            properties: self.property.clone(),
+            reason: self.reason.0.clone(),
+        }
+    }
 }
 
 /// A string with more than white space in it.
@@ -184,7 +197,7 @@ fn rule_levels<'de, D: Deserializer<'de>>(
         if rule.levels == Levels::Undecided && level != Level::Error {
             return Err(de::Error::custom(format!(
                 "{} cannot be lowered, because it means that something was not compared; \
-                 accept its findings with `[[allow]]`",
+                 accept its findings with `protoward accept`, or with `[[allow]]`",
                 rule.id
             )));
         }

@@ -6,14 +6,12 @@
 
 mod layer;
 mod file;
-mod edit;
 mod subjects;
 mod buf_rules;
 mod buf;
 
 pub use buf::Translation;
 pub use buf_rules::BufRule;
-pub use edit::{with_entries, without_entries};
 pub use file::{FILE_NAME, NEW_FILE, parse};
 pub use layer::{NonBlank, Settings, by_name};
-pub use subjects::{Selection, UnusedEntry};
+pub use subjects::Selection;

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::layer::{NonBlank, Settings};
-use crate::check::{AcceptedBreak, Subject};
-use crate::model::{Broker, Level, Operation, Outcome, Profile, Report, Rule, Status, Strategy};
+use crate::check::Subject;
+use crate::model::{Broker, Exception, Level, Operation, Profile, Rule, Strategy};
 use crate::source::{
     Inputs, Source, absolute_path, is_schema, path_below, place_of, repository_top,
 };
@@ -30,14 +30,6 @@ pub struct Selection {
     /// What every subject starts from: the arguments that have no key in the settings file. Its
     /// `broker` is only set by `--format broker`.
     pub template: Subject,
-}
-
-/// An `[[allow]]` entry that matches no finding.
-#[derive(Clone, Debug)]
-pub struct UnusedEntry {
-    pub entry: AcceptedBreak,
-    /// Whether it is certain that no check needs the entry.
-    pub is_obsolete: bool,
 }
 
 /// What the positional arguments of `check` ask for.
@@ -153,56 +145,6 @@ impl Selection {
     /// Whether every subject in the file is checked, and nothing else.
     pub fn selects_all_subjects(&self) -> bool {
         self.command_line.proposed.is_empty()
-    }
-
-    /// Returns the `[[allow]]` entries that match no finding of a report. Entries with a pattern
-    /// are never unused, because they are meant for later breaks, too.
-    ///
-    /// Returns nothing if the run failed, or if the command line overrides the settings file. In
-    /// such a run, even an entry that is still needed may match no finding.
-    pub fn unused_entries(&self, report: &Report) -> Vec<UnusedEntry> {
-        if self.command_line_overrides_file() || !report.errors.is_empty() {
-            return Vec::new();
-        }
-
-        let mut unused = Vec::new();
-        for subject in self.configured_subjects() {
-            let outcomes: Vec<&Outcome> = report
-                .outcomes
-                .iter()
-                .filter(|outcome| outcome.name.as_deref() == name_of(subject))
-                .collect();
-            let was_checked = !outcomes.is_empty();
-            if was_checked && !self.selects_part_of(subject) {
-                unused.extend(unused_entries_of(subject, &outcomes));
-            }
-        }
-
-        // The entries at the top of the file apply to all subjects, so any of them may need one.
-        if self.selects_all_subjects() {
-            let outcomes: Vec<&Outcome> = report.outcomes.iter().collect();
-            unused.extend(unused_entries_of(&self.top_level, &outcomes));
-        }
-        unused
-    }
-
-    /// Whether the command line can lead to other findings than the settings in the file alone.
-    fn command_line_overrides_file(&self) -> bool {
-        let options = &self.command_line;
-        let changes_question = options.profile.is_some()
-            || options.strategy.is_some()
-            || options.operation.is_some()
-            || options.checker.is_some();
-        let changes_scope = !options.rules.is_empty()
-            || options.exclude.is_some()
-            || options.proto_path.is_some()
-            || !options.root.is_empty();
-        let changes_versions = !options.against.is_empty()
-            || options
-                .proposed
-                .iter()
-                .any(|source| source.path().is_none());
-        changes_question || changes_scope || changes_versions
     }
 
     /// Returns the `[[subject]]` tables of the file.
@@ -325,14 +267,6 @@ impl Selection {
         // A root message may be in another file, and only commits have a version of each path.
         let needs_root = !subject.root.is_empty() && self.command_line.root.is_empty();
         !needs_root && (!against.is_empty() || Source::are_bare_revisions(&subject.against))
-    }
-
-    /// Whether an argument asks for only a part of a subject.
-    fn selects_part_of(&self, subject: &Settings) -> bool {
-        self.command_line.proposed.iter().any(|argument| {
-            self.top_level.subject_named(argument).is_none()
-                && self.selected_by_path(subject, argument) == Some(Selected::Part)
-        })
     }
 
     /// Whether `source` is one of the schemas that a subject proposes. A subject without `proposed`
@@ -492,7 +426,7 @@ impl SubjectLayers<'_> {
             profile,
             levels: self.levels(),
             broker,
-            accepted: [&self.subject.accepted[..], &self.top_level.accepted].concat(),
+            exceptions: self.exceptions(),
             ..*self.template
         })
     }
@@ -627,6 +561,14 @@ impl SubjectLayers<'_> {
         levels
     }
 
+    /// Returns the `[[allow]]` entries of the subject, and then those at the top of the file.
+    fn exceptions(&self) -> Vec<Exception> {
+        let entries = self.subject.allow.iter().chain(&self.top_level.allow);
+        entries
+            .map(|entry| entry.get_ref().to_exception())
+            .collect()
+    }
+
     /// Returns the value of a key from the first layer that sets it.
     fn first_set<T>(&self, key: impl Fn(&Settings) -> Option<T>) -> Option<T> {
         let layers = [self.command_line, self.subject, self.top_level];
@@ -645,35 +587,6 @@ fn asks_broker(layer: &Settings) -> bool {
 
 fn name_of(subject: &Settings) -> Option<&str> {
     subject.name.as_ref().map(|NonBlank(name)| name.as_str())
-}
-
-/// Returns the `[[allow]]` entries of a layer that match no finding in the outcomes to which the
-/// layer applies.
-fn unused_entries_of(layer: &Settings, outcomes: &[&Outcome]) -> Vec<UnusedEntry> {
-    // An entry may be about something that could not be compared.
-    if !outcomes.iter().all(|outcome| is_fully_compared(outcome)) {
-        return Vec::new();
-    }
-
-    let mut unused = Vec::new();
-    for entry in &layer.accepted {
-        if entry.is_unused(outcomes) {
-            unused.push(UnusedEntry {
-                entry: entry.clone(),
-                is_obsolete: entry.is_obsolete(outcomes),
-            });
-        }
-    }
-    unused
-}
-
-/// Whether versions were compared, without any error and without leaving anything undecided.
-fn is_fully_compared(outcome: &Outcome) -> bool {
-    let is_decided = outcome
-        .findings
-        .iter()
-        .all(|finding| finding.status != Status::Undecided);
-    is_decided && outcome.errors.is_empty() && !outcome.comparisons.is_empty()
 }
 
 /// Whether a source is a plain path that is known not to exist.

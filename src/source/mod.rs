@@ -36,14 +36,17 @@ mod plan;
 mod load;
 mod branch;
 
-pub use branch::{Branch, BranchSearch, ForkPoints, SettingsFile, VersionedDeclaration, place_of};
+pub use branch::{
+    Branch, BranchSearch, ForkPoints, SettingsFile, VersionedDeclaration, head_commit, place_of,
+};
 pub use history::{BranchChanges, Content, History, Input};
 pub use http::Registries;
 pub use load::{Extent, Loaded, load, load_all, load_history};
+pub use read::decision::text as decision_text;
 pub use registry::expand;
 pub use request::{InputType, Inputs, Locator, Source};
 pub use system::{
     Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
-    relative_to_here, repository_top,
+    path_from_directory, relative_to_here, repository_top,
 };
 pub use tree::refuse_escaping_links;

@@ -1,109 +1,255 @@
 //! Whether a group of claims counts, or is accepted.
 
-use std::collections::BTreeSet;
+use std::cell::OnceCell;
+use std::path::Path;
 
-use foldhash::HashSet;
+use foldhash::HashMap;
+use itertools::Itertools;
 
-use super::super::accept::{self, AcceptedBreak};
 use super::super::merge::{ClaimGroup, JudgedClaim};
-use super::super::subject::Subject;
-use crate::model::{Change, Level, Occurrence, Property, Status};
+use super::super::timeline::Timeline;
+use super::locate;
+use crate::model::{
+    Acceptance, AcceptedBreak, Decision, Exception, Footprint, Level, Location, OldNew, Origin,
+    Rule, Status,
+};
 use crate::protobuf::Usage;
+use crate::source::rules::settings_changed;
+use crate::source::{Source, path_from_directory, repository_top};
+use crate::wording;
 
 /// Why changes in some directories do not count.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
 
-/// A group of claims, and the entries of the settings that are about its rule and element.
-pub struct Acceptance<'a> {
-    group: &'a ClaimGroup<'a>,
-    entries: Vec<&'a AcceptedBreak>,
-    /// The changes that the rule, `from` and `to` describe. All others are details.
-    leading_changes: HashSet<&'a Change>,
+/// Finds the decisions and exceptions that accept the findings of a timeline.
+pub struct Acceptor<'a> {
+    timeline: &'a Timeline<'a>,
+    /// For each existing version that was asked about, the accepted breaks by their elements.
+    breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
 
-impl<'a> Acceptance<'a> {
-    /// Looks up the entries for a group.
-    pub fn new(subject: &'a Subject, group: &'a ClaimGroup<'a>) -> Self {
-        let main = group.main().claim;
-        let entries = subject
-            .accepted
-            .iter()
-            .filter(|entry| entry.is_about(main.rule, &main.element))
-            .collect();
-        let leading_changes = group
-            .shown_claims()
-            .filter_map(|judged| judged.claim.changes.first())
-            .filter(|change| is_implied_by_rule(&change.property))
-            .collect();
+type BreaksByElement<'a> = HashMap<&'a str, Vec<(&'a Decision, &'a AcceptedBreak)>>;
+
+/// What the team has said about a group of claims.
+pub struct Ruling<'g> {
+    pub status: Status,
+    /// If a decision accepts the main claim but not all others, the first of those.
+    pub unaccepted: Option<JudgedClaim<'g>>,
+}
+
+impl<'a> Acceptor<'a> {
+    pub fn new(timeline: &'a Timeline<'a>) -> Self {
         Self {
-            group,
-            entries,
-            leading_changes,
+            timeline,
+            breaks: HashMap::default(),
         }
     }
 
-    /// Returns the details of all errors and warnings, sorted and each once.
-    pub fn details(&self) -> Vec<String> {
-        let details: BTreeSet<String> = self
-            .group
-            .errors_and_warnings()
-            .flat_map(|judged| self.details_of(judged))
-            .collect();
-        details.into_iter().collect()
+    /// Returns what it takes to accept exactly the claims of a group, which is at `location`.
+    pub fn footprint(&self, group: &ClaimGroup<'_>, location: Option<&Location>) -> Footprint {
+        if group.level() < Level::Warning {
+            return Footprint::default();
+        }
+
+        let main = group.main();
+        let claims = std::iter::once(main).chain(group.errors_and_warnings());
+        let changes = claims
+            .flat_map(|judged| &judged.claim.changes)
+            .unique_by(|change| (&change.property, &change.values.new));
+
+        let old_location = locate::in_existing(self.timeline, main);
+        let files = OldNew {
+            old: self.source_file(main.pair.existing, old_location.as_ref()),
+            new: self.source_file(Some(main.pair.proposed), location),
+        };
+        Footprint {
+            changes: changes.cloned().collect(),
+            files,
+        }
     }
 
-    /// Decides whether the finding with these occurrences and details counts.
-    pub fn status(
-        &self,
-        occurrences: &[Occurrence],
-        details: &[String],
-        usage: Option<&Usage>,
-    ) -> Status {
-        if self.group.level() < Level::Warning {
-            return Status::Open;
-        }
-        if let Some(reason) = accept::reason(&self.entries, occurrences, details) {
-            return Status::Accepted(reason.to_owned());
-        }
-        if usage.is_some_and(|usage| usage.is_only_for_tests) {
-            return Status::Accepted(ONLY_FOR_TESTS.to_owned());
-        }
-        if self.group.main().claim.is_undecided {
-            return Status::Undecided;
-        }
-        Status::Open
-    }
-
-    /// Returns a claim whose details no entry has, if an entry has those of the main claim.
-    pub fn unaccepted_claim(&self) -> Option<JudgedClaim<'a>> {
-        if !self.accepts_details_of(self.group.main()) {
+    /// Returns the file of a position in a version, unless it is only a name in a descriptor.
+    fn source_file(&self, index: Option<usize>, location: Option<&Location>) -> Option<Origin> {
+        let input = &self.timeline.history.versions[index?];
+        let is_descriptor = match input.files() {
+            Some(files) => !files.has_sources() && !files.pool().files.is_empty(),
+            None => input.stored().is_some(),
+        };
+        if is_descriptor {
             return None;
         }
-        self.group
-            .errors_and_warnings()
-            .find(|judged| !self.accepts_details_of(*judged))
+        Some(location?.file.clone())
     }
 
-    fn accepts_details_of(&self, judged: JudgedClaim<'_>) -> bool {
-        self.entries
-            .iter()
-            .any(|entry| entry.has_details(&self.details_of(judged)))
+    /// Decides whether the finding for a group counts.
+    pub fn rule_on<'g>(
+        &mut self,
+        group: &ClaimGroup<'g>,
+        footprint: &Footprint,
+        location: Option<&Location>,
+        usage: Option<&Usage>,
+    ) -> Ruling<'g> {
+        let main = group.main();
+        let mut ruling = Ruling {
+            status: Status::Open,
+            unaccepted: None,
+        };
+        if group.level() < Level::Warning || !can_be_accepted(main.claim.rule) {
+            return ruling;
+        }
+        if main.claim.is_undecided {
+            ruling.status = Status::Undecided;
+        }
+
+        // Each version may need a decision of its own. The reason is that for the newest one.
+        if let Some(decision) = self.decision_for(main, group, footprint) {
+            let mut claims = group.errors_and_warnings();
+            ruling.unaccepted =
+                claims.find(|judged| self.decision_for(*judged, group, footprint).is_none());
+            if ruling.unaccepted.is_none() {
+                return Ruling::accepted(&decision.reason, Some(&decision.file));
+            }
+        }
+        if let Some(exception) = self.exception_for(group, footprint, location) {
+            return Ruling::accepted(&exception.reason, None);
+        }
+        if usage.is_some_and(|usage| usage.is_only_for_tests) {
+            return Ruling::accepted(ONLY_FOR_TESTS, None);
+        }
+        ruling
     }
 
-    fn details_of(&self, judged: JudgedClaim<'_>) -> Vec<String> {
-        let changes = judged.claim.changes.iter();
-        changes
-            .filter(|change| !self.leading_changes.contains(change))
-            .map(Change::to_string)
-            .collect()
+    /// Returns the decision that accepts one of the claims of a group.
+    fn decision_for(
+        &mut self,
+        judged: JudgedClaim<'_>,
+        group: &ClaimGroup<'_>,
+        footprint: &Footprint,
+    ) -> Option<&'a Decision> {
+        let existing = judged.pair.existing;
+        let history = self.timeline.history;
+        let breaks = self.breaks.entry(existing).or_insert_with(|| {
+            let mut by_element = BreaksByElement::default();
+            for decision in history.decisions.since(existing) {
+                for accepted in &decision.breaks {
+                    let known = by_element.entry(&accepted.element).or_default();
+                    known.push((decision, accepted));
+                }
+            }
+            by_element
+        });
+
+        for (decision, accepted) in breaks.get(&*group.main().claim.element)? {
+            let has_rule = group
+                .claims()
+                .any(|other| other.claim.rule == accepted.rule);
+            let mut changes = judged.claim.changes.iter();
+            let has_changes =
+                changes.all(|change| accepted.changes.iter().any(|known| known.covers(change)));
+            if has_rule && has_changes && is_same_copy(decision, accepted, footprint) {
+                return Some(decision);
+            }
+        }
+        None
+    }
+
+    /// Returns the first exception whose conditions a group meets.
+    fn exception_for(
+        &self,
+        group: &ClaimGroup<'_>,
+        footprint: &Footprint,
+        location: Option<&Location>,
+    ) -> Option<&'a Exception> {
+        let main = group.main().claim;
+        let file = location.map(|location| &location.file);
+        let paths = OnceCell::new();
+
+        self.timeline.subject.exceptions.iter().find(|exception| {
+            let has_path = |pattern: &String| {
+                let file = file.or(footprint.files.old.as_ref());
+                let paths = paths.get_or_init(|| self.paths_of(file));
+                paths
+                    .iter()
+                    .any(|path| wording::matches_path(pattern, path))
+            };
+            exception.rule.is_none_or(|rule| rule == main.rule)
+                && meets(&exception.elements, |pattern| {
+                    wording::matches(pattern, &main.element)
+                })
+                && has_only_properties(group, &exception.properties)
+                && meets(&exception.paths, has_path)
+        })
+    }
+
+    /// Returns the paths by which the settings can name a file: from their own directory, or else
+    /// from the top of its repository, and from each checked directory.
+    fn paths_of(&self, file: Option<&Origin>) -> Vec<String> {
+        let Some(file) = file else {
+            return Vec::new();
+        };
+        let inputs = &self.timeline.subject.inputs;
+        let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
+
+        let mut paths = Vec::from_iter(path_from_directory(&inputs.base, file).or_else(from_top));
+        for directory in inputs.proposed.iter().filter_map(Source::path) {
+            paths.extend(path_from_directory(directory, file));
+        }
+        paths
     }
 }
 
-/// Whether a rule with two values can only mean this property. The same values may be those of
-/// another option, or of the response instead of the request.
-fn is_implied_by_rule(property: &Property) -> bool {
-    !matches!(
-        property,
-        Property::Option(_) | Property::Request | Property::Response
-    )
+impl Ruling<'_> {
+    fn accepted(reason: &str, file: Option<&Path>) -> Self {
+        let acceptance = Acceptance {
+            reason: reason.to_owned(),
+            file: file.map(Path::to_owned),
+        };
+        Self {
+            status: Status::Accepted(acceptance),
+            unaccepted: None,
+        }
+    }
+}
+
+/// Whether the findings of a rule can be accepted. An edit of the settings must always be seen.
+pub fn can_be_accepted(rule: &Rule) -> bool {
+    *rule != settings_changed::RULE
+}
+
+/// Whether a finding is in the file that an accepted break names.
+///
+/// The old file counts, too, because the declaration may be moved before the next release.
+fn is_same_copy(decision: &Decision, accepted: &AcceptedBreak, footprint: &Footprint) -> bool {
+    let Some(file) = &accepted.file else {
+        return true;
+    };
+    let directory = Decision::directory_around(decision.file.parent().unwrap_or(Path::new("")));
+    let OldNew { old, new } = &footprint.files;
+
+    let origins = old.iter().chain(new);
+    let paths: Vec<String> = origins
+        .filter_map(|origin| path_from_directory(directory, origin))
+        .collect();
+    paths.is_empty() || paths.contains(file)
+}
+
+/// Whether a group has changes, and each of them is of a property that a pattern matches.
+fn has_only_properties(group: &ClaimGroup<'_>, patterns: &[String]) -> bool {
+    if patterns.is_empty() {
+        return true;
+    }
+    let mut changes = group
+        .claims()
+        .flat_map(|judged| &judged.claim.changes)
+        .peekable();
+    changes.peek().is_some()
+        && changes.all(|change| {
+            let property = change.property.to_string();
+            meets(patterns, |pattern| wording::matches(pattern, &property))
+        })
+}
+
+/// Whether a list of patterns is no condition, or one of them matches.
+fn meets(patterns: &[String], matches: impl Fn(&String) -> bool) -> bool {
+    patterns.is_empty() || patterns.iter().any(matches)
 }

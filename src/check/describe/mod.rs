@@ -11,7 +11,8 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use acceptance::Acceptance;
+pub use acceptance::can_be_accepted;
+use acceptance::{Acceptor, Ruling};
 use protobuf::{ProtobufDescriber, UsageFinder};
 
 use super::advice::Advice;
@@ -25,6 +26,7 @@ use crate::protobuf::{FixEffect, Usage};
 pub struct Describer<'a> {
     timeline: &'a Timeline<'a>,
     protobuf: ProtobufDescriber<'a>,
+    acceptor: Acceptor<'a>,
 }
 
 /// Whether the occurrences of a finding come with example values.
@@ -40,6 +42,7 @@ impl<'a> Describer<'a> {
         Self {
             timeline,
             protobuf: ProtobufDescriber::new(timeline),
+            acceptor: Acceptor::new(timeline),
         }
     }
 
@@ -90,10 +93,13 @@ impl<'a> Describer<'a> {
     ) -> Finding {
         let timeline = self.timeline;
         let main = group.main();
-        let acceptance = Acceptance::new(timeline.subject, group);
+        let location = locate::group_in_proposed(timeline, group);
+        let footprint = self.acceptor.footprint(group, location.as_ref());
+        let Ruling { status, unaccepted } =
+            self.acceptor
+                .rule_on(group, &footprint, location.as_ref(), usage);
 
-        // If an entry accepts only a part of the finding, the user needs to see the rest.
-        let unaccepted = acceptance.unaccepted_claim();
+        // If only a part of the finding is accepted, the user needs to see the rest.
         let words = self.put_into_words(unaccepted.unwrap_or(main));
         let examples = if unaccepted.is_none() && words.consequence.is_none() {
             Examples::Shown
@@ -111,8 +117,6 @@ impl<'a> Describer<'a> {
             .iter()
             .map(|shown| self.occurrence(*shown, examples))
             .collect();
-        let details = acceptance.details();
-        let status = acceptance.status(&occurrences, &details, usage);
         let fix = self.fix(group, &status);
 
         Finding {
@@ -123,9 +127,9 @@ impl<'a> Describer<'a> {
             component: main.pair.component,
             description: Description { help, ..words },
             changes: group.changes(),
-            details,
+            footprint,
             fix: fix.map(Box::new),
-            location: locate::group_in_proposed(timeline, group),
+            location,
             used_by: usage.map(|usage| usage.used_by.clone()),
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,

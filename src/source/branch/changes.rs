@@ -98,6 +98,22 @@ impl<'a> Branch<'a> {
     }
 }
 
+impl Branch<'_> {
+    /// Returns a file or directory on disk as it is in the commit that the branch builds on.
+    pub fn on_target(&self, source: &Source) -> Source {
+        source.at_revision(&Revision::Commit(self.old.name.to_string()))
+    }
+}
+
+/// Returns the id of the commit that is checked out around a directory, if there is one.
+pub fn head_commit(directory: &Path, inputs: &Inputs) -> Result<Option<String>> {
+    let repositories = Repositories::new(&inputs.environment);
+    match repositories.try_locate(&Path::new(".").join(directory))? {
+        Some(located) => located.repository.commit_id("HEAD"),
+        None => Ok(None),
+    }
+}
+
 /// Returns a path in the repository whose branch is checked, if there is one.
 fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Option<PathBuf> {
     let here = PathBuf::from(".");

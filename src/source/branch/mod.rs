@@ -7,6 +7,6 @@ mod settings_file;
 mod changes;
 mod fork;
 
-pub use changes::{Branch, BranchSearch};
+pub use changes::{Branch, BranchSearch, head_commit};
 pub use fork::{ForkPoints, VersionedDeclaration};
 pub use settings_file::{SettingsFile, place_of};

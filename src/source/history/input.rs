@@ -8,7 +8,7 @@ use crate::model::{ErrorKind, InputError, Origin, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::schema::Pool;
 use crate::pulsar::StoredSchema;
-use crate::source::tree::FileTreeId;
+use crate::source::tree::{FileTreeId, SnapshotId};
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -20,6 +20,9 @@ pub struct Input {
     pub content: Result<Content, Vec<InputError>>,
     /// If it is a directory, the Avro schemas in it. They get histories of their own.
     pub avro: Option<Arc<AvroDirectory>>,
+    /// Its commit, if it is what the checked path was there. The decisions that this commit has are
+    /// about earlier changes.
+    pub commit: Option<SnapshotId>,
 }
 
 /// A schema that was read.
@@ -51,6 +54,7 @@ impl Input {
             version,
             content,
             avro: None,
+            commit: None,
         }
     }
 
@@ -72,7 +76,10 @@ impl Input {
     /// Returns the same version, as if all of its files were deleted.
     #[must_use]
     pub fn emptied(&self) -> Self {
-        Self::new(Arc::clone(&self.version), Ok(Content::nothing()))
+        Self {
+            commit: self.commit.clone(),
+            ..Self::new(Arc::clone(&self.version), Ok(Content::nothing()))
+        }
     }
 
     /// Whether it stands for a place without any schema, apart from those in [`Self::avro`].

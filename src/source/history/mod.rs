@@ -1,7 +1,9 @@
 //! What reading yields: a [`History`] of versions, each of which is an [`Input`].
 
+mod decisions;
 mod input;
 mod versions;
 
+pub use decisions::{DecisionList, Decisions};
 pub use input::{AvroDirectory, Content, Input, no_sources};
 pub use versions::{BranchChanges, History};

@@ -2,9 +2,11 @@
 
 use std::path::PathBuf;
 
+use super::decisions::Decisions;
 use super::input::Input;
 use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Unseen};
 use crate::protobuf::Earlier;
+use crate::source::tree::SnapshotId;
 
 /// What a branch has changed outside of all subjects, such as the settings.
 #[derive(Clone, Debug, Default)]
@@ -40,6 +42,11 @@ pub struct History {
     pub memory: Vec<Earlier>,
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
+    /// The latest commit in which the checked path was looked for, unless a later version is from
+    /// elsewhere.
+    pub base: Option<SnapshotId>,
+    /// The files in `.protoward/` that apply.
+    pub decisions: Decisions,
     /// What was read and skipped, for `--verbose`.
     pub log: Vec<String>,
     /// Whether a registry deleted all versions before these.
@@ -75,6 +82,7 @@ impl History {
         self.restarts |= newer.restarts;
         self.changes.extend(newer.changes);
         self.repository = newer.repository.or(self.repository.take());
+        self.base = newer.base;
         self.strategy = newer.strategy.or(self.strategy);
         self.refusal = newer.refusal.or(self.refusal.take());
         self.may_be_first |= newer.may_be_first;

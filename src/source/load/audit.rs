@@ -2,9 +2,9 @@
 
 use std::mem;
 
-use super::avro;
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
+use super::{avro, decisions};
 use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
@@ -38,6 +38,9 @@ pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
     match histories {
         Ok(histories) => loaded.histories = histories,
         Err(error) => loaded.errors.push(error),
+    }
+    if let Err(error) = decisions::add(&context, &mut loaded, None) {
+        loaded.errors.push(error);
     }
     loaded
 }

@@ -21,6 +21,7 @@ use crate::source::plan::avro::{
 use crate::source::read::indexed_avro_file;
 use crate::source::rules::file_skipped;
 use crate::source::system::{is_avro, with_slashes};
+use crate::source::tree::Snapshot;
 
 /// How many types and members may be copied out of the files that define several types. Each type
 /// gets those that it uses, which takes quadratic memory for a long chain.
@@ -54,10 +55,16 @@ pub fn in_git(
             paired: PathBuf::new(),
             checked: Some(new.path.clone()),
         }));
-        versions.push(Input::empty(match snapshot {
+        let origin = match snapshot {
             Some(snapshot) => snapshot.origin(&new.path),
             None => new.repository.origin_on_disk(&new.path),
-        }));
+        };
+        // A lower version folder beside the proposed one is as old as the latest commit.
+        let commit = snapshots.get(versions.len()).or(snapshots.last());
+        versions.push(Input {
+            commit: commit.map(Snapshot::id),
+            ..Input::empty(origin)
+        });
     }
 
     let mut found = AvroLoader::new(context, &versions, &contents, interest).load()?;
@@ -125,6 +132,7 @@ pub fn split(
     } = AvroLoader::new(context, &history.versions, &contents, interest).load()?;
     for of_type in &mut histories {
         of_type.compared_with.clone_from(&history.compared_with);
+        of_type.base.clone_from(&history.base);
     }
 
     history.changes.extend(claims);
@@ -197,7 +205,10 @@ fn read_as_one_schema(
     let mut versions = Vec::new();
     for (input, only_file) in inputs.iter().zip(only_files) {
         versions.push(match only_file {
-            Some(file) => indexed_avro_file(context, &file, input.version.number),
+            Some(file) => Input {
+                commit: input.commit.clone(),
+                ..indexed_avro_file(context, &file, input.version.number)
+            },
             None => input.clone(),
         });
     }
@@ -334,6 +345,7 @@ impl<'a> AvroLoader<'a> {
     /// not tell them apart, so they get the numbers of their version folders.
     fn read_in_chain(&mut self, unit: &AvroUnit<'_>, chain: &[&AvroUnit<'_>]) -> Result<Input> {
         let mut input = self.read(unit)?;
+        input.commit.clone_from(&self.versions[unit.version].commit);
         let has_folders = matches!(chain, [first, second, ..] if first.version == second.version);
         if has_folders && input.version.origin.is_in_git() {
             input.version = Arc::new(Version {

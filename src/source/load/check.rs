@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
-use super::{avro, memory};
+use super::{avro, decisions, memory};
 use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Strategy, Unseen};
 use crate::parallel;
 use crate::protobuf::FileSet;
@@ -16,7 +16,7 @@ use crate::source::plan::avro::AvroInterest;
 use crate::source::plan::{FollowedPath, Plan, Proposal, affected};
 use crate::source::read::{ChosenFiles, proposed};
 use crate::source::request::{Inputs, Revision, Source};
-use crate::source::tree::TrackedPath;
+use crate::source::tree::{Snapshot, SnapshotId, TrackedPath};
 
 /// From this size on, it pays to read a file and its existing versions at the same time.
 const LARGE_FILE_BYTES: u64 = 100_000;
@@ -57,6 +57,7 @@ pub fn load(
         extent,
         strategy,
         shared_existing: None,
+        base: None,
         claims: Vec::new(),
         unseen: branch.unseen.clone(),
         loaded: Loaded::new(inputs),
@@ -78,6 +79,8 @@ struct CheckLoader<'a> {
     strategy: Option<Strategy>,
     /// The existing versions, if they are the same for all proposed schemas and were read.
     shared_existing: Option<History>,
+    /// The latest commit that any proposed schema was compared with.
+    base: Option<SnapshotId>,
     /// The changes that belong to no schema, such as those of submodules.
     claims: Vec<StatedClaim>,
     /// What was not seen, and concerns all schemas.
@@ -126,6 +129,7 @@ impl CheckLoader<'_> {
     fn history_of(&mut self, source: &Source) -> Result<Option<History>> {
         let BothSides { existing, proposed } = self.read_both_sides(source);
         self.loaded.files.extend(proposed.paths());
+        self.base.clone_from(&existing.base);
 
         if !proposed.names_root()
             && let Some(followed) = self.plan.follow(self.context, source)?
@@ -214,6 +218,7 @@ impl CheckLoader<'_> {
     fn add_avro_types(&mut self, followed: &FollowedPath, interest: AvroInterest) -> Result<()> {
         let found = avro::in_git(self.context, followed, interest)?;
         self.claims.extend(found.claims);
+        self.base = followed.snapshots.last().map(Snapshot::id);
         self.unseen.extend_from_slice(&followed.unseen);
 
         let mut compared_with = self.plan.compared_with.clone();
@@ -235,6 +240,7 @@ impl CheckLoader<'_> {
             if existing.all(|input| input.version.origin.is_in_git()) {
                 history.compared_with.clone_from(&compared_with);
             }
+            history.base.clone_from(&self.base);
             history.notices.extend_from_slice(&followed.notices);
             self.loaded.histories.push(history);
         }
@@ -345,7 +351,8 @@ impl CheckLoader<'_> {
 
 /// What belongs to no schema.
 impl CheckLoader<'_> {
-    /// Puts the claims that belong to no schema, and what was not seen, into the histories.
+    /// Puts the claims that belong to no schema, what was not seen and what was accepted into the
+    /// histories.
     fn finish(mut self) -> Loaded {
         let claims = mem::take(&mut self.claims);
         if !claims.is_empty() {
@@ -360,6 +367,10 @@ impl CheckLoader<'_> {
         for history in &mut self.loaded.histories {
             let all = history.unseen.iter().chain(&self.unseen);
             history.unseen = all.unique().cloned().collect();
+        }
+
+        if let Err(error) = decisions::add(self.context, &mut self.loaded, self.base.as_ref()) {
+            self.loaded.errors.push(error);
         }
         self.loaded
     }
@@ -381,6 +392,7 @@ impl CheckLoader<'_> {
         let without_schemas = History {
             may_be_first: true,
             compared_with: self.plan.compared_with.clone(),
+            base: self.base.clone(),
             ..Input::empty(origin).into()
         };
         histories.insert(0, without_schemas);

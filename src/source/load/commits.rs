@@ -13,7 +13,7 @@ use crate::source::read::directory::PathKind;
 use crate::source::read::{ChosenFiles, Reader};
 use crate::source::request::Revision;
 use crate::source::rules::file_skipped;
-use crate::source::tree::{FileTree, Snapshot, TrackedPath};
+use crate::source::tree::{FileTree, Snapshot, SnapshotId, TrackedPath};
 use crate::wording;
 
 /// Reads a path from several commits.
@@ -23,6 +23,8 @@ pub(super) struct CommitReader<'a> {
     pub(super) revision: &'a Revision,
     pub(super) tracked: &'a TrackedPath,
     pub(super) choice: PathChoice,
+    /// Whether the path is the checked one, so that the commits are its past.
+    pub(super) is_checked_path: bool,
     pub(super) kind: PathKind,
     /// The sources that have to be read, unless all have to.
     pub(super) chosen: Option<&'a ChosenFiles>,
@@ -78,6 +80,7 @@ impl CommitReader<'_> {
         }
 
         self.note_lacking(&lacking)?;
+        self.history.base = snapshots.last().and_then(|latest| self.past_commit(latest));
         Ok(self.history)
     }
 
@@ -116,8 +119,21 @@ impl CommitReader<'_> {
             CommitAge::Earlier
         };
         let reader = Reader::new(self.context, FileTree::Git(snapshot.clone()), self.chosen);
-        self.add(reader.schema(path, self.kind), age);
+        let mut read = reader.schema(path, self.kind);
+        for input in &mut read.versions {
+            input.commit = self.past_commit(snapshot);
+        }
+        self.add(read, age);
         Ok(())
+    }
+
+    /// Returns the id of a commit, if it is in the past of the checked path.
+    fn past_commit(&self, snapshot: &Snapshot) -> Option<SnapshotId> {
+        if self.is_checked_path {
+            Some(snapshot.id())
+        } else {
+            None
+        }
     }
 
     /// Adds the submodules that changed between the last version that was read and the next commit.

@@ -1,6 +1,7 @@
 //! Reads the existing versions of a schema: files, directories of versions, commits and registries.
 
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::commits::{CommitReader, PathChoice};
 use crate::model::{ErrorKind, InputError, Result, Strategy};
@@ -115,6 +116,8 @@ impl<'a> ExistingReader<'a> {
             ..History::default()
         };
 
+        let is_checked_path = path.is_none() || self.is_checked(&tracked);
+
         // As on disk, a directory may contain several versions.
         if let [only] = &commits.snapshots[..]
             && source.may_list_versions()
@@ -122,6 +125,10 @@ impl<'a> ExistingReader<'a> {
         {
             let reader = self.reader(FileTree::Git(only.clone()));
             history.append(reader.history(&tracked.path, &self.proposed_names())?);
+            if is_checked_path && let [input] = &mut history.versions[..] {
+                input.commit = Some(only.id());
+                history.base = Some(only.id());
+            }
             return Ok(history);
         }
 
@@ -133,6 +140,7 @@ impl<'a> ExistingReader<'a> {
                 Some(_) => PathChoice::Named,
                 None => PathChoice::Followed,
             },
+            is_checked_path,
             kind: PathKind::of(source),
             chosen: self.chosen,
             history,
@@ -152,6 +160,18 @@ impl<'a> ExistingReader<'a> {
                 TrackedPath::in_work_tree(&top, None, repositories)
             }
         }
+    }
+
+    /// Whether a path in git is the one that is checked. In an audit, any is.
+    fn is_checked(self, tracked: &TrackedPath) -> bool {
+        let Some(source) = self.proposed else {
+            return true;
+        };
+        // A schema that is not in git has no past there.
+        let proposed = TrackedPath::find(source, &self.context.repositories);
+        proposed.is_ok_and(|proposed| {
+            Rc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
+        })
     }
 
     /// Returns the names in the proposed directory. If it cannot be listed, reading it reports why.

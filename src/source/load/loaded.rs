@@ -14,6 +14,8 @@ pub struct Loaded {
     pub histories: Vec<History>,
     /// Errors that belong to no history.
     pub errors: Vec<InputError>,
+    /// Sentences that belong to no history.
+    pub notices: Vec<String>,
     /// What was read and skipped, for `--verbose`.
     pub log: Vec<String>,
     /// The files and directories on disk that were read or tried, including imports.

@@ -9,6 +9,7 @@
 //! | `commits`, `existing` | read the versions to compare with |
 //! | `avro` | makes a history of each Avro type |
 //! | `memory` | finds what git knows from other commits |
+//! | `decisions` | finds the accepted breaks that apply |
 //! | `check`, `audit` | put these together for each command |
 
 mod loaded;
@@ -16,6 +17,7 @@ mod commits;
 mod existing;
 mod avro;
 mod memory;
+mod decisions;
 mod check;
 mod audit;
 

@@ -1,12 +1,13 @@
 //! Reads a file or directory in any format. Start at [`Reader`].
 //!
 //! `detect` finds out what a file contains, and `directory` whether a directory is one schema or a
-//! list of versions.
+//! list of versions. `decision` is the format of the files in `.protoward/`.
 
 mod detect;
 mod version_name;
 pub mod directory;
 mod reader;
+pub mod decision;
 pub mod proposed;
 
 pub use reader::{ChosenFiles, Reader, indexed_avro_file};

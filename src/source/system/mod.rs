@@ -18,5 +18,5 @@ pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{
     RepoPaths, absolute_path, is_avro, is_in_git_directory, is_proto, is_schema, path_below,
-    relative_to, relative_to_here, repository_top, with_slashes,
+    path_from_directory, relative_to, relative_to_here, repository_top, with_slashes,
 };

@@ -149,6 +149,20 @@ pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
     }
 }
 
+/// Returns the path from a directory on disk to a file that is below it, or would be checked out
+/// there. It has `/` as its separator.
+pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
+    let directory = absolute_path(&Path::new(".").join(directory))?;
+    let file = match file {
+        Origin::Path(path) => PathBuf::from(path),
+        Origin::Staged(path) | Origin::Commit { path, .. } => {
+            repository_top(&directory)?.join(path)
+        }
+        Origin::Stdin | Origin::Registry(_) => return None,
+    };
+    Some(with_slashes(&path_below(&directory, &file)?))
+}
+
 /// The path of a file or directory relative to one above it. Symbolic links may lead there.
 pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
     let path = absolute_path(path)?;

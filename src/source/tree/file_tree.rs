@@ -129,6 +129,15 @@ impl FileTree {
         }
     }
 
+    /// Does the same, and also fails if such a link leads to a file that git does not track.
+    pub fn refuse_links_to_secrets(&self, path: &Path) -> Result<()> {
+        self.refuse_escaping_links(path)?;
+        match self {
+            Self::Disk => confinement::refuse_links_to_secrets(path),
+            Self::Memory(_) | Self::Git(_) => Ok(()),
+        }
+    }
+
     /// Whether errors must not show the text of a file. All files of a snapshot are tracked.
     pub fn is_confidential(&self, path: &Path, read_as: InputType) -> Result<bool> {
         match self {

@@ -14,5 +14,5 @@ pub use file_index::{FileIndex, directories};
 pub use file_tree::{Child, FileTree, FileTreeId};
 pub use git::{
     BranchTip, ChangedFile, ChangedPath, CheckedRevision, ComparisonBase, LocatedPath,
-    LoggedCommit, OtherBranches, Repositories, Repository, Snapshot, TrackedPath,
+    LoggedCommit, OtherBranches, Repositories, Repository, Snapshot, SnapshotId, TrackedPath,
 };

@@ -121,7 +121,10 @@ fn report(random: &mut Random) -> Report {
         .comparisons
         .iter_mut()
         .for_each(|comparison| comparison.existing = version(&other));
-    outcome.findings[1].status = Status::Accepted(text.clone());
+    outcome.findings[1].status = Status::Accepted(crate::model::Acceptance {
+        reason: text.clone(),
+        file: Some(text.clone().into()),
+    });
     (outcome.name, outcome.root, outcome.proposed) =
         (Some(text.clone()), Some(root), version(&label));
     let error = InputError::new(ErrorKind::InvalidSchema, &Origin::Path(label), &text).help(other);

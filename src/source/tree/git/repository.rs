@@ -132,7 +132,7 @@ impl Repository {
 
     /// Looks up the id of the commit with a name such as `main`. Returns `None` if there is no such
     /// commit.
-    pub(super) fn commit_id(&self, name: &str) -> Result<Option<String>> {
+    pub fn commit_id(&self, name: &str) -> Result<Option<String>> {
         self.object_id(&format!("{name}^{{commit}}"))
     }
 

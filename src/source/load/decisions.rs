@@ -1,0 +1,195 @@
+//! Reads the files in `.protoward/` that apply to a history.
+//!
+//! A file applies unless the old version already has it. So it holds for its branch and for the
+//! next release, and later branches do not even read it. A file is known by its name.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use super::loaded::Loaded;
+use crate::model::{Decision, InputError, Result};
+use crate::source::history::{DecisionList, Decisions, History};
+use crate::source::imports::LoadContext;
+use crate::source::read::{decision, proposed};
+use crate::source::tree::{Child, FileTree, Snapshot, SnapshotId};
+
+/// The files of the folder, and those that were read so far.
+struct DecisionFolder<'a> {
+    context: &'a LoadContext<'a>,
+    tree: FileTree,
+    /// Where the folder is on disk, or would be checked out.
+    path: PathBuf,
+    files: Vec<Child>,
+    /// By the name of the file. `None` if it is damaged.
+    read: HashMap<String, Option<Arc<Decision>>>,
+    /// The results of [`Self::since`].
+    lists: HashMap<Option<SnapshotId>, DecisionList>,
+    errors: Vec<InputError>,
+}
+
+/// Finds the decisions for all histories. A file that applies and is damaged becomes an error.
+///
+/// `base` is the commit that the proposed schemas are compared with, if there is one.
+pub(super) fn add(
+    context: &LoadContext<'_>,
+    loaded: &mut Loaded,
+    base: Option<&SnapshotId>,
+) -> Result<()> {
+    let Some(mut folder) = DecisionFolder::open(context)? else {
+        return Ok(());
+    };
+
+    // A branch must not bring in a damaged file, even if it changes no schema.
+    if base.is_some() {
+        folder.since(base)?;
+    }
+    for history in &mut loaded.histories {
+        history.decisions = folder.decisions_for(history)?;
+    }
+
+    loaded
+        .notices
+        .extend(folder.notices_about_unstaged_files()?);
+    loaded.errors.append(&mut folder.errors);
+    let paths = folder.files.iter().map(|file| folder.path.join(&file.name));
+    loaded.files.extend(paths);
+    Ok(())
+}
+
+impl<'a> DecisionFolder<'a> {
+    /// Lists the folder. Returns `None` if it has no files.
+    fn open(context: &'a LoadContext<'a>) -> Result<Option<Self>> {
+        let Some(source) = &context.inputs.decisions else {
+            return Ok(None);
+        };
+        let Some((tree, path)) = proposed::locate(context, source)? else {
+            return Ok(None);
+        };
+        let files = list(&tree, &path)?;
+        if files.is_empty() {
+            return Ok(None);
+        }
+
+        let on_disk = tree
+            .snapshot()
+            .and_then(|git| git.repository.display_path(&path));
+        Ok(Some(Self {
+            context,
+            tree,
+            path: on_disk.unwrap_or(path),
+            files,
+            read: HashMap::default(),
+            lists: HashMap::default(),
+            errors: Vec::new(),
+        }))
+    }
+
+    fn decisions_for(&mut self, history: &History) -> Result<Decisions> {
+        let Some((_, existing)) = history.versions.split_last() else {
+            return Ok(Decisions::default());
+        };
+
+        let mut by_version = Vec::new();
+        for input in existing {
+            by_version.push(self.since(input.commit.as_ref())?);
+        }
+        let general = self.since(history.base.as_ref())?;
+        Ok(Decisions {
+            by_version,
+            general,
+        })
+    }
+
+    /// Returns the decisions that a commit lacks. Without a commit, all of them apply.
+    fn since(&mut self, commit: Option<&SnapshotId>) -> Result<DecisionList> {
+        let key = commit.cloned();
+        if let Some(list) = self.lists.get(&key) {
+            return Ok(Arc::clone(list));
+        }
+
+        let known = match commit {
+            Some(commit) => self.names_in(&commit.open(&self.context.repositories)?)?,
+            None => HashSet::default(),
+        };
+        let mut decisions = Vec::new();
+        for index in 0..self.files.len() {
+            if !known.contains(&self.files[index].name) {
+                decisions.extend(self.decision(index));
+            }
+        }
+
+        let list = DecisionList::from(decisions);
+        self.lists.insert(key, Arc::clone(&list));
+        Ok(list)
+    }
+
+    /// Returns the names of the files that the folder has in a snapshot.
+    fn names_in(&self, snapshot: &Snapshot) -> Result<HashSet<String>> {
+        let Some(path) = snapshot.repository.path_from_top(&self.path) else {
+            return Ok(HashSet::default());
+        };
+        let files = list(&FileTree::Git(snapshot.clone()), &path)?;
+        Ok(files.into_iter().map(|file| file.name).collect())
+    }
+
+    /// Returns the file with this index, unless it is damaged. Each is only read once.
+    fn decision(&mut self, index: usize) -> Option<Arc<Decision>> {
+        let file = &self.files[index];
+        if let Some(known) = self.read.get(&file.name) {
+            return known.clone();
+        }
+
+        let decision = match self.parse(file) {
+            Ok(decision) => Some(Arc::new(decision)),
+            Err(error) => {
+                self.errors.push(error);
+                None
+            }
+        };
+        self.read.insert(file.name.clone(), decision.clone());
+        decision
+    }
+
+    fn parse(&self, file: &Child) -> Result<Decision> {
+        // Errors quote a line of the file.
+        self.tree.refuse_links_to_secrets(&file.path)?;
+        let bytes = self.tree.read(&file.path, self.context.inputs.max_size)?;
+        decision::parse(&bytes, &self.path.join(&file.name))
+    }
+
+    /// If the next commit is checked, says which of the files that were used it is going to lack.
+    fn notices_about_unstaged_files(&self) -> Result<Vec<String>> {
+        let mut notices = Vec::new();
+        if !self.context.inputs.staged || !self.tree.is_disk() {
+            return Ok(notices);
+        }
+        let Some(located) = self.context.repositories.try_locate(&self.path)? else {
+            return Ok(notices);
+        };
+
+        let staged = self.names_in(&Snapshot::of_index(&located.repository)?)?;
+        for Child { name, path, .. } in &self.files {
+            if self.read.contains_key(name) && !staged.contains(name) {
+                let path = path.display();
+                notices.push(format!(
+                    "`{path}` is used, but will not be committed: run `git add {path}`"
+                ));
+            }
+        }
+        Ok(notices)
+    }
+}
+
+/// Returns the `.toml` files in a folder, which need not exist.
+fn list(tree: &FileTree, folder: &Path) -> Result<Vec<Child>> {
+    tree.refuse_escaping_links(folder)?;
+    if !tree.is_dir(folder)? {
+        return Ok(Vec::new());
+    }
+
+    let mut files = tree.list(folder)?;
+    files.retain(|file| !file.is_dir && file.path.extension().is_some_and(|end| end == "toml"));
+    Ok(files)
+}
