@@ -11,6 +11,7 @@ use crate::model::{
     Cell, Claim, Comparison, Component, Direction, Fingerprint, Impact, Level, OldNew, StatedClaim,
     StatedSite, Strategy, Verdict, Work,
 };
+use crate::protobuf::schema::ElementId;
 use crate::pulsar::line::{self, LineContext};
 use crate::{avro, protobuf};
 
@@ -25,6 +26,17 @@ pub enum AnySite {
     Avro(avro::AvroSite),
     /// A whole schema, a file, or something else around the declarations.
     Stated(Box<StatedSite>),
+}
+
+impl AnySite {
+    /// Whether it is a service or a method.
+    fn is_about_calls(&self) -> bool {
+        let Self::Protobuf(site) = self else {
+            return false;
+        };
+        let declaration = site.location.declarations.old;
+        declaration.is_some_and(ElementId::is_about_calls)
+    }
 }
 
 impl From<StatedClaim> for AnyClaim {
@@ -181,10 +193,11 @@ impl Pair {
 
     /// Returns whether the reader of one direction can read the writer, by the profile alone.
     pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
-        // What is certain to hurt explains the verdict best.
-        let worst = self
-            .obstacles(timeline, direction)
-            .min_by_key(|claim| (claim.is_undecided, claim.impact == Some(Impact::None)));
+        // What is certain to hurt explains the verdict best, and what hurts data even better.
+        let worst = self.obstacles(timeline, direction).min_by_key(|claim| {
+            let is_harmless = claim.impact == Some(Impact::None);
+            (claim.is_undecided, is_harmless, claim.site.is_about_calls())
+        });
         let verdict = match worst {
             Some(claim) if claim.is_undecided => Verdict::Undecided,
             Some(_) => Verdict::Incompatible,
@@ -205,6 +218,7 @@ impl Pair {
             verdict,
             impact,
             rule: worst.map(|claim| claim.rule),
+            is_about_calls: worst.is_some_and(|claim| claim.site.is_about_calls()),
         }
     }
 

@@ -6,6 +6,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::admission::{admission, with_other_bytes};
@@ -19,10 +20,12 @@ use super::remark;
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::{Mode, Timeline};
-use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict};
+use crate::model::{
+    Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict, Version,
+};
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::{self, BranchChanges, Extent, Loaded};
+use crate::source::{self, BranchChanges, Extent, History, Loaded};
 
 /// How many findings one version can have. More would not be useful, and hostile input could fill
 /// the memory.
@@ -48,7 +51,11 @@ pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Repo
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
     let loaded = source::load_history(&subject.inputs, subject.strategy);
-    report(subject, loaded, Mode::Audit)
+    let sources = subject.inputs.against.iter();
+    Report {
+        sources: sources.map(ToString::to_string).collect(),
+        ..report(subject, loaded, Mode::Audit)
+    }
 }
 
 /// Returns how much of its inputs a check has to read.
@@ -63,6 +70,7 @@ fn extent(subject: &Subject) -> Extent {
 fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let Loaded {
         histories,
+        versions,
         errors,
         mut notices,
         log,
@@ -88,6 +96,8 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
 
     Report {
         outcomes,
+        sources: Vec::new(),
+        versions,
         errors,
         notices,
         log,
@@ -162,10 +172,21 @@ fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
     };
     Outcome {
         remark: remark::for_registry(timeline),
+        positions: positions(timeline.history),
         matrix,
         admission,
         ..outcome(timeline, gaps, audit.comparisons, findings)
     }
+}
+
+/// Returns where each version of a history is among all versions of the audit.
+fn positions(history: &History) -> HashMap<Arc<Version>, usize> {
+    let mut positions = HashMap::default();
+    for (index, input) in history.versions.iter().enumerate() {
+        let position = history.directories.get(index).copied().unwrap_or(index);
+        positions.insert(Arc::clone(&input.version), position);
+    }
+    positions
 }
 
 /// Returns what keeps an audit from comparing all versions.
@@ -257,6 +278,7 @@ fn outcome(
         broker_line: None,
         reused_version: None,
         remark: None,
+        positions: HashMap::default(),
         matrix: None,
         admission: None,
     }

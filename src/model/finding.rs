@@ -28,6 +28,9 @@ pub struct Finding {
     /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is
     /// rejected as a whole.
     pub element: String,
+    /// The Protobuf package of the element, which may be empty. Only known if whole files are
+    /// compared.
+    pub package: Option<Arc<str>>,
     /// The part of a `KEY_VALUE` schema that it is in.
     pub component: Option<Component>,
     /// What happened and what to do, for people.

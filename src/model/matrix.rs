@@ -61,6 +61,23 @@ impl Matrix {
         worst_pair
     }
 
+    /// Returns the indices of the latest two versions that are not compatible in a direction of a
+    /// strategy, whether they are neighbors or not. All versions after the older one are.
+    pub fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
+        let count = self.versions.len();
+        for old in (0..count).rev() {
+            for new in old + 1..count {
+                for direction in strategy.directions() {
+                    let pair = WriterReader::from_versions(OldNew { old, new }, *direction);
+                    if self.cells[pair.writer][pair.reader].verdict != Verdict::Compatible {
+                        return Some(pair);
+                    }
+                }
+            }
+        }
+        None
+    }
+
     /// Returns the indices of the versions that a strategy compares as the history grows: each
     /// version with the one before it and, if the strategy is transitive, with ever older ones.
     fn compared_versions(&self, strategy: Strategy) -> impl Iterator<Item = OldNew<usize>> {
@@ -120,6 +137,9 @@ pub struct Cell {
     pub impact: Option<Impact>,
     /// The rule behind the verdict, unless that is compatible.
     pub rule: Option<&'static Rule>,
+    /// Whether that rule is about a service or a method. Then no other rule has found a message
+    /// that cannot be read.
+    pub is_about_calls: bool,
 }
 
 impl Cell {

@@ -21,6 +21,10 @@ use super::verdict::Verdict;
 pub struct Report {
     /// One outcome for each proposed schema and root message.
     pub outcomes: Vec<Outcome>,
+    /// In an audit, the histories as the user named them: `git:v*`.
+    pub sources: Vec<String>,
+    /// In an audit, all versions, oldest first. The outcome of an Avro type may lack some of them.
+    pub versions: Vec<Arc<Version>>,
     /// Errors that belong to no schema, such as a mistake in the settings.
     pub errors: Vec<InputError>,
     /// Remarks that belong to no schema. Each is a sentence in lower case, without a period.
@@ -41,6 +45,11 @@ impl Report {
             .iter()
             .map(Outcome::verdict)
             .fold(verdict_of_errors, Verdict::max)
+    }
+
+    /// Whether it is the result of an audit that found any version.
+    pub fn is_audit(&self) -> bool {
+        !self.versions.is_empty()
     }
 
     /// Returns the findings of all schemas.
@@ -71,6 +80,8 @@ impl FromIterator<Self> for Report {
         for report in reports {
             let Self {
                 outcomes,
+                sources,
+                versions,
                 errors,
                 notices,
                 log,
@@ -79,6 +90,8 @@ impl FromIterator<Self> for Report {
             } = report;
 
             joined.outcomes.extend(outcomes);
+            joined.sources.extend(sources);
+            joined.versions.extend(versions);
             joined.errors.extend(errors);
             joined.notices.extend(notices);
             joined.log.extend(log);
@@ -132,6 +145,8 @@ pub struct Outcome {
     pub reused_version: Option<u64>,
     /// What can be said besides the verdict, if that is compatible.
     pub remark: Option<Remark>,
+    /// In an audit, the index in [`Report::versions`] that belongs to each of its own versions.
+    pub positions: HashMap<Arc<Version>, usize>,
     /// In an audit, which versions can read which others.
     pub matrix: Option<Matrix>,
     /// In an audit of a topic, whom the broker refuses.

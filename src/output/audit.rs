@@ -1,11 +1,32 @@
-//! Text for `audit`: what each version changed, the errors in full, who can read whom, and the
-//! strategies that the history satisfies.
+//! Text for `audit`: what each version changed, the latest errors in full, who can read whom, and
+//! the answer.
+//!
+//! The answer is at the end, because that is what a terminal shows first. Without `--verbose`, all
+//! that precedes it has a limit, however long the history is.
 
+use std::cmp::Reverse;
+
+use super::answer::{self, AuditAnswer};
 use super::entry::{self, Entry};
+use super::excerpt::{self, AuditExcerpt, AuditRoom};
 use super::history::{AuditedHistory, GridSign, VerdictSentence};
-use super::printer::{BOLD, Color, GREEN, HANGING_INDENT, MAGENTA, Printer, RED, YELLOW};
-use super::{admission, diagnostic, short, summary, text, words};
+use super::printer::{BOLD, Color, DIM, GREEN, HANGING_INDENT, MAGENTA, Printer, RED, YELLOW};
+use super::{admission, diagnostic, overview, short, summary, text, words};
 use crate::model::{Level, Outcome, Report, Verdict};
+
+/// What is printed without `--verbose`.
+const ROOM: AuditRoom = AuditRoom {
+    outcomes: 5,
+    versions: 25,
+    changes: 40,
+    grid_versions: 40,
+    packages: 10,
+    package_versions: 6,
+};
+/// How many errors of the timelines are repeated in full without `--verbose`.
+const MAX_IN_FULL: usize = 3;
+/// How many warnings about schemas without breaks are listed.
+const MAX_OTHER_WARNINGS: usize = 5;
 
 /// Prints the result of an audit. With `--quiet`, that is only what fails it.
 pub(super) fn print(out: &mut Printer, report: &Report) {
@@ -16,23 +37,99 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         return;
     }
 
-    let histories: Vec<Option<AuditedHistory<'_>>> =
-        report.outcomes.iter().map(AuditedHistory::new).collect();
+    let excerpt = AuditExcerpt::in_style(report, ROOM.outcomes, out.style);
+    let room = ROOM.in_style(out.style).shared_by(excerpt.shown.len());
+
+    let histories: Vec<Option<AuditedHistory<'_>>> = excerpt
+        .shown
+        .iter()
+        .copied()
+        .map(AuditedHistory::new)
+        .collect();
     for history in histories.iter().flatten() {
-        print_timeline(out, history);
+        print_timeline(out, history, room);
     }
 
     print_findings(out, &findings);
 
-    for (outcome, history) in report.outcomes.iter().zip(&histories) {
+    for (outcome, history) in excerpt.shown.iter().zip(&histories) {
         if let Some(history) = history {
-            print_grid(out, history);
+            print_grid(out, history, room);
         }
         print_conclusions(out, outcome, history.as_ref());
     }
+    print_other_outcomes(out, &excerpt);
 
+    if let Some(answer) = AuditAnswer::new(report) {
+        print_answer(out, &answer, room);
+    }
     text::print_notices(out, report);
-    summary::print(out, report);
+    print_summary(out, report);
+}
+
+/// Counts the outcomes that are not shown, and lists their first warnings.
+fn print_other_outcomes(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
+    let sentences = excerpt.describe_others();
+    if sentences.is_empty() {
+        return;
+    }
+
+    for sentence in sentences {
+        out.put(sentence)
+            .put(" (`-v` shows all)")
+            .wrap(HANGING_INDENT);
+    }
+    for warning in excerpt.other_warnings().take(MAX_OTHER_WARNINGS) {
+        out.put("  ");
+        short::print_line(out, &warning);
+    }
+    out.end_line();
+}
+
+/// Prints which packages have the breaks, and since which version everything is compatible.
+///
+/// ```text
+/// package    breaks  in versions
+/// shop.beta  3       v7, v5
+/// shop       1       v2
+///
+/// compatible since v7: the last 3 of 9 versions
+/// after v2, all breaks are in 1 package: `shop.beta`
+/// ```
+fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
+    if !answer.parts.is_empty() {
+        let head = answer.head();
+        let rows = answer.rows(room.packages, room.package_versions);
+        let widths = overview::column_widths(&head, &rows);
+
+        overview::print_row(out, &head, &widths, BOLD, BOLD);
+        for row in &rows {
+            overview::print_row(out, row, &widths, Color::new(), Color::new());
+        }
+        if let Some(others) = answer.describe_omitted(room.packages) {
+            out.paint(DIM, format!("{others} (`-v` shows all)"))
+                .end_line();
+        }
+        out.end_line();
+    }
+
+    for sentence in answer.sentences() {
+        print_sentence(out, &sentence);
+    }
+    out.end_line();
+}
+
+/// Prints the totals. Many schemas share one line, because the answer names those with breaks.
+fn print_summary(out: &mut Printer, report: &Report) {
+    if report.outcomes.len() <= 1 || out.style.is_verbose() {
+        summary::print(out, report);
+        return;
+    }
+    out.paint(
+        summary::verdict_color(report.verdict()),
+        summary::headline(report),
+    )
+    .line(format!(" ({})", answer::describe_scope(report)));
 }
 
 /// Prints the consumers and new versions that Pulsar's broker refuses. Prints nothing for a topic
@@ -45,48 +142,64 @@ fn print_refusals(out: &mut Printer, report: &Report) {
     }
 }
 
-/// Prints a line for each version, and below it a line for each of its changes.
+/// Prints a line for each version, and below it a line for each of its changes, as far as there is
+/// room.
 ///
 /// ```text
 /// v1.proto  first version
 /// v2.proto  no new breaks, 1 harmless change
 ///   info[ADDED]: field `shop.Parcel.grams` was added
 /// ```
-fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>) {
+fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
     if let Some(root) = &history.outcome.root {
         out.paint(BOLD, root).end_line();
     }
 
-    let name_width = longest_name_width(history);
-    for step in &history.steps {
-        out.paint(BOLD, format!("{}  ", words::pad(&step.name, name_width)));
-        print_sentence(out, &step.result);
+    let rows = excerpt::timeline(history, room);
+    let name_widths = rows.iter().map(|row| row.name.chars().count());
+    let name_width = name_widths.max().unwrap_or(0);
 
-        for entry in &step.entries {
+    let mut listed = 0;
+    for row in &rows {
+        out.paint(BOLD, format!("{}  ", words::pad(&row.name, name_width)));
+        print_sentence(out, &row.result);
+
+        for entry in &row.entries {
             out.put("  ");
             short::print_without_position(out, entry);
         }
+        if row.omitted > 0 {
+            out.paint(DIM, format!("  and {} more", row.omitted))
+                .end_line();
+        }
+        listed += row.entries.len();
+    }
+
+    let total = history.outcome.findings.len();
+    if listed < total && !out.style.is_verbose() {
+        let note = format!("{listed} of {total} changes are listed; `-v` shows all");
+        text::print_aside(out, "note", &note);
     }
     out.end_line();
 }
 
 /// Prints the findings that follow the timelines.
 ///
-/// A timeline has given each of its findings one line, so only errors are repeated in full, and
-/// with `--verbose` also warnings. Findings that are in no timeline are printed as in a check.
+/// A timeline gives a finding one line, so only the latest errors are repeated in full, and with
+/// `--verbose` all errors and warnings. Findings that are in no timeline are printed as in a check.
 fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
-    let (in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
+    let (mut in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
         findings.iter().partition(|entry| entry.is_in_timeline());
 
-    let lowest_level = if out.style.is_verbose() {
-        Level::Warning
+    if out.style.is_verbose() {
+        in_timeline.retain(|entry| entry.severity.level() >= Level::Warning);
     } else {
-        Level::Error
-    };
-    let serious = in_timeline
-        .iter()
-        .filter(|entry| entry.severity.level() >= lowest_level);
-    for entry in serious.take(50) {
+        in_timeline.retain(|entry| entry.severity.level() == Level::Error);
+        in_timeline
+            .sort_by_cached_key(|entry| (entry.severity, Reverse(answer::position_of(entry))));
+        in_timeline.truncate(MAX_IN_FULL);
+    }
+    for entry in &in_timeline {
         diagnostic::print(out, entry);
     }
 
@@ -130,14 +243,14 @@ fn print_sentence(out: &mut Printer, sentence: &VerdictSentence) {
 ///
 /// . can read   X cannot read
 /// ```
-fn print_grid(out: &mut Printer, history: &AuditedHistory<'_>) {
+fn print_grid(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
     if let Some(root) = &history.outcome.root {
         out.paint(BOLD, root).put(": ");
     }
     out.put("rows are writers, columns are readers")
         .end_paragraph();
 
-    let layout = GridLayout::new(history, out.style.width);
+    let layout = GridLayout::new(history, room, out.style.width);
     print_grid_head(out, history, &layout);
     print_grid_rows(out, history, &layout);
     out.end_line();
@@ -145,7 +258,7 @@ fn print_grid(out: &mut Printer, history: &AuditedHistory<'_>) {
     print_legend(out, &history.legend(layout.first_shown));
     if layout.first_shown > 0 {
         let older = words::count(layout.first_shown, "older version");
-        let note = format!("{older} did not fit; `--format json` has all");
+        let note = format!("{older} did not fit; `--format html` has more");
         text::print_aside(out, "note", &note);
     }
     out.end_line();
@@ -167,8 +280,9 @@ impl GridLayout {
     /// A cell is a space and a symbol.
     const CELL_WIDTH: usize = 2;
 
-    /// Fits as many of the latest versions into the terminal as possible, but at least one.
-    fn new(history: &AuditedHistory<'_>, terminal_width: Option<usize>) -> Self {
+    /// Fits as many of the latest versions as possible into the room and the terminal, but at
+    /// least one.
+    fn new(history: &AuditedHistory<'_>, room: AuditRoom, terminal_width: Option<usize>) -> Self {
         let number_width = history
             .steps
             .iter()
@@ -186,7 +300,10 @@ impl GridLayout {
             number_width,
             name_width,
             label_width,
-            first_shown: history.steps.len().saturating_sub(max_columns),
+            first_shown: history
+                .steps
+                .len()
+                .saturating_sub(max_columns.min(room.grid_versions)),
         }
     }
 }
@@ -253,7 +370,7 @@ fn sign_color(sign: GridSign) -> Color {
     match sign {
         GridSign::Reads => GREEN,
         GridSign::Policy => YELLOW,
-        GridSign::Breaks | GridSign::Invalid => RED,
+        GridSign::Calls | GridSign::Breaks | GridSign::Invalid => RED,
         GridSign::Undecided => MAGENTA,
     }
 }

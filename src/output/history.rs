@@ -91,9 +91,15 @@ impl<'a> AuditedHistory<'a> {
                 continue;
             };
 
-            let same_pair = failures
-                .iter_mut()
-                .find(|failure| failure.writer == writer && failure.reader == reader);
+            // A call goes both ways, so it does not matter which version is the writer.
+            let cells = &self.matrix.cells;
+            let is_mutual = cells[writer][reader].is_about_calls
+                && cells[writer][reader] == cells[reader][writer];
+            let same_pair = failures.iter_mut().find(|failure| {
+                let is_same = failure.writer == writer && failure.reader == reader;
+                let is_reversed = failure.writer == reader && failure.reader == writer;
+                is_same || (is_reversed && is_mutual)
+            });
             match same_pair {
                 Some(failure) => failure.strategies.push(strategy),
                 None => failures.push(StrategyFailure {
@@ -119,11 +125,16 @@ impl<'a> AuditedHistory<'a> {
 
         let sign = GridSign::from_cell(cell);
         let first_word = match sign {
-            GridSign::Breaks | GridSign::Policy => "not",
+            GridSign::Breaks | GridSign::Calls | GridSign::Policy => "not",
             _ => "undecided",
         };
         let reason = match sign {
             GridSign::Breaks => format!("{reader} cannot read data from {writer}"),
+            GridSign::Calls => {
+                let older = &self.steps[failure.writer.min(failure.reader)].name;
+                let newer = &self.steps[failure.writer.max(failure.reader)].name;
+                format!("{newer} breaks calls from clients of {older}")
+            }
             GridSign::Policy => {
                 format!("a conservative rule rejects {reader} as a reader of {writer}")
             }
@@ -278,6 +289,7 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
 }
 
 /// A sentence whose first words have the color of a verdict.
+#[derive(Clone)]
 pub(super) struct VerdictSentence {
     pub(super) verdict: Verdict,
     /// The colored words.
@@ -312,6 +324,8 @@ pub(super) enum GridSign {
     Reads,
     /// No value is affected, but a conservative rule rejects the reader.
     Policy,
+    /// The messages can be read, but a service or a method has changed so that old clients fail.
+    Calls,
     /// The reader cannot read what the writer writes.
     Breaks,
     /// Something in the two versions could not be compared.
@@ -325,6 +339,7 @@ impl GridSign {
         match cell.verdict {
             Verdict::Compatible => Self::Reads,
             Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,
+            Verdict::Incompatible if cell.is_about_calls => Self::Calls,
             Verdict::Incompatible => Self::Breaks,
             Verdict::Undecided => Self::Undecided,
             Verdict::Invalid => Self::Invalid,
@@ -336,6 +351,7 @@ impl GridSign {
         match self {
             Self::Reads => ".",
             Self::Policy => "~",
+            Self::Calls => "!",
             Self::Breaks => "X",
             Self::Undecided => "?",
             Self::Invalid => "-",
@@ -347,6 +363,7 @@ impl GridSign {
         match self {
             Self::Reads => "can read",
             Self::Policy => "can read, but a conservative rule objects",
+            Self::Calls => "can read, but calls break",
             Self::Breaks => "cannot read",
             Self::Undecided => "undecided",
             Self::Invalid => "unreadable version",

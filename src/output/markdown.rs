@@ -5,7 +5,9 @@
 
 use itertools::Itertools;
 
+use super::answer::{self, AuditAnswer};
 use super::entry::{self, Entry, Severity};
+use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
 use super::history::{AuditedHistory, GridSign, TimelineStep, VerdictSentence};
 use super::listing::{self, ReportSection};
 use super::overview::OverviewTable;
@@ -13,18 +15,21 @@ use super::printer::{Style, escape};
 use super::summary::{self, ShownSummaries};
 use super::words::{self, Detail};
 use super::{admission, text};
-use crate::model::{Cell, Level, Origin, Outcome, Report, Verdict};
+use crate::model::{Cell, Level, Origin, Report, Verdict};
 use crate::source::RepoPaths;
 use crate::wording;
 
 /// GitHub takes 65,536 characters. The rest is left to whoever posts the comment.
 const MAX_BYTES: usize = 60_000;
-/// The most versions in a grid. A wider one is hard to read.
-const MAX_GRID_VERSIONS: usize = 25;
-/// About how many changes a timeline lists.
-const MAX_TIMELINE_CHANGES: usize = 200;
-/// How many changes a timeline lists for each version, however many versions there are.
-const MIN_CHANGES_PER_VERSION: usize = 2;
+/// What is shown of an audit. A wider grid is hard to read.
+const AUDIT_ROOM: AuditRoom = AuditRoom {
+    outcomes: 5,
+    versions: 50,
+    changes: 200,
+    grid_versions: 25,
+    packages: 25,
+    package_versions: 6,
+};
 /// Two spaces at the end of a line keep it from being joined with the next one.
 const LINE_BREAK: &str = "  ";
 
@@ -46,11 +51,10 @@ pub(super) fn render(report: &Report, style: Style, paths: &RepoPaths) -> String
         add_overview(&mut comment, report);
         add_finding_tables(&mut comment, &sections, paths);
     } else {
+        add_answer(&mut comment, report, style);
         add_summaries(&mut comment, report, style);
         add_finding_tables(&mut comment, &sections, paths);
-        for outcome in &report.outcomes {
-            add_audit(&mut comment, outcome);
-        }
+        add_audit(&mut comment, report, style);
     }
 
     add_notices_and_hints(&mut comment, report, style);
@@ -135,6 +139,12 @@ fn add_overview(comment: &mut MarkdownComment, report: &Report) {
 
 /// Adds a line that sums up each outcome that has room.
 fn add_summaries(comment: &mut MarkdownComment, report: &Report, style: Style) {
+    // The answer of an audit has named the schemas that matter.
+    if report.is_audit() && report.outcomes.len() > 1 {
+        comment.add_lines([prose(&answer::describe_scope(report))]);
+        return;
+    }
+
     let ShownSummaries { summaries, rest } = ShownSummaries::new(report, style);
     let sentences = summaries.iter().map(|(_, summary)| summary.to_string());
     comment.add_lines(
@@ -219,69 +229,103 @@ fn file_reference(entry: &Entry<'_>, paths: &RepoPaths) -> String {
     }
 }
 
-/// Adds the sections that only an audit has. For the outcome of a check, it adds nothing.
-fn add_audit(comment: &mut MarkdownComment, outcome: &Outcome) {
-    if let Some(history) = AuditedHistory::new(outcome) {
-        add_timeline(comment, &history);
-        add_grid(comment, &history);
+/// Adds since which version everything is compatible, and a table of the packages with breaks. For
+/// a check, it adds nothing.
+fn add_answer(comment: &mut MarkdownComment, report: &Report, style: Style) {
+    let Some(answer) = AuditAnswer::new(report) else {
+        return;
+    };
 
-        let strategies = history.describe_strategies();
-        comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
-    }
+    comment.add_lines(answer.sentences().iter().map(|sentence| {
+        format!(
+            "**{}**{}{LINE_BREAK}",
+            prose(&sentence.start),
+            prose(&sentence.rest)
+        )
+    }));
 
-    let admission = admission::describe(outcome);
-    comment.add_block("#### Pulsar\n\n", admission.iter().map(sentence_item));
+    let room = AUDIT_ROOM.in_style(style);
+    let rows = answer.rows(room.packages, room.package_versions);
+    let lines = rows
+        .iter()
+        .map(|row| table_row(row.iter().map(|cell| prose(cell))));
+    comment.add_block(&table_head(&answer.head()), lines);
+    comment.add_lines(answer.describe_omitted(room.packages));
 }
 
-/// Adds a list of the versions with their changes. The versions that have changes share
-/// [`MAX_TIMELINE_CHANGES`] equally.
-fn add_timeline(comment: &mut MarkdownComment, history: &AuditedHistory<'_>) {
+/// Adds the sections that only an audit has. For a check, it adds nothing.
+fn add_audit(comment: &mut MarkdownComment, report: &Report, style: Style) {
+    if !report.is_audit() {
+        return;
+    }
+
+    let excerpt = AuditExcerpt::in_style(report, AUDIT_ROOM.outcomes, style);
+    let room = AUDIT_ROOM.in_style(style).shared_by(excerpt.shown.len());
+    for outcome in &excerpt.shown {
+        if let Some(history) = AuditedHistory::new(outcome) {
+            add_timeline(comment, &history, room);
+            add_grid(comment, &history, room);
+
+            let strategies = history.describe_strategies();
+            comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
+        }
+
+        let admission = admission::describe(outcome);
+        comment.add_block("#### Pulsar\n\n", admission.iter().map(sentence_item));
+    }
+
+    comment.add_lines(
+        excerpt
+            .describe_others()
+            .into_iter()
+            .map(|line| line + LINE_BREAK),
+    );
+    let warnings = excerpt.other_warnings().take(room.changes);
+    comment.add_lines(warnings.map(|warning| change_item(&warning)));
+}
+
+/// Adds a list of the versions with their changes.
+fn add_timeline(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: AuditRoom) {
     let header = match &history.outcome.root {
         Some(root) => format!("#### Timeline of {}\n\n", code(root)),
         None => "#### Timeline\n\n".to_owned(),
     };
 
-    let changed_versions = history
-        .steps
-        .iter()
-        .filter(|step| !step.entries.is_empty())
-        .count();
-    let share = MAX_TIMELINE_CHANGES / changed_versions.max(1);
-    let max_changes = share.max(MIN_CHANGES_PER_VERSION);
-
-    let lines = history
-        .steps
-        .iter()
-        .flat_map(|step| timeline_lines(step, max_changes));
-    comment.add_block(&header, lines);
+    let rows = excerpt::timeline(history, room);
+    comment.add_block(&header, rows.iter().flat_map(timeline_lines));
 }
 
-/// Returns the lines of one version in the timeline, with at most `max_changes` of its changes.
+/// Returns the lines of one row of the timeline.
 ///
 /// ```text
 /// - ❌ **v3.proto**: 4 changes break v2.proto
 ///   - ❌&nbsp;`shop.Order.id` changed from int64 to string
 ///   - and 3 more
 /// ```
-fn timeline_lines(step: &TimelineStep<'_>, max_changes: usize) -> Vec<String> {
-    let icon = verdict_icon(step.result.verdict);
-    let name = prose(&step.name);
-    let result = prose(&step.result.to_string());
+fn timeline_lines(row: &TimelineRow<'_>) -> Vec<String> {
+    let icon = verdict_icon(row.result.verdict);
+    let name = prose(&row.name);
+    let result = prose(&row.result.to_string());
     let mut lines = vec![format!("- {icon} **{name}**: {result}")];
 
-    for entry in step.entries.iter().take(max_changes) {
-        let icon = severity_prefix(entry.severity);
-        lines.push(format!("  - {icon}{}", prose(&entry.sentence())));
+    for entry in &row.entries {
+        lines.push(format!("  {}", change_item(entry)));
     }
-    if step.entries.len() > max_changes {
-        lines.push(format!("  - and {} more", step.entries.len() - max_changes));
+    if row.omitted > 0 {
+        lines.push(format!("  - and {} more", row.omitted));
     }
     lines
 }
 
+/// Returns a finding as an item of a list, after the icon of its severity.
+fn change_item(entry: &Entry<'_>) -> String {
+    let icon = severity_prefix(entry.severity);
+    format!("- {icon}{}", prose(&entry.sentence()))
+}
+
 /// Adds a table that shows which of the latest versions can read which others, and its legend.
-fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>) {
-    let first_shown = history.steps.len().saturating_sub(MAX_GRID_VERSIONS);
+fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: AuditRoom) {
+    let first_shown = history.steps.len().saturating_sub(room.grid_versions);
 
     let mut titles = vec!["writer ↓ reader →".to_owned()];
     for reader in &history.steps[first_shown..] {
@@ -391,6 +435,7 @@ fn sign_icon(sign: GridSign) -> &'static str {
     match sign {
         GridSign::Reads => "✅",
         GridSign::Policy => "⚠️",
+        GridSign::Calls => "📵",
         GridSign::Breaks => "❌",
         GridSign::Undecided => "❓",
         GridSign::Invalid => "➖",

@@ -16,6 +16,8 @@ mod summary;
 mod text;
 mod broker;
 mod history;
+mod answer;
+mod excerpt;
 mod admission;
 mod overview;
 mod audit;
@@ -105,7 +107,7 @@ pub fn render_audit(
         AuditFormat::Text => style.render(|out| audit::print(out, report)),
         AuditFormat::Markdown => markdown::render(report, style, paths),
         AuditFormat::Json => json::render(report),
-        AuditFormat::Html => html::render(report),
+        AuditFormat::Html => html::render(report, paths),
     }
 }
 

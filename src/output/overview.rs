@@ -24,7 +24,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     let table = OverviewTable::new(report);
 
     if !table.rows.is_empty() {
-        let widths = table.column_widths();
+        let widths = column_widths(&table.head, table.rows.iter().map(|row| &row.cells));
         print_row(out, &table.head, &widths, BOLD, BOLD);
         for row in &table.rows {
             let name_color = summary::verdict_color(row.outcome.verdict());
@@ -39,9 +39,23 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     }
 }
 
-/// Prints a line of the table, with each cell padded to the width of its column. The first cell
+/// Returns the number of characters in the longest cell or title of each column.
+pub(super) fn column_widths<'a>(
+    head: &[String],
+    rows: impl IntoIterator<Item = &'a Vec<String>>,
+) -> Vec<usize> {
+    let mut widths: Vec<usize> = head.iter().map(|title| title.chars().count()).collect();
+    for row in rows {
+        for (width, cell) in widths.iter_mut().zip(row) {
+            *width = cell.chars().count().max(*width);
+        }
+    }
+    widths
+}
+
+/// Prints a line of a table, with each cell padded to the width of its column. The first cell
 /// has a color of its own.
-fn print_row(
+pub(super) fn print_row(
     out: &mut Printer,
     cells: &[String],
     widths: &[usize],
@@ -105,21 +119,6 @@ impl<'a> OverviewTable<'a> {
             rows,
             summary,
         }
-    }
-
-    /// Returns the number of characters in the longest cell or title of each column.
-    fn column_widths(&self) -> Vec<usize> {
-        let mut widths: Vec<usize> = self
-            .head
-            .iter()
-            .map(|title| title.chars().count())
-            .collect();
-        for row in &self.rows {
-            for (width, cell) in widths.iter_mut().zip(&row.cells) {
-                *width = cell.chars().count().max(*width);
-            }
-        }
-        widths
     }
 }
 

@@ -42,6 +42,13 @@ class Report(unittest.TestCase):
     def cell(self, writer, reader):
         return self.page.locator("[role=grid] tbody tr").nth(writer - 1).locator("td").nth(reader - 1)
 
+    def test_the_page_names_the_history_and_opens_on_the_latest_break(self):
+        self.open([f"optional {type} id = 1;" for type in ["int32", "string", "string", "double", "double"]])
+        expect(self.page.locator("h1")).to_contain_text(self.folder.name)
+        expect(self.page.get_by_text("compatible since v4.proto")).to_be_in_viewport()
+        expect(self.panel).to_contain_text("Writer v3.proto, reader v4.proto: cannot read")
+        expect(self.page.locator(".timeline > li > [open] .name")).to_have_text(["v4.proto"])
+
     def test_a_cell_shows_its_findings(self):
         self.open(ROOT / "examples/histories")
         self.cell(1, 4).click()
@@ -61,19 +68,20 @@ class Report(unittest.TestCase):
     def test_a_hundred_versions_with_the_keyboard(self):
         self.open([f"optional {'int32' if number < 60 else 'string'} id = 1;" for number in range(1, 101)])
         self.page.keyboard.press("Tab")
-        expect(self.panel).to_contain_text("Writer v100.proto, reader v1.proto: cannot read")
-        for key in ["End", "PageUp", "ArrowLeft", "ArrowUp"]:
+        expect(self.cell(59, 60)).to_be_focused()
+        expect(self.panel).to_contain_text("Writer v59.proto, reader v60.proto: cannot read")
+        for key in ["End", "PageDown", "ArrowLeft", "ArrowUp"]:
             self.page.keyboard.press(key)
-        expect(self.panel).to_have_text("Writer v89.proto, reader v99.proto: can read")
-        expect(self.cell(89, 99)).to_be_focused()
-        expect(self.cell(89, 99)).to_be_in_viewport()
+        expect(self.panel).to_have_text("Writer v68.proto, reader v99.proto: can read")
+        expect(self.cell(68, 99)).to_be_focused()
+        expect(self.cell(68, 99)).to_be_in_viewport()
         # The grid is one stop.
         self.page.keyboard.press("Tab")
         expect(self.page.locator("td:focus")).to_have_count(0)
 
     def test_cells_differ_without_colors_and_in_both_modes(self):
         self.open(["optional int32 id = 1;", "optional int64 id = 1;"])
-        self.assertEqual(self.page.locator("td").all_text_contents(), ["·", "~", "X", "·"])
+        self.assertEqual(self.page.locator("[role=grid] td").all_text_contents(), ["·", "~", "X", "·"])
         backgrounds = set()
         for scheme in ["light", "dark"]:
             self.page.emulate_media(color_scheme=scheme)

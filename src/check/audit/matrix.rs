@@ -21,11 +21,13 @@ const READABLE: Cell = Cell {
     verdict: Verdict::Compatible,
     impact: Some(Impact::None),
     rule: None,
+    is_about_calls: false,
 };
 const UNREAD: Cell = Cell {
     verdict: Verdict::Invalid,
     impact: None,
     rule: None,
+    is_about_calls: false,
 };
 
 /// Whether a history is small enough to compare each version with each other one.
@@ -144,6 +146,7 @@ fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
         verdict: Verdict::Undecided,
         impact: None,
         rule: Some(claim.rule),
+        is_about_calls: false,
     })
 }
 

@@ -3,12 +3,15 @@
 //! Claims only know declarations. Their positions are looked up when a finding needs them, because
 //! that may mean parsing a file again.
 
+use std::sync::Arc;
+
 use super::super::merge::{ClaimGroup, JudgedClaim};
 use super::super::pair::AnySite;
 use super::super::timeline::Timeline;
 use super::protobuf;
 use crate::model::Location;
 use crate::parallel;
+use crate::protobuf::schema::ElementId;
 
 /// From how many messages on it pays to look into both versions at the same time.
 const MANY_MESSAGES: usize = 1_000;
@@ -35,6 +38,25 @@ pub fn group_in_proposed(timeline: &Timeline<'_>, group: &ClaimGroup<'_>) -> Opt
     group
         .shown_claims()
         .find_map(|judged| in_proposed(timeline, judged))
+}
+
+/// Returns the Protobuf package of a claim, if whole files are compared.
+///
+/// Like the name of the element, it is the new one, except for the services that old clients call.
+pub fn package(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<Arc<str>> {
+    let AnySite::Protobuf(site) = &judged.claim.site else {
+        return None;
+    };
+
+    let declarations = protobuf::declarations(site);
+    let is_called = declarations.old.is_some_and(ElementId::is_about_calls);
+    let (index, declaration) = match declarations.new {
+        Some(new) if !is_called => (judged.pair.proposed, new),
+        _ => (judged.pair.existing?, declarations.old?),
+    };
+
+    let pool = timeline.files(index)?.pool();
+    Some(Arc::clone(&pool[pool.file(declaration)].package))
 }
 
 /// Returns the position of a claim in the existing version.

@@ -124,6 +124,7 @@ impl<'a> Describer<'a> {
             level: main.level,
             status,
             element: main.claim.element.clone(),
+            package: locate::package(timeline, main),
             component: main.pair.component,
             description: Description { help, ..words },
             changes: group.changes(),

@@ -8,13 +8,16 @@ use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
+use super::answer::{self, AuditAnswer};
 use super::entry::{self, Entry};
+use super::excerpt::AuditExcerpt;
 use super::history::{AuditedHistory, GridSign};
 use super::overview::OverviewTable;
 use super::printer::escape;
 use super::summary::{self, Summary, UpgradeAdvice};
 use super::{admission, words};
-use crate::model::{Obstacle, Outcome, Report, WriterReader};
+use crate::model::{Level, Obstacle, Outcome, Report, WriterReader};
+use crate::source::RepoPaths;
 
 /// How many of the latest versions the grid has. Browsers get slow with more.
 pub const MAX_HTML_VERSIONS: usize = 150;
@@ -26,31 +29,63 @@ const DENSER_GRID_VERSIONS: usize = 45;
 const SOME_OBSTACLES: usize = 2;
 /// A cell with more obstacles than this gets the strongest color.
 const MANY_OBSTACLES: usize = 9;
-/// A version with more changes than this is collapsed in the timeline.
-const MAX_EXPANDED_CHANGES: usize = 12;
+/// How many packages the table of breaks has.
+const MAX_PACKAGES: usize = 50;
+/// How many versions a row of that table names.
+const MAX_PACKAGE_VERSIONS: usize = 6;
+/// How many of the audited sources the title names.
+const MAX_NAMED_SOURCES: usize = 2;
 
-/// Renders the result of an audit, with a section for each outcome. An overview of many topics or
-/// subjects only has sections for those that have a problem.
-pub(super) fn render(report: &Report) -> String {
-    let table = if report.is_overview {
-        Some(OverviewTable::new(report))
+/// Renders the result of an audit: its answer, and a section for each outcome. Of many schemas,
+/// topics or subjects, only those with a problem have a section.
+pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
+    let mut table = None;
+    let mut excerpt = AuditExcerpt::default();
+    if report.is_overview {
+        let rows = &table.insert(OverviewTable::new(report)).rows;
+        excerpt.shown = rows.iter().map(|row| row.outcome).collect();
     } else {
-        None
-    };
-    let outcomes: Vec<&Outcome> = match &table {
-        Some(table) => table.rows.iter().map(|row| row.outcome).collect(),
-        None => report.outcomes.iter().collect(),
-    };
+        excerpt = AuditExcerpt::new(report, usize::MAX);
+    }
 
     let page = HtmlPage {
         report,
+        repository: repository_name(report, paths),
+        sources: describe_sources(report),
+        answer: AuditAnswer::new(report),
         errors_and_notices: entry::errors(report)
             .chain(entry::notices(report))
             .collect(),
         table,
-        sections: outcomes.into_iter().map(HtmlSection::new).collect(),
+        sections: excerpt
+            .shown
+            .iter()
+            .copied()
+            .map(HtmlSection::new)
+            .collect(),
+        excerpt,
     };
     page.to_string() + "\n"
+}
+
+/// Returns the name of the repository's directory if versions are from git, because `git:v*` alone
+/// tells a colleague nothing.
+fn repository_name(report: &Report, paths: &RepoPaths) -> Option<String> {
+    if !report
+        .versions
+        .iter()
+        .any(|version| version.origin.is_in_git())
+    {
+        return None;
+    }
+    let name = paths.top.as_ref()?.file_name()?;
+    Some(name.to_string_lossy().into_owned())
+}
+
+/// Names what the user asked to audit: `git:v*`, `v1.proto, v2.proto and 7 other inputs`.
+fn describe_sources(report: &Report) -> String {
+    let first = report.sources.iter().take(MAX_NAMED_SOURCES).cloned();
+    words::abridged_list(first, report.sources.len(), "input")
 }
 
 /// The data of the template.
@@ -58,10 +93,14 @@ pub(super) fn render(report: &Report) -> String {
 #[template(path = "page.html", config = "src/output/html/askama.toml")]
 struct HtmlPage<'a> {
     report: &'a Report,
+    repository: Option<String>,
+    sources: String,
+    answer: Option<AuditAnswer<'a>>,
     errors_and_notices: Vec<Entry<'a>>,
     /// The overview, if there are many topics or subjects. Its rows link to the sections.
     table: Option<OverviewTable<'a>>,
     sections: Vec<HtmlSection<'a>>,
+    excerpt: AuditExcerpt<'a>,
 }
 
 /// The part of the page that is about one outcome.
@@ -86,6 +125,11 @@ struct HtmlGrid<'a> {
     history: AuditedHistory<'a>,
     /// The index of the oldest version in the grid.
     first_shown: usize,
+    /// The cell that is selected at first: that of the latest break, if there is one in the grid.
+    opening_cell: Option<WriterReader<usize>>,
+    /// The index of the version that is expanded in the timeline: the latest one with an error, or
+    /// else the latest one of all.
+    opening_step: usize,
     /// The obstacles of all cells. Most cells share them with their neighbors, so the page lists
     /// each one once, and the cells refer to it by its index.
     obstacles: Vec<&'a Obstacle>,
@@ -95,6 +139,8 @@ struct HtmlGrid<'a> {
 /// What the grid says about one writer and one reader.
 struct HtmlCell {
     sign: GridSign,
+    /// Whether it is selected when the page opens.
+    is_opening: bool,
     /// Its obstacles, as indices into [`HtmlGrid::obstacles`].
     obstacles: Vec<usize>,
 }
@@ -116,8 +162,20 @@ impl<'a> HtmlGrid<'a> {
             .map(|(index, obstacle)| (*obstacle, index))
             .collect();
 
+        let first_shown = history.steps.len().saturating_sub(MAX_HTML_VERSIONS);
+        let opening_cell = history
+            .matrix
+            .latest_conflict(history.outcome.strategy)
+            .filter(|pair| pair.writer.min(pair.reader) >= first_shown);
+        let latest_error = history.steps.iter().rposition(|step| {
+            let mut findings = step.entries.iter().filter_map(Entry::finding);
+            findings.any(|finding| finding.level == Level::Error)
+        });
+
         Self {
-            first_shown: history.steps.len().saturating_sub(MAX_HTML_VERSIONS),
+            first_shown,
+            opening_cell,
+            opening_step: latest_error.unwrap_or(history.steps.len() - 1),
             history,
             obstacles,
             obstacle_indices,
@@ -132,6 +190,7 @@ impl<'a> HtmlGrid<'a> {
             .skip(self.first_shown)
             .map(move |(reader, cell)| HtmlCell {
                 sign: GridSign::from_cell(cell),
+                is_opening: self.opening_cell == Some(WriterReader { writer, reader }),
                 obstacles: self.obstacles_between(writer, reader),
             })
     }

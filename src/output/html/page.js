@@ -6,13 +6,14 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
   const place = (td) => [td.parentNode.sectionRowIndex, td.cellIndex - 1];
   const make = (tag, text) => Object.assign(document.createElement(tag), { textContent: text });
   const focus = (td) => Object.assign(td, { tabIndex: 0 }).focus();
-  let selected = cell(rows.length - 1, 0);
+  const opening = grid.querySelector("[data-opening]");
+  let selected = opening ?? cell(rows.length - 1, 0);
   selected.tabIndex = 0;
 
   // The changes between two versions, for a reason: those of its rule, or else all of its element.
   function changes(one, other) {
     const first = Number(grid.dataset.first) + 1;
-    const steps = [...timeline.children].slice(first + Math.min(one, other), first + Math.max(one, other));
+    const steps = [...timeline.children].reverse().slice(first + Math.min(one, other), first + Math.max(one, other));
     const found = steps.flatMap((step) => [...step.querySelectorAll(".finding:not(.info)")].map((it) => [step, it]));
     return ({ element, rule }) => {
       const all = found.filter(([, it]) => it.dataset.element === element);
@@ -41,7 +42,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
       const item = list.appendChild(obstacles.children[id].cloneNode(true));
       for (const [step, finding] of about(item.dataset)) {
         const copy = item.appendChild(finding.cloneNode(true));
-        copy.open = ids.length <= 3;
+        copy.open = id === ids[0];
         copy.querySelector("summary > :last-child").prepend(make("b", step.querySelector(".name").textContent), ": ");
       }
     }
@@ -67,4 +68,11 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     focus(cell(...next.map((at) => Math.max(0, Math.min(last, at)))));
   });
   grid.addEventListener("focusin", ({ target }) => target.matches("td") && select(target));
+
+  // The page opens on the latest break. Only the grid scrolls to it, so the answer stays in sight.
+  if (opening) {
+    select(opening);
+    const frame = grid.parentNode;
+    frame.scrollTo(opening.offsetLeft - frame.clientWidth / 2, opening.offsetTop - frame.clientHeight / 2);
+  }
 }

@@ -49,6 +49,11 @@ impl ElementId {
         }
     }
 
+    /// Whether it is a service or a method, which describe calls and not data.
+    pub fn is_about_calls(self) -> bool {
+        matches!(self, Self::Service(_) | Self::Method(..))
+    }
+
     /// The index of an enum value among those of its enum, if it is one.
     pub fn value_index(self) -> Option<u32> {
         match self {

@@ -22,6 +22,9 @@ pub struct BranchChanges {
 pub struct History {
     /// Oldest first. In a check, the last one is the proposed one.
     pub versions: Vec<Input>,
+    /// If it is about one of the Avro types in a history of directories, the index of the directory
+    /// that each version is from. Otherwise it is empty.
+    pub directories: Vec<usize>,
     /// Errors that belong to no version.
     pub errors: Vec<InputError>,
     /// Sentences about these versions.

@@ -1,6 +1,7 @@
 //! Loads versions of which none is proposed, for `audit` and `inspect`.
 
 use std::mem;
+use std::sync::Arc;
 
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
@@ -31,6 +32,10 @@ pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
     if history.versions.is_empty() {
         loaded.errors = why_no_versions(inputs, history);
         return loaded;
+    }
+
+    for input in &history.versions {
+        loaded.versions.push(Arc::clone(&input.version));
     }
 
     let histories = refuse_several_topics(&history.versions)

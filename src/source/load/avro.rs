@@ -329,13 +329,17 @@ impl<'a> AvroLoader<'a> {
                     history.changes.push(file_skipped::had_errors(&file, error));
                     history.may_be_first = true;
                 }
-                _ => history.versions.push(input),
+                _ => {
+                    history.versions.push(input);
+                    history.directories.push(unit.version);
+                }
             }
         }
 
         let is_asked = self.interest == AvroInterest::NamedFile || !history.changes.is_empty();
         if is_asked || !older.is_empty() || proposed.content.is_err() {
             history.versions.push(proposed);
+            history.directories.push(newest.version);
             self.found.histories.push(history);
         }
         Ok(())

@@ -1,8 +1,9 @@
 //! Everything that was read for one subject.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use crate::model::InputError;
+use crate::model::{InputError, Version};
 use crate::source::history::History;
 use crate::source::request::{Inputs, Source};
 
@@ -12,6 +13,8 @@ pub struct Loaded {
     /// One for each proposed schema. There may be none without an error: if no Avro type has
     /// changed, or if a hook runs in a repository without schemas.
     pub histories: Vec<History>,
+    /// In an audit, the versions that the user named, oldest first. A history may lack some.
+    pub versions: Vec<Arc<Version>>,
     /// Errors that belong to no history.
     pub errors: Vec<InputError>,
     /// Sentences that belong to no history.
