@@ -2,8 +2,8 @@
 //!
 //! A random `schema` is `generate`d with some `options`, and changed by an `edit`. `spell` writes
 //! it down, each time in another way. A `version` is the result on disk, and what `protoc` makes of
-//! it. `differences`, `moves` and `fixable` each test one law. So do `reading` and `avro_files`,
-//! with schemas of their own.
+//! it. `differences`, `moves`, `accepting` and `fixable` each test one law. So do `reading` and
+//! `avro_files`, with schemas of their own.
 
 mod schema;
 mod options;
@@ -13,6 +13,7 @@ mod spell;
 mod version;
 mod differences;
 mod moves;
+mod accepting;
 mod fixable;
 mod reading;
 mod avro_files;

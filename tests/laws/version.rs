@@ -127,6 +127,19 @@ impl Version {
         self.folder.check(".", &[&args, options].concat()).text
     }
 
+    /// Replaces a directory with its sources.
+    pub fn copy_sources(&self, target: &Scratch, directory: &str) {
+        let _ = fs::remove_dir_all(target.path.join(directory));
+        for entry in fs::read_dir(self.folder.path.join("sources")).expect("a folder") {
+            let entry = entry.expect("an entry");
+            let text = fs::read_to_string(entry.path()).expect("a source");
+            target.write(
+                &format!("{directory}/{}", entry.file_name().display()),
+                &text,
+            );
+        }
+    }
+
     fn source(&self, form: InputForm) -> Source {
         let path = match form {
             InputForm::Sources => self.folder.path.join("sources"),
