@@ -17,7 +17,30 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         return None;
     }
     let properties = [Property::Type, Property::Label, Property::Default];
-    Some(reading.claim_fields(&RULE, pair, &properties, describe))
+    let mut claim = reading.claim_fields(&RULE, pair, &properties, describe);
+    claim.changes.extend(changes_in_entries(reading, pair));
+    Some(claim)
+}
+
+/// Returns how the fields of a map's entries differ from those of the message on the other side.
+/// A list of equal entries keeps all values, so accepting that must not accept any other list.
+fn changes_in_entries(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Vec<Change> {
+    let pools = reading.matching.pools;
+    let types = reading.versions(pair.fields.map(|field| field.target));
+    let Some(members) = Members::of_both(pools, types) else {
+        return Vec::new();
+    };
+
+    let mut changes = Vec::new();
+    for (number, role) in [(1, "key"), (2, "value")] {
+        let sides = members.as_ref().zip(pools);
+        let types = sides.map(|(members, pool)| Some(members.numbered(number)?.simple_type(pool)));
+        if types.old != types.new {
+            let element = format!("{}.{role}", members.new.owner_name());
+            changes.push(Change::optional(Property::Type, types).inside(element));
+        }
+    }
+    changes
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
