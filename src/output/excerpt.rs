@@ -202,7 +202,7 @@ impl<'a> TimelineRow<'a> {
 pub(super) fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<TimelineRow<'a>> {
     let steps = history.steps.as_slice();
     let lowest = lowest_listed_level(steps, room);
-    let groups = group_versions(steps, lowest, room);
+    let groups = group_versions(steps, room);
 
     let mut counts = Vec::new();
     for group in &groups {
@@ -234,25 +234,22 @@ fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
     Level::Error
 }
 
-/// Returns the versions of each row. If there is no row for each one, those with nothing to list
-/// share a row with their neighbors. If that is not enough, so do the oldest ones.
+/// Returns the versions of each row.
+///
+/// If there is no row for each version, those with only harmless changes share a row with their
+/// neighbors. If that is not enough, so do those with warnings, and finally the oldest ones.
 fn group_versions<'s, 'a>(
     steps: &'s [TimelineStep<'a>],
-    lowest: Level,
     room: AuditRoom,
 ) -> Vec<&'s [TimelineStep<'a>]> {
-    if steps.len() <= room.versions {
-        return steps.chunks(1).collect();
+    let mut groups: Vec<_> = steps.chunks(1).collect();
+    for noteworthy in [Level::Warning, Level::Error] {
+        if groups.len() > room.versions {
+            groups = steps
+                .chunk_by(|one, next| is_quiet(one, noteworthy) && is_quiet(next, noteworthy))
+                .collect();
+        }
     }
-
-    // A version with only harmless changes does not take the row of an older break.
-    let noteworthy = lowest.max(Level::Warning);
-    let is_quiet = |step: &TimelineStep<'_>| {
-        step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
-    };
-    let mut groups: Vec<_> = steps
-        .chunk_by(|one, next| is_quiet(one) && is_quiet(next))
-        .collect();
 
     if groups.len() > room.versions {
         let oldest = groups.drain(..=groups.len() - room.versions);
@@ -260,6 +257,11 @@ fn group_versions<'s, 'a>(
         groups.insert(0, &steps[..count]);
     }
     groups
+}
+
+/// Whether a version is compatible, and has no change of at least the level `noteworthy`.
+fn is_quiet(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
+    step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
 }
 
 /// Returns how many changes a version may list, given how many each one has. What some versions do

@@ -245,10 +245,10 @@ fn add_answer(comment: &mut MarkdownComment, report: &Report, style: Style) {
     }));
 
     let room = AUDIT_ROOM.in_style(style);
-    let rows = answer.rows(room.packages, room.package_versions);
-    let lines = rows
+    let parts = answer.rows(room.packages, room.package_versions);
+    let lines = parts
         .iter()
-        .map(|row| table_row(row.iter().map(|cell| prose(cell))));
+        .map(|cells| table_row(cells.iter().map(|cell| prose(cell))));
     comment.add_block(&table_head(&answer.head()), lines);
     comment.add_lines(answer.describe_omitted(room.packages));
 }
