@@ -245,10 +245,10 @@ fn add_answer(comment: &mut MarkdownComment, report: &Report, style: Style) {
     }));
 
     let room = AUDIT_ROOM.in_style(style);
-    let parts = answer.rows(room.packages, room.package_versions);
-    let lines = parts
+    let rows = answer.rows(room.packages, room.package_versions);
+    let lines = rows
         .iter()
-        .map(|cells| table_row(cells.iter().map(|cell| prose(cell))));
+        .map(|row| table_row(row.iter().map(|cell| prose(cell))));
     comment.add_block(&table_head(&answer.head()), lines);
     comment.add_lines(answer.describe_omitted(room.packages));
 }
@@ -287,7 +287,7 @@ fn add_audit(comment: &mut MarkdownComment, report: &Report, style: Style) {
 /// Adds a list of the versions with their changes.
 fn add_timeline(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: AuditRoom) {
     let header = match &history.outcome.root {
-        Some(root) => format!("#### Timeline of {}\n\n", code(root)),
+        Some(name) => format!("#### Timeline of {}\n\n", code(name)),
         None => "#### Timeline\n\n".to_owned(),
     };
 
