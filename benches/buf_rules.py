@@ -5,7 +5,7 @@
     npm install --prefix benches/out @bufbuild/buf
     python3 benches/buf_rules.py
 
-Prints what protoward reports for each. Exits with code 1 if that differs from the page or from src/settings/buf_rules.txt.
+Prints what protoward reports for each. Exits with code 1 if that differs from the page or from src/settings/buf/rules.txt.
 Needs Python 3.9 or later.
 """
 
@@ -19,7 +19,7 @@ import sys
 import measure
 
 PAGE = measure.HERE.parent / "docs" / "guides" / "buf.md"
-TABLE = measure.HERE.parent / "src" / "settings" / "buf_rules.txt"
+TABLE = measure.HERE.parent / "src" / "settings" / "buf" / "rules.txt"
 WORK = measure.OUT / "buf_rules"
 
 ITEM = "message Item { string key = 1; int32 value = 2; }"

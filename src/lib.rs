@@ -47,8 +47,8 @@ pub use check::{Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Acceptance, Broker, Change, Checker, Exception, Finding, InnerProperty, InputError, Level,
-    Location, Occurrence, Operation, Outcome, Profile, Property, Report, Rule, Status, Strategy,
-    Verdict,
+    Acceptance, Broker, Change, Checker, ElementKind, Exception, Finding, InnerProperty,
+    InputError, Level, Location, Occurrence, Operation, Outcome, Profile, Property, Report, Rule,
+    Status, Strategy, Verdict,
 };
 pub use source::{Inputs, MemoryFiles, Source};

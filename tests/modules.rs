@@ -18,7 +18,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/read/decision.rs"]),
-    ("yaml_serde", &["settings/buf.rs"]),
+    ("yaml_serde", &["settings/buf/workspace.rs"]),
     ("protox_parse", &["protobuf/fix.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),

@@ -59,13 +59,25 @@ impl<'a> Gaps<'a> {
             );
         }
         if excludes_everything(timeline) {
-            gaps.fail(
+            gaps.add_all_excluded();
+        }
+        gaps
+    }
+
+    /// Says that no file is left. That is normal for a check of a project whose packages are all
+    /// still unstable, but an audit would have no answer.
+    fn add_all_excluded(&mut self) {
+        let proposed = &self.timeline.version(self.timeline.last()).origin;
+        match self.timeline.mode {
+            Mode::Check => self.notices.push(format!(
+                "all files are excluded, so nothing in `{proposed}` is checked"
+            )),
+            Mode::Audit => self.fail(
                 ErrorKind::NothingToCompare,
                 "all files are excluded",
                 "correct `--exclude` or `exclude` in the settings, or remove the subject",
-            );
+            ),
         }
-        gaps
     }
 
     /// Says that something was not seen. That is an error if the user relies on a rule that needs it.

@@ -35,11 +35,11 @@ pub fn run(rule: Option<RuleToExplain>, style: Style) -> String {
 /// Names our counterparts of one of buf's rules, and shows the page of the closest one.
 fn explain_buf_rule(rule: BufRule, style: Style) -> String {
     let id = rule.id;
-    let Some(closest) = rule.counterparts().next() else {
+    let Some(closest) = rule.our_rules().next() else {
         return format!("buf's `{id}` has no counterpart: such changes are not reported.\n");
     };
 
-    let counterparts = wording::list(rule.counterparts().map(|ours| ours.id));
+    let counterparts = wording::list(rule.our_rules().map(|ours| ours.id));
     let page = explain::page(closest, style);
     format!("buf's `{id}` corresponds to {counterparts}.\n\n{page}")
 }

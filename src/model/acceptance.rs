@@ -113,6 +113,8 @@ pub struct Exception {
     pub rule: Option<&'static Rule>,
     /// Patterns for the full name of what changed.
     pub elements: Vec<String>,
+    /// What it may be. If there are none, it may be anything.
+    pub kinds: Vec<ElementKind>,
     /// Patterns for its file, or a directory above that. They start at the directory of the
     /// settings, or at the checked one.
     pub paths: Vec<String>,
@@ -120,4 +122,27 @@ pub struct Exception {
     pub properties: Vec<String>,
     /// Why such breaks are fine.
     pub reason: String,
+}
+
+/// What a Protobuf declaration is. Its full name does not tell a field from an enum value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum ElementKind {
+    /// A `.proto` file.
+    File,
+    /// A message.
+    Message,
+    /// A field that is no extension.
+    Field,
+    /// A field that is declared with `extend`.
+    Extension,
+    /// A oneof.
+    Oneof,
+    /// An enum.
+    Enum,
+    /// A value of an enum.
+    Value,
+    /// A service.
+    Service,
+    /// A method of a service.
+    Method,
 }

@@ -25,7 +25,9 @@ mod matrix;
 mod admission;
 mod report;
 
-pub use acceptance::{Acceptance, AcceptedBreak, AcceptedChange, Decision, Exception, Footprint};
+pub use acceptance::{
+    Acceptance, AcceptedBreak, AcceptedChange, Decision, ElementKind, Exception, Footprint,
+};
 pub use admission::{Admission, Rejection};
 pub use broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,

@@ -132,8 +132,9 @@ impl SettingsText<'_> {
         let layers = std::iter::once(top).chain(top.subjects());
         for entry in layers.flat_map(|layer| &layer.allow) {
             let allow = entry.get_ref();
-            if allow.element.is_empty() && allow.path.is_empty() && allow.property.is_empty() {
-                let message = "this entry needs an `element`, a `path` or a `property`";
+            let patterns = [&allow.element, &allow.path, &allow.property];
+            if allow.kind.is_empty() && patterns.iter().all(|list| list.is_empty()) {
+                let message = "this entry needs an `element`, a `path`, a `property` or a `kind`";
                 let error = self.error(Some(entry.span()), message);
                 return Err(error.help("to lower a rule everywhere, use `[rules]`"));
             }

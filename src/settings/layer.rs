@@ -10,7 +10,9 @@ use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
-use crate::model::{Checker, Exception, Level, Levels, Operation, Profile, Rule, Strategy};
+use crate::model::{
+    Checker, ElementKind, Exception, Level, Levels, Operation, Profile, Rule, Strategy,
+};
 use crate::source::Source;
 use crate::source::rules::settings_changed;
 use crate::wording;
@@ -75,7 +77,7 @@ pub struct Settings {
 /// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
-/// A standing exception. It needs at least one of `element`, `path` and `property`, and all that it has must match.
+/// A standing exception. It needs at least one of `element`, `kind`, `path` and `property`, and all that it has must match.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
@@ -86,6 +88,10 @@ pub struct Allow {
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub element: Vec<String>,
+    /// What it is in Protobuf: `file`, `message`, `field`, `extension`, `oneof`, `enum`, `value`, `service` or `method`.
+    #[serde(default, deserialize_with = "enum_values")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub kind: Vec<ElementKind>,
     /// Its file, or a directory above that. `*` matches any text.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
@@ -104,6 +110,7 @@ impl Allow {
         Exception {
             rule: self.rule.map(|RuleName(rule)| rule),
             elements: self.element.clone(),
+            kinds: self.kind.clone(),
             paths: self.path.clone(),
             properties: self.property.clone(),
             reason: self.reason.0.clone(),
@@ -175,6 +182,14 @@ pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
 fn enum_value<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Option<T>, D::Error> {
     let EnumName(value) = EnumName::deserialize(input)?;
     Ok(Some(value))
+}
+
+/// Deserializes a key that names one or more values of an enum.
+fn enum_values<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Vec<T>, D::Error> {
+    one_or_many(input)?
+        .iter()
+        .map(|name| by_name(name).map_err(de::Error::custom))
+        .collect()
 }
 
 /// Deserializes the table `[rules]`. Fails if it lowers a rule whose findings mean that something

@@ -7,11 +7,9 @@
 mod layer;
 mod file;
 mod subjects;
-mod buf_rules;
 mod buf;
 
-pub use buf::Translation;
-pub use buf_rules::BufRule;
+pub use buf::{BufRule, Translation};
 pub use file::{FILE_NAME, NEW_FILE, parse};
 pub use layer::{NonBlank, Settings, by_name};
 pub use subjects::Selection;

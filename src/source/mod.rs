@@ -38,6 +38,7 @@ mod branch;
 
 pub use branch::{
     Branch, BranchSearch, ForkPoints, SettingsFile, VersionedDeclaration, head_commit, place_of,
+    proto_files_here,
 };
 pub use history::{BranchChanges, Content, History, Input};
 pub use http::Registries;
@@ -47,6 +48,6 @@ pub use registry::expand;
 pub use request::{InputType, Inputs, Locator, Source};
 pub use system::{
     Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
-    path_from_directory, relative_to_here, repository_top,
+    path_from_directory, relative_to_here, repository_top, with_slashes,
 };
 pub use tree::refuse_escaping_links;

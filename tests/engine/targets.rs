@@ -143,12 +143,13 @@ pub(crate) fn settings(bytes: &[u8]) {
 /// `buf.yaml`, in the working directory and below it. Returns whether it can be translated.
 pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
     ["buf.yaml", "proto/buf.yaml"].into_iter().all(|path| {
-        let mut translation = settings::Translation::default();
-        if let Err(error) = translation.add(Path::new(path), bytes, true) {
-            assert!(!error.message.is_empty());
-            return false;
-        }
-        let text = translation.to_toml();
+        let text = match settings::Translation::of_text(Path::new(path), bytes) {
+            Ok(translation) => translation.text,
+            Err(error) => {
+                assert!(!error.message.is_empty());
+                return false;
+            }
+        };
         if let Err(error) = settings::parse(text.as_bytes(), Path::new("protoward.toml")) {
             panic!("{error} in\n{text}");
         }

@@ -7,11 +7,12 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::merge::{ClaimGroup, JudgedClaim};
+use super::super::pair::AnySite;
 use super::super::timeline::Timeline;
 use super::locate;
 use crate::model::{
-    Acceptance, AcceptedBreak, Decision, Exception, Footprint, Level, Location, OldNew, Origin,
-    Rule, Status,
+    Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
+    OldNew, Origin, Rule, Status,
 };
 use crate::protobuf::Usage;
 use crate::source::rules::settings_changed;
@@ -176,6 +177,7 @@ impl<'a> Acceptor<'a> {
                 && meets(&exception.elements, |pattern| {
                     wording::matches(pattern, &main.element)
                 })
+                && has_kind(&main.site, &exception.kinds)
                 && has_only_properties(group, &exception.properties)
                 && meets(&exception.paths, has_path)
         })
@@ -231,6 +233,15 @@ fn is_same_copy(decision: &Decision, accepted: &AcceptedBreak, footprint: &Footp
         .filter_map(|origin| path_from_directory(directory, origin))
         .collect();
     paths.is_empty() || paths.contains(file)
+}
+
+/// Whether a list of kinds is no condition, or has that of the declaration at a site.
+fn has_kind(site: &AnySite, kinds: &[ElementKind]) -> bool {
+    match site {
+        _ if kinds.is_empty() => true,
+        AnySite::Protobuf(site) => site.kind.is_some_and(|kind| kinds.contains(&kind)),
+        AnySite::Avro(_) | AnySite::Stated(_) => false,
+    }
 }
 
 /// Whether a group has changes, and each of them is of a property that a pattern matches.

@@ -2,7 +2,9 @@
 
 use super::context::Context;
 use super::leeway::Leeway;
-use crate::model::{Change, Claim, Concern, Description, Direction, Impact, Levels, OldNew, Rule};
+use crate::model::{
+    Change, Claim, Concern, Description, Direction, ElementKind, Impact, Levels, OldNew, Rule,
+};
 use crate::protobuf::diff::{Diff, Edit, Site};
 use crate::protobuf::example::ProtobufEvidence;
 use crate::protobuf::schema::Pool;
@@ -18,6 +20,8 @@ type Describe = Box<dyn Fn(&mut Context<'_, '_>) -> Description + Send + Sync>;
 pub struct ProtobufSite {
     /// The declaration in both versions.
     pub location: Site,
+    /// What the declaration is.
+    pub kind: Option<ElementKind>,
     /// What an example needs, if a field can show the impact.
     pub evidence: Option<Box<ProtobufEvidence>>,
     /// What the new message or enum has to reserve to correct it.
@@ -37,6 +41,7 @@ impl ProtobufClaim {
         let element = site.element(pools);
         let site = ProtobufSite {
             location: site,
+            kind: site.kind(pools),
             evidence: None,
             fix: Reserved::default(),
             describe: Box::new(describe),

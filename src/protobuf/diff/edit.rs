@@ -1,6 +1,6 @@
 //! One declaration in two versions, and what changed about it.
 
-use crate::model::{Change, OldNew, Property};
+use crate::model::{Change, ElementKind, OldNew, Property};
 use crate::protobuf::options::{self, OptionMeaning, file_option_element};
 use crate::protobuf::schema::{Aspect, ElementId, Pool};
 
@@ -148,6 +148,14 @@ impl Site {
     pub fn noun(&self) -> &'static str {
         let declaration = self.declarations.new.or(self.declarations.old);
         declaration.map_or("declaration", ElementId::noun)
+    }
+
+    /// Returns what the declaration is, if any version has it.
+    pub fn kind(&self, pools: OldNew<&Pool>) -> Option<ElementKind> {
+        match self.declarations.new {
+            Some(new) => Some(pools.new.kind_of(new)),
+            None => Some(pools.old.kind_of(self.declarations.old?)),
+        }
     }
 
     /// Returns the full name of the declaration: as in the new version, as far as that has it.

@@ -2,6 +2,7 @@
 //!
 //! `NOT_RESERVED.md` explains it to users.
 
+use super::name_reused;
 use super::prelude::*;
 use super::{enum_value_removed, field_removed};
 
@@ -16,12 +17,16 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     if !claims.wants(&RULE) {
         return;
     }
+    // A name is only reserved so that nobody uses it again.
+    let names_matter = claims.wants(&name_reused::RULE);
+
     for types in &diff.types {
         for edit in &types.edits {
             if let OldNew {
                 old: Some(removed),
                 new: None,
             } = diff.members_of(edit)
+                && (names_matter || types.members.new.is_free_number(removed.number))
                 && let Some(claim) = check_removed(diff, edit, removed, &types.members.new)
             {
                 claims.add(claim);

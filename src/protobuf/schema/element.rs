@@ -4,7 +4,7 @@ use itertools::Itertools;
 
 use super::declarations::{EnumValue, Field, Method, Target};
 use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, range_of_file};
-use crate::model::to_u32;
+use crate::model::{ElementKind, to_u32};
 use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::wording::simple_name;
 
@@ -109,6 +109,23 @@ impl Pool {
             return None;
         };
         self[message].fields.get(index as usize)
+    }
+
+    /// What an element is, as the settings call it.
+    pub fn kind_of(&self, element: ElementId) -> ElementKind {
+        match element {
+            ElementId::File(_) | ElementId::FileOption(..) => ElementKind::File,
+            ElementId::Message(_) => ElementKind::Message,
+            ElementId::Field(..) if self.field(element).is_some_and(Field::is_extension) => {
+                ElementKind::Extension
+            }
+            ElementId::Field(..) => ElementKind::Field,
+            ElementId::Oneof(..) => ElementKind::Oneof,
+            ElementId::Enum(_) => ElementKind::Enum,
+            ElementId::EnumValue(..) => ElementKind::Value,
+            ElementId::Service(_) => ElementKind::Service,
+            ElementId::Method(..) => ElementKind::Method,
+        }
     }
 
     /// The enum value that an id refers to, or `None` for any other element.

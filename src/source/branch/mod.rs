@@ -4,9 +4,11 @@
 //! where no subject looks. `fork` tells the removals of a branch from the additions of others.
 
 mod settings_file;
+mod proto_files;
 mod changes;
 mod fork;
 
 pub use changes::{Branch, BranchSearch, head_commit};
 pub use fork::{ForkPoints, VersionedDeclaration};
+pub use proto_files::proto_files_here;
 pub use settings_file::{SettingsFile, place_of};

@@ -7,6 +7,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 
+use super::buf_input;
 use super::locator::Locator;
 use crate::model::Origin;
 use crate::source::system::MemoryFiles;
@@ -305,7 +306,10 @@ impl FromStr for Source {
             }
             None if is_tree => Self::Tree(rest.into()),
             None if rest == "-" => Self::Stdin,
-            None => Self::Path(rest.into()),
+            None => match buf_input::correction(rest) {
+                Some(correction) => return Err(correction),
+                None => Self::Path(rest.into()),
+            },
         })
     }
 }

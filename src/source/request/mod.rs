@@ -1,6 +1,7 @@
 //! What to read, as the user wrote it. Start at [`Inputs`], whose schemas are [`Source`]s.
 
 mod locator;
+mod buf_input;
 mod argument;
 mod input_type;
 mod inputs;

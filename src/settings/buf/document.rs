@@ -1,0 +1,214 @@
+//! Writes translated modules as the tables of `protoward.toml`.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use foldhash::HashSet;
+use itertools::Itertools;
+use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
+
+use super::policy::{Policy, Waiver};
+use crate::model::Origin;
+use crate::source::rules::file_skipped;
+use crate::source::{Environment, RepoPaths, Source, with_slashes};
+use crate::wording::UNSTABLE;
+
+/// A list that is longer than this many characters gets a line for each item.
+const MAX_LIST_WIDTH: usize = 80;
+
+/// The settings for one module. Paths start at the working directory.
+pub struct ModuleSubject {
+    /// The directory of the module, after which the subject is named.
+    pub path: PathBuf,
+    /// The directories to check.
+    pub proposed: BTreeSet<PathBuf>,
+    /// The files and directories that buf skips.
+    pub excluded: BTreeSet<PathBuf>,
+    /// Those of them that buf still lets other files use.
+    pub ignored: BTreeSet<PathBuf>,
+    pub ignores_unstable_packages: bool,
+    pub policy: Policy,
+}
+
+/// Returns the settings for some subjects. The paths `outside` have schemas, but no module.
+pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String {
+    let repository = RepoPaths::here(&Environment::default());
+    let mut document = DocumentMut::new();
+
+    // What all modules agree on is only said once.
+    let mut policies = subjects.iter().map(|subject| &subject.policy);
+    let shared_policy = policies.all_equal_value().ok();
+    if let Some(policy) = shared_policy {
+        write_policy(&mut document, policy);
+    }
+    if !outside.is_empty() {
+        let mut entry = Table::from_iter([("rule", file_skipped::RULE.id)]);
+        write_list(
+            &mut entry,
+            "path",
+            outside.iter().map(|path| path_pattern(path)),
+        );
+        allow(&mut document, entry, "it is in none of buf's modules");
+    }
+
+    if let [only] = subjects
+        && only.is_whole_repository(&repository)
+    {
+        write_exclusions(&mut document, only, &repository);
+        return document.to_string();
+    }
+
+    let mut names = HashSet::default();
+    for subject in subjects {
+        let mut table = Table::from_iter([("name", unique_name(&subject.path, &mut names))]);
+        write_list(
+            &mut table,
+            "proposed",
+            subject.proposed.iter().map(|path| source_text(path)),
+        );
+        if shared_policy.is_none() {
+            write_policy(&mut table, &subject.policy);
+        }
+        write_exclusions(&mut table, subject, &repository);
+        push_table(&mut document, "subject", table);
+    }
+    document.to_string()
+}
+
+impl ModuleSubject {
+    /// Whether it has the files that are checked if the settings have no subject.
+    fn is_whole_repository(&self, repository: &RepoPaths) -> bool {
+        let is_top = |path: &PathBuf| path_from_top(path, repository).is_empty();
+        self.proposed.iter().all(is_top)
+    }
+}
+
+fn write_policy(table: &mut Table, policy: &Policy) {
+    table["profile"] = value(policy.profile.to_string());
+    if !policy.levels.is_empty() {
+        let levels = policy.levels.iter();
+        let levels = levels.map(|(rule, level)| (rule.id, level.to_string()));
+        table["rules"] = Item::Table(levels.collect());
+    }
+    for waiver in &policy.waivers {
+        allow(table, conditions_of(waiver), &waiver.reason());
+    }
+}
+
+fn conditions_of(waiver: &Waiver) -> Table {
+    let mut entry = Table::from_iter([("rule", waiver.rule.id)]);
+    write_list(&mut entry, "kind", waiver.kinds.iter().copied());
+    write_list(&mut entry, "property", waiver.properties.iter().copied());
+    write_list(
+        &mut entry,
+        "path",
+        waiver.paths.iter().map(|path| path_pattern(path)),
+    );
+    entry
+}
+
+fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &RepoPaths) {
+    let mut patterns = Vec::new();
+    for path in &subject.excluded {
+        // Without a slash, a pattern would be about packages.
+        patterns.push(match path_from_top(path, repository) {
+            path if path.is_empty() => "./*".to_owned(),
+            path if path.contains('/') => path,
+            name => format!("./{name}"),
+        });
+    }
+    if subject.ignores_unstable_packages {
+        patterns.push(UNSTABLE.to_owned());
+    }
+    if !patterns.is_empty() {
+        table["exclude"] = value(array(patterns));
+    }
+
+    // We compare an excluded type where another file uses it, but buf does not.
+    if !subject.ignored.is_empty() {
+        let mut entry = Table::new();
+        write_list(
+            &mut entry,
+            "path",
+            subject.ignored.iter().map(|path| path_pattern(path)),
+        );
+        allow(
+            table,
+            entry,
+            "buf.yaml ignores it, even where other files use it",
+        );
+    }
+}
+
+/// Adds an `[[allow]]` entry with these conditions.
+fn allow(table: &mut Table, mut conditions: Table, reason: &str) {
+    conditions["reason"] = value(reason);
+    push_table(table, "allow", conditions);
+}
+
+fn push_table(parent: &mut Table, key: &str, table: Table) {
+    let tables = parent.entry(key).or_insert(ArrayOfTables::new().into());
+    if let Some(tables) = tables.as_array_of_tables_mut() {
+        tables.push(table);
+    }
+}
+
+/// Sets a key that takes one text or a list, unless there is no text.
+fn write_list(table: &mut Table, key: &str, texts: impl Iterator<Item = impl Into<String>>) {
+    let texts: Vec<String> = texts.map_into().collect();
+    match texts.as_slice() {
+        [] => {}
+        [only] => table[key] = value(only),
+        _ => table[key] = value(array(texts)),
+    }
+}
+
+fn array(texts: Vec<String>) -> Array {
+    let mut array = Array::from_iter(texts);
+    if array.to_string().len() > MAX_LIST_WIDTH {
+        for item in array.iter_mut() {
+            item.decor_mut().set_prefix("\n    ");
+        }
+        array.set_trailing_comma(true);
+        array.set_trailing("\n");
+    }
+    array
+}
+
+/// Names a subject after its directory. In version 2, several modules can share one.
+fn unique_name(path: &Path, taken: &mut HashSet<String>) -> String {
+    let directory = source_text(path);
+    let mut name = directory.clone();
+    if taken.contains(&name) {
+        name = format!("{directory}-{}", taken.len() + 1);
+    }
+    while !taken.insert(name.clone()) {
+        name.push('+');
+    }
+    name
+}
+
+/// Writes a directory so that it is not taken for another kind of source, as `git:a` would be.
+fn source_text(directory: &Path) -> String {
+    let text = with_slashes(directory);
+    if text.is_empty() {
+        return ".".to_owned();
+    }
+    match text.parse() {
+        Ok(Source::Path(_)) if !text.trim().is_empty() => text,
+        _ => format!("./{text}"),
+    }
+}
+
+/// Returns the pattern for a path in `[[allow]]`.
+fn path_pattern(path: &Path) -> String {
+    if path.as_os_str().is_empty() {
+        return "*".to_owned();
+    }
+    source_text(path)
+}
+
+/// Returns a path as `exclude` takes it, which is empty for the top of the repository.
+fn path_from_top(path: &Path, repository: &RepoPaths) -> String {
+    repository.path(&Origin::from(path)).unwrap_or_default()
+}

@@ -1,0 +1,109 @@
+//! Translates the settings of buf to `protoward.toml`, so that a team need not decide everything
+//! again.
+//!
+//! What buf fails must still fail, unless it hurts nobody, and what the team told buf to leave alone
+//! must pass. `workspace` reads the modules, and each becomes a subject: `policy` decides what fails
+//! in it, and `coverage` which files it has. `document` writes the result.
+
+mod rules;
+mod notes;
+mod workspace;
+mod policy;
+mod coverage;
+mod document;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use document::ModuleSubject;
+use notes::TranslationNotes;
+use policy::Policy;
+pub use rules::BufRule;
+use workspace::{BufModule, BufWorkspace};
+
+use crate::model::Result;
+use crate::source;
+
+const TITLE: &str = "Settings for `protoward`, translated from those of buf.";
+
+/// Our settings for the modules of buf.
+pub struct Translation {
+    /// The files of buf that were read.
+    pub files: Vec<PathBuf>,
+    /// The lines that say where the settings differ from those of buf.
+    pub notes: Vec<String>,
+    /// The text of `protoward.toml`.
+    pub text: String,
+}
+
+impl Translation {
+    /// Translates buf's files in the working directory, or else those below it. Returns `None` if
+    /// there are none.
+    ///
+    /// # Errors
+    ///
+    /// If one cannot be read, or is not valid.
+    pub fn find() -> Result<Option<Self>> {
+        let workspace = BufWorkspace::find()?;
+        if workspace.files.is_empty() {
+            return Ok(None);
+        }
+        let schemas = source::proto_files_here()?;
+        Ok(Some(Self::new(workspace, &schemas)))
+    }
+
+    /// Translates the text of one file, as if there were no schemas.
+    #[cfg(any(test, fuzzing))]
+    pub(crate) fn of_text(path: &std::path::Path, bytes: &[u8]) -> Result<Self> {
+        let mut workspace = BufWorkspace::default();
+        workspace.add_file(path, bytes)?;
+        Ok(Self::new(workspace, &[]))
+    }
+
+    /// Translates a workspace. `schemas` are all `.proto` files below the working directory.
+    fn new(workspace: BufWorkspace, schemas: &[PathBuf]) -> Self {
+        let BufWorkspace {
+            files,
+            modules,
+            mut notes,
+        } = workspace;
+
+        let subjects: Vec<ModuleSubject> = modules
+            .iter()
+            .map(|module| subject_for(module, schemas, &mut notes))
+            .collect();
+        let outside = coverage::paths_outside(&modules, schemas);
+        let notes = notes.lines();
+
+        let mut text = format!("# {TITLE}\n");
+        for line in &notes {
+            text.extend(["# ", line, "\n"]);
+        }
+        text.push('\n');
+        text.push_str(document::write(&subjects, &outside).trim_start());
+        Self { files, notes, text }
+    }
+}
+
+fn subject_for(
+    module: &BufModule,
+    schemas: &[PathBuf],
+    notes: &mut TranslationNotes,
+) -> ModuleSubject {
+    let policy = Policy::new(module, notes);
+    let ignore = module.breaking.ignore.iter();
+    let mut ignored: BTreeSet<PathBuf> = ignore.chain(&policy.ignored).cloned().collect();
+    let excluded = ignored.iter().chain(&module.excludes).cloned().collect();
+
+    // If the whole module is ignored, no file is left that could use its types.
+    ignored.remove(&module.path);
+
+    ModuleSubject {
+        path: module.path.clone(),
+        proposed: coverage::checked_directories(module, &excluded, schemas),
+        excluded,
+        ignored,
+        ignores_unstable_packages: module.breaking.ignore_unstable_packages,
+        policy,
+    }
+}

@@ -1,0 +1,379 @@
+//! Decides what fails the check of a module, from the rules that buf applies to it.
+//!
+//! The categories choose a profile. Then each counterpart of buf's rules is looked at:
+//!
+//! - If a rule for it is on, it must fail, unless we know that no data is affected.
+//! - If the team has turned all its rules off, everywhere or for some paths, it must pass there.
+//! - If the team never asked for its rules, it fails if it hurts data or calls. That is a new check.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use itertools::Itertools;
+
+use super::notes::TranslationNotes;
+use super::rules::{BufRule, Counterpart};
+use super::workspace::BufModule;
+use crate::model::{Level, Levels, Profile, Rule};
+use crate::protobuf::rules::{
+    field_behavior_changed, http_route_changed, name_reused, number_reused, validation_tightened,
+};
+use crate::wording;
+
+/// The category that buf uses if `use` is empty.
+const DEFAULT_CATEGORY: &str = "FILE";
+
+/// Our rules that look at what buf does not: options, and the history in git.
+static BEYOND_BUF: [&Rule; 5] = [
+    &field_behavior_changed::RULE,
+    &http_route_changed::RULE,
+    &name_reused::RULE,
+    &number_reused::RULE,
+    &validation_tightened::RULE,
+];
+
+/// What fails the check of a module.
+#[derive(PartialEq, Eq)]
+pub struct Policy {
+    pub profile: Profile,
+    /// The levels that differ from those of the profile.
+    pub levels: BTreeMap<&'static Rule, Level>,
+    /// The exceptions that are narrower than a level.
+    pub waivers: Vec<Waiver>,
+    /// The paths in which `ignore_only` leaves no rule on.
+    pub ignored: BTreeSet<PathBuf>,
+}
+
+/// Findings that must pass, because buf lets their changes pass. It becomes an `[[allow]]` entry,
+/// in which an empty list is no condition.
+#[derive(PartialEq, Eq)]
+pub struct Waiver {
+    pub rule: &'static Rule,
+    pub kinds: BTreeSet<&'static str>,
+    pub properties: BTreeSet<&'static str>,
+    pub paths: BTreeSet<PathBuf>,
+    /// Why the rules of buf do not apply.
+    cause: WaiverCause,
+    /// The names of these rules.
+    buf_rules: BTreeSet<&'static str>,
+}
+
+/// Why buf lets a change pass.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WaiverCause {
+    Unused,
+    Except,
+    IgnoreOnly,
+}
+
+/// A rule of buf, with what the settings of a module say about it.
+struct ConfiguredRule<'m> {
+    rule: BufRule,
+    state: RuleState,
+    /// The paths that `ignore_only` takes from it.
+    ignored: BTreeSet<&'m Path>,
+}
+
+/// Whether buf applies a rule. A greater value means that the team cares more.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum RuleState {
+    /// `use` does not have it.
+    Unused,
+    /// `use` has it, but so does `except`.
+    Excepted,
+    /// `use` has one of its categories.
+    InCategory,
+    /// `use` has its name.
+    Named,
+}
+
+/// The rules of buf that fail for each of our findings.
+type Guards<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'m>>>;
+
+impl Policy {
+    /// Translates the rules of a module, and notes where the result is stricter.
+    pub fn new(module: &BufModule, notes: &mut TranslationNotes) -> Self {
+        note_unknown_names(module, notes);
+        let used = used_names(module);
+        let rules: Vec<ConfiguredRule<'_>> = BufRule::in_version(module.version)
+            .map(|rule| ConfiguredRule::new(rule, &used, module))
+            .collect();
+
+        let mut guards = Guards::new();
+        for configured in &rules {
+            for counterpart in configured.rule.counterparts() {
+                guards.entry(counterpart).or_default().push(configured);
+            }
+        }
+
+        let mut policy = Self {
+            profile: profile_for(&used),
+            levels: BTreeMap::new(),
+            waivers: Vec::new(),
+            ignored: paths_ignored_by_all(rules.iter()),
+        };
+        policy.raise_levels(&guards);
+        if only_numbers_must_be_reserved(&rules) {
+            policy.levels.insert(&name_reused::RULE, Level::Off);
+        }
+        policy.turn_off_excepted_rules(&guards);
+        for (counterpart, rules) in &guards {
+            policy.waive(*counterpart, rules);
+        }
+        policy.note_new_checks(&guards, notes);
+        policy
+    }
+
+    /// Makes an error of each rule that stands for one that is on in buf.
+    fn raise_levels(&mut self, guards: &Guards<'_, '_>) {
+        for (Counterpart { rule, .. }, rules) in guards {
+            let must_fail = match state_of(rules) {
+                RuleState::Named => true,
+                // A team that chose a category for data has no use for findings about code.
+                RuleState::InCategory => rule.levels != Levels::Api,
+                RuleState::Excepted | RuleState::Unused => false,
+            };
+            if must_fail && self.level(rule) != Level::Error {
+                self.levels.insert(rule, Level::Error);
+            }
+        }
+    }
+
+    /// Turns off each rule that only stands for rules in `except`.
+    fn turn_off_excepted_rules(&mut self, guards: &Guards<'_, '_>) {
+        for (rule, parts) in &guards.iter().chunk_by(|(counterpart, _)| counterpart.rule) {
+            let mut states = parts.map(|(_, rules)| state_of(rules));
+            if states.all(|state| state == RuleState::Excepted) {
+                self.levels.insert(rule, Level::Off);
+            }
+        }
+    }
+
+    /// Lets some findings pass where their `rules` in buf do not apply.
+    fn waive(&mut self, counterpart: Counterpart, rules: &[&ConfiguredRule<'_>]) {
+        let rule = counterpart.rule;
+        if self.level(rule) < Level::Warning {
+            return;
+        }
+
+        let mut paths = BTreeSet::new();
+        let state = state_of(rules);
+        let cause = match state {
+            RuleState::Unused if self.level(rule) == Level::Error && !hurts_data(rule) => {
+                WaiverCause::Unused
+            }
+            RuleState::Unused => return,
+            RuleState::Excepted => WaiverCause::Except,
+            RuleState::InCategory | RuleState::Named => {
+                paths = &paths_ignored_by_all(rules.iter().copied()) - &self.ignored;
+                if paths.is_empty() {
+                    return;
+                }
+                WaiverCause::IgnoreOnly
+            }
+        };
+
+        let decisive = rules.iter().filter(|other| other.state == state);
+        self.add_waiver(Waiver {
+            rule,
+            kinds: counterpart.kinds().collect(),
+            properties: counterpart.properties().collect(),
+            paths,
+            cause,
+            buf_rules: decisive.map(|configured| configured.rule.id).collect(),
+        });
+    }
+
+    /// Adds a waiver, as a part of an earlier one if that allows nothing more.
+    fn add_waiver(&mut self, waiver: Waiver) {
+        match self
+            .waivers
+            .iter_mut()
+            .find(|known| known.can_absorb(&waiver))
+        {
+            Some(known) => {
+                known.kinds.extend(waiver.kinds);
+                known.properties.extend(waiver.properties);
+                known.buf_rules.extend(waiver.buf_rules);
+            }
+            None => self.waivers.push(waiver),
+        }
+    }
+
+    /// Notes what can fail the check although buf passes.
+    fn note_new_checks(&self, guards: &Guards<'_, '_>, notes: &mut TranslationNotes) {
+        for rule in BEYOND_BUF {
+            if self.level(rule) == Level::Error {
+                notes.add_new_check(rule);
+            }
+        }
+
+        for counterpart in BufRule::all().flat_map(|rule| rule.counterparts()) {
+            let rule = counterpart.rule;
+            let is_new = match guards.get(&counterpart) {
+                Some(rules) => state_of(rules) == RuleState::Unused && hurts_data(rule),
+                // Only a later version of `buf.yaml` has a rule for it.
+                None => !guards.keys().any(|known| known.rule == rule),
+            };
+            if is_new && self.level(rule) == Level::Error {
+                notes.add_new_check(rule);
+            }
+        }
+
+        if self.profile != Profile::Api {
+            notes
+                .add("unlike buf, a new type fails if it can lose a value, as from int32 to int64");
+        }
+        if self.profile == Profile::Wire {
+            notes.add(
+                "unlike buf, names in JSON must stay if a method with an HTTP route uses them",
+            );
+        }
+    }
+
+    fn level(&self, rule: &Rule) -> Level {
+        let in_profile = rule.levels.in_profile(self.profile);
+        self.levels.get(rule).copied().unwrap_or(in_profile)
+    }
+}
+
+impl Waiver {
+    /// Says why the findings pass, for those who read the settings or a report.
+    pub fn reason(&self) -> String {
+        let rules = wording::list(&self.buf_rules);
+        match self.cause {
+            WaiverCause::Unused => format!("buf.yaml does not use {rules}"),
+            WaiverCause::Except => format!("buf.yaml has {rules} in `except`"),
+            WaiverCause::IgnoreOnly => format!("buf.yaml has {rules} in `ignore_only`"),
+        }
+    }
+
+    /// Whether both only differ in their kinds, or only in their properties.
+    fn can_absorb(&self, other: &Self) -> bool {
+        self.rule == other.rule
+            && self.cause == other.cause
+            && self.paths == other.paths
+            && (self.kinds == other.kinds || self.properties == other.properties)
+    }
+}
+
+impl<'m> ConfiguredRule<'m> {
+    fn new(rule: BufRule, used: &[&str], module: &'m BufModule) -> Self {
+        let breaking = &module.breaking;
+        let state = if !used.iter().any(|name| rule.is_meant_by(name)) {
+            RuleState::Unused
+        } else if breaking.except.iter().any(|name| rule.is_meant_by(name)) {
+            RuleState::Excepted
+        } else if used.iter().any(|name| rule.has_name(name)) {
+            RuleState::Named
+        } else {
+            RuleState::InCategory
+        };
+
+        let mut ignored = BTreeSet::new();
+        for (name, paths) in &breaking.ignore_only {
+            if rule.is_meant_by(name) {
+                ignored.extend(paths.iter().map(PathBuf::as_path));
+            }
+        }
+        Self {
+            rule,
+            state,
+            ignored,
+        }
+    }
+
+    fn is_on(&self) -> bool {
+        self.state >= RuleState::InCategory
+    }
+
+    fn ignores(&self, path: &Path) -> bool {
+        path.ancestors().any(|outer| self.ignored.contains(outer))
+    }
+}
+
+/// Returns the state of the rule that the team cares about most.
+fn state_of(rules: &[&ConfiguredRule<'_>]) -> RuleState {
+    let states = rules.iter().map(|rule| rule.state);
+    states.max().unwrap_or(RuleState::Unused)
+}
+
+/// Returns the paths that `ignore_only` takes from each of these rules that is on.
+fn paths_ignored_by_all<'r, 'm: 'r>(
+    rules: impl Iterator<Item = &'r ConfiguredRule<'m>>,
+) -> BTreeSet<PathBuf> {
+    let rules: Vec<&ConfiguredRule<'_>> = rules.filter(|rule| rule.is_on()).collect();
+    let candidates = rules.iter().flat_map(|rule| &rule.ignored).unique();
+    candidates
+        .filter(|path| rules.iter().all(|rule| rule.ignores(path)))
+        .map(|path| path.to_path_buf())
+        .collect()
+}
+
+/// Whether buf lets a field or an enum value go if just its number is reserved, as `WIRE` does.
+fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
+    let is_on = |id: &str| {
+        rules
+            .iter()
+            .any(|other| other.rule.id == id && other.is_on())
+    };
+
+    let mut asks_for_numbers = false;
+    for removal in ["FIELD_NO_DELETE", "ENUM_VALUE_NO_DELETE"] {
+        if is_on(removal) {
+            continue;
+        }
+        if is_on(&format!("{removal}_UNLESS_NAME_RESERVED")) {
+            return false;
+        }
+        asks_for_numbers |= is_on(&format!("{removal}_UNLESS_NUMBER_RESERVED"));
+    }
+    asks_for_numbers
+}
+
+/// Whether a rule is about values or calls, and not only about names or generated code.
+fn hurts_data(rule: &Rule) -> bool {
+    rule.levels.in_profile(Profile::Wire) == Level::Error
+}
+
+/// Returns the profile for the strictest category in `use`.
+fn profile_for(used: &[&str]) -> Profile {
+    if ["FILE", "PACKAGE", "CSR"]
+        .iter()
+        .any(|name| used.contains(name))
+    {
+        Profile::Api
+    } else if used.contains(&"WIRE_JSON") {
+        Profile::Json
+    } else {
+        Profile::Wire
+    }
+}
+
+/// Returns the known names in `use`. A misspelled category must not weaken the check, so without
+/// any, the default applies.
+fn used_names(module: &BufModule) -> Vec<&str> {
+    let names = module.breaking.used.iter().map(String::as_str).unique();
+    let known: Vec<&str> = names.filter(|name| is_known(name)).collect();
+    if known.is_empty() {
+        return vec![DEFAULT_CATEGORY];
+    }
+    known
+}
+
+/// Notes the names that we do not know, such as those of a plugin.
+fn note_unknown_names(module: &BufModule, notes: &mut TranslationNotes) {
+    let breaking = &module.breaking;
+    let names = breaking.used.iter().chain(&breaking.except);
+    for name in names.chain(breaking.ignore_only.keys()) {
+        if !is_known(name) {
+            notes.add(&format!(
+                "`{name}` is not a rule or category of buf, and is not translated"
+            ));
+        }
+    }
+}
+
+fn is_known(name: &str) -> bool {
+    BufRule::all().any(|rule| rule.is_meant_by(name))
+}

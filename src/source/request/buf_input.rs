@@ -1,0 +1,92 @@
+//! Recognizes an input in the syntax of buf, such as `.git#branch=main`.
+//!
+//! Teams copy these from their CI jobs. Taken as a path, it would only be a file that is missing.
+
+/// The options after `#` that name a commit.
+const REVISION_OPTIONS: [&str; 3] = ["ref", "tag", "branch"];
+
+/// The other options of buf's inputs.
+const OTHER_OPTIONS: [&str; 8] = [
+    "subdir",
+    "format",
+    "depth",
+    "recurse_submodules",
+    "strip_components",
+    "compression",
+    "filter",
+    "merge_base",
+];
+
+/// The starts of the addresses that buf can download from.
+const REMOTE_STARTS: [&str; 5] = ["https://", "http://", "ssh://", "git://", "git@"];
+
+/// An argument that is split as buf would: `LOCATION#OPTION=VALUE,OPTION=VALUE`.
+struct BufInput<'a> {
+    location: &'a str,
+    options: &'a str,
+}
+
+/// Says how to write an argument here, or returns `None` if it is not in the syntax of buf.
+pub fn correction(argument: &str) -> Option<String> {
+    let (location, options) = argument.split_once('#').unwrap_or((argument, ""));
+    let input = BufInput { location, options };
+
+    let advice = if input.is_repository() {
+        input.advice_for_repository()
+    } else if location.starts_with("buf.build/") {
+        "compare with a commit, as in `git:main`, or save the module with \
+         `buf build MODULE -o old.binpb` and name that file"
+            .to_owned()
+    } else if input.is_remote() {
+        "compare with a commit, as in `git:main`, or download it and name the file or directory"
+            .to_owned()
+    } else if input.first_of(&OTHER_OPTIONS).is_some() {
+        format!("write `{location}` without options, and unpack it if it is an archive")
+    } else {
+        return None;
+    };
+    Some(format!("this is the syntax of buf: {advice}"))
+}
+
+impl<'a> BufInput<'a> {
+    fn is_repository(&self) -> bool {
+        // A directory such as `schemas.git` may just as well have schemas in it.
+        let is_git_directory = self.location.rsplit('/').next() == Some(".git");
+        let is_git_address = self.location.strip_suffix(".git").is_some() && self.is_remote();
+        is_git_directory || is_git_address || self.first_of(&REVISION_OPTIONS).is_some()
+    }
+
+    fn is_remote(&self) -> bool {
+        REMOTE_STARTS
+            .iter()
+            .any(|start| self.location.starts_with(start))
+    }
+
+    fn advice_for_repository(&self) -> String {
+        let default = if self.is_remote() { "main" } else { "HEAD" };
+        let revision = self.first_of(&REVISION_OPTIONS).unwrap_or(default);
+
+        let mut advice = format!("write `git:{revision}`");
+        if let Some(directory) = self.first_of(&["subdir"]) {
+            advice = format!(
+                "{advice} for the same paths in that commit, or `git:{revision}:{directory}` for \
+                 just this one"
+            );
+        }
+        if self.is_remote() && self.first_of(&["ref", "tag"]).is_none() {
+            advice = format!(
+                "{advice}; nothing is cloned, so a branch that was only fetched is \
+                 `git:origin/{revision}`"
+            );
+        }
+        advice
+    }
+
+    /// Returns the value of the first of these options that the input has.
+    fn first_of(&self, names: &[&str]) -> Option<&'a str> {
+        names.iter().find_map(|name| {
+            let mut options = self.options.split(',');
+            options.find_map(|option| option.strip_prefix(name)?.strip_prefix('='))
+        })
+    }
+}
