@@ -6,12 +6,12 @@
 use std::mem;
 
 use foldhash::HashMap;
-use itertools::Itertools;
 
 use super::diagnostic;
-use super::entry::{Entry, Severity};
+use super::entry::Entry;
 use super::printer::Style;
 use super::words;
+use crate::model::Level;
 use crate::wording;
 
 // Together with the help at the end, these keep a report within 200 lines.
@@ -25,6 +25,8 @@ pub(super) const MAX_SUMMARIES: usize = 10;
 /// How many of its notices are shown.
 pub(super) const MAX_NOTICES: usize = 8;
 
+/// How many findings of a rule are shown in full.
+const MAX_IN_FULL: usize = 2;
 /// How many of the findings that are only counted are named.
 const MAX_NAMED: usize = 3;
 /// What follows each count of things that are left out.
@@ -52,7 +54,7 @@ const QUOTAS: [Quota; 4] = [
         in_short: 10,
     },
     Quota {
-        in_full: 2,
+        in_full: MAX_IN_FULL,
         in_short: 10,
     },
 ];
@@ -67,6 +69,8 @@ const VERBOSE_QUOTA: Quota = Quota {
 pub(super) struct ReportSection<'a> {
     /// There is at least one.
     entries: Vec<Entry<'a>>,
+    /// How many lines each of the first entries takes in full.
+    full_heights: Vec<usize>,
     quota: Quota,
 }
 
@@ -87,20 +91,18 @@ pub(super) fn sections<'a>(
         return sections;
     }
 
-    let mut heights = sections
-        .iter()
-        .map(|section| section.height(style))
-        .collect_vec();
+    for section in &mut sections {
+        section.measure(style);
+    }
+    let mut total: usize = sections.iter().map(ReportSection::height).sum();
     for quota in QUOTAS {
-        for (index, section) in sections.iter_mut().enumerate() {
-            let others = heights.iter().sum::<usize>() - heights[index];
+        for section in &mut sections {
+            let others = total - section.height();
             let former_quota = mem::replace(&mut section.quota, quota);
-            let height = section.height(style);
-            if others + height <= room {
-                heights[index] = height;
-            } else {
+            if others + section.height() > room {
                 section.quota = former_quota;
             }
+            total = others + section.height();
         }
     }
     sections
@@ -117,6 +119,7 @@ fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<
         if index == sections.len() {
             sections.push(ReportSection {
                 entries: Vec::new(),
+                full_heights: Vec::new(),
                 quota: Quota::default(),
             });
         }
@@ -138,7 +141,7 @@ impl<'a> ReportSection<'a> {
 
     /// Returns the entries that are shown in full. What needs no action never is.
     pub(super) fn in_full(&self) -> &[Entry<'a>] {
-        if self.first().severity > Severity::Warning {
+        if !self.needs_action() {
             return &[];
         }
         &self.entries[..self.quota.in_full.min(self.entries.len())]
@@ -177,17 +180,27 @@ impl<'a> ReportSection<'a> {
         quota.min(self.entries.len())
     }
 
-    /// Returns how many lines of text it takes, with the empty one at its end.
-    fn height(&self, style: Style) -> usize {
-        let in_full = style.render(|out| {
-            for entry in self.in_full() {
-                diagnostic::print(out, entry);
-            }
-        });
+    /// Finds out how many lines its first entries take in full.
+    fn measure(&mut self, style: Style) {
+        if !self.needs_action() {
+            return;
+        }
+        for entry in self.entries.iter().take(MAX_IN_FULL) {
+            let text = style.render(|out| diagnostic::print(out, entry));
+            self.full_heights.push(text.lines().count());
+        }
+    }
 
+    fn needs_action(&self) -> bool {
+        self.first().severity.level() >= Level::Warning
+    }
+
+    /// Returns how many lines of text it takes, with the empty one at its end.
+    fn height(&self) -> usize {
+        let in_full: usize = self.full_heights.iter().take(self.quota.in_full).sum();
         let has_rest = self.shown_count() < self.entries.len();
         let single_lines = self.in_short().len() + usize::from(has_rest);
-        in_full.lines().count() + single_lines + usize::from(single_lines > 0)
+        in_full + single_lines + usize::from(single_lines > 0)
     }
 }
 

@@ -64,7 +64,7 @@ pub(super) struct ShownSummaries<'a> {
 impl<'a> ShownSummaries<'a> {
     pub(super) fn new(report: &'a Report, style: Style) -> Self {
         let mut summaries: Vec<_> = Summary::for_each_outcome(report).collect();
-        if summaries.len() > listing::MAX_SUMMARIES {
+        if summaries.len() > listing::MAX_SUMMARIES && !style.is_verbose() {
             summaries.sort_by_cached_key(|(outcome, _)| Reverse(outcome.verdict()));
         }
         let rest = listing::abridge(&mut summaries, listing::MAX_SUMMARIES, "subject", style);

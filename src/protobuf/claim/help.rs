@@ -51,20 +51,23 @@ impl Context<'_, '_> {
         let number = self.values().old;
         let advice = format!("change `{}` back to number {number}", self.name());
 
-        let pool = self.pools.new;
-        let declarations = self.site.declarations;
-        let old = declarations
-            .old
-            .and_then(|id| Member::of(self.pools.old, id));
-        let members = declarations
-            .new
-            .and_then(|id| Members::of(pool, pool.owner(id)));
-        match (old, members) {
-            (Some(old), Some(members)) if members.reserved.has_number(old.number) => {
-                format!("{advice}, which must not be reserved then")
-            }
-            _ => advice,
+        match self.obstacle_to_old_number() {
+            Some(obstacle) => format!("{advice}, which {obstacle}"),
+            None => advice,
         }
+    }
+
+    /// Says what else has to change before a member can have its old number again, if anything.
+    fn obstacle_to_old_number(&self) -> Option<String> {
+        let ids = self.site.declarations.both()?;
+        let number = Member::of(self.pools.old, ids.old)?.number;
+        let members = Members::of(self.pools.new, self.pools.new.owner(ids.new))?;
+
+        if members.reserved.has_number(number) {
+            return Some("must not be reserved then".to_owned());
+        }
+        let holder = members.numbered(number)?;
+        Some(format!("`{}` has to give up", holder.name))
     }
 
     /// Suggests a new field instead of a changed one.
