@@ -42,12 +42,15 @@ fn random_fixes_remove_what_was_called_fixable() {
 
         new.run_check(&old, profile, &["--fix"]);
         let after = new.check_against(&old, InputForm::Sources, profile);
-        assert_eq!(
-            problems(after.findings()),
-            problems(before.findings().filter(|finding| !is_fixable(finding))),
-            "{context}\nafter `--fix`:\n{}",
-            list_findings(&after)
-        );
+
+        // Others may go, too: the broker does not look at a schema that is as it was.
+        let mut may_remain = problems(before.findings().filter(|finding| !is_fixable(finding)));
+        for problem in problems(after.findings()) {
+            let Some(index) = may_remain.iter().position(|known| *known == problem) else {
+                panic!("{context}\nafter `--fix`:\n{}", list_findings(&after));
+            };
+            may_remain.swap_remove(index);
+        }
 
         if fixable_count > 0 {
             *promises.entry(profile.to_string()).or_default() += 1;
@@ -60,9 +63,9 @@ fn random_fixes_remove_what_was_called_fixable() {
         }
     });
 
-    let promised_count: usize = promises.values().sum();
+    let promising_count: usize = promises.values().sum();
     assert!(
-        promised_count > 30 && promises.len() == Profile::value_variants().len(),
+        promising_count > 30 && promises.len() == Profile::value_variants().len(),
         "too few cases had something fixable: {promises:?}"
     );
     assert!(
@@ -112,10 +115,8 @@ fn promised_count(text: &str) -> usize {
 /// Lists the levels and elements of the errors and warnings. Their rules may change: in `api`, a
 /// field that is not reserved becomes one that is only removed.
 fn problems<'r>(findings: impl Iterator<Item = &'r Finding>) -> Vec<String> {
-    let mut problems: Vec<String> = findings
+    findings
         .filter(|finding| finding.level >= Level::Warning)
         .map(|finding| format!("{:?} {}", finding.level, finding.element))
-        .collect();
-    problems.sort();
-    problems
+        .collect()
 }
