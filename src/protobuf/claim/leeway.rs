@@ -17,6 +17,9 @@ type VersionsByName = HashMap<Arc<str>, Vec<TypeVersion>>;
 /// Collects them when they are first needed.
 type VersionCollector<'h> = Box<dyn FnOnce() -> VersionsByName + 'h>;
 
+/// Answers a question about a rule.
+type RuleTest<'h> = Box<dyn Fn(&Rule) -> bool + 'h>;
+
 /// One version of a message or enum.
 struct TypeVersion {
     pool: Arc<Pool>,
@@ -28,7 +31,7 @@ pub struct Leeway<'h> {
     versions: LazyCell<VersionsByName, VersionCollector<'h>>,
     /// What is taken in the types that a help was about, by their full names.
     taken: HashMap<Arc<str>, TakenInType>,
-    is_error: Box<dyn Fn(&Rule) -> bool + 'h>,
+    is_error: RuleTest<'h>,
 }
 
 impl<'h> Leeway<'h> {
