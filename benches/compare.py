@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc` and `git grep`.
+"""Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc`, `git grep` and `diff`.
 
     cargo build --release
     npm install --prefix benches/out @bufbuild/buf google-proto-files
@@ -23,6 +23,7 @@ import measure
 HEAD = ["work", "protoward", "other program", "time ratio", "memory ratio"]
 SAME, CHANGED = (0,), (100,)  # exit codes of buf
 GREP = "git grep -l import"  # reads every file once
+DIFF = "diff -rq"  # reads every file of both sides once
 
 
 class Case(NamedTuple):
@@ -57,12 +58,8 @@ CASES = {
         CHANGED,
         big=True,
     ),
-    "directories": Case(
-        "the same tree and a copy with a new field in four files", inputs.edited_copy, (0,), ("buf breaking",), big=True
-    ),
-    "git": Case(
-        "the same tree in git with a new field in four files", inputs.git_tree, (0,), ("buf breaking", GREP), big=True
-    ),
+    "directories": Case("the same tree and a copy with a new field in four files", inputs.edited_copy, (0,), (DIFF,), big=True),
+    "git": Case("the same tree in git with a new field in four files", inputs.git_tree, (0,), (GREP,), big=True),
     "git-type": Case("the same with a new type for a field", inputs.git_new_type, (1,), (GREP,), big=True),
     "git-removal": Case("the same with a field that is removed and reserved", inputs.git_removal, (0,), (GREP,), big=True),
 }
@@ -85,6 +82,8 @@ def peer_command(name, pair, options):
     old, new = pair.peers
     if name == "buf breaking":
         return [measure.native_buf(), "breaking", new, "--against", old]
+    if name == DIFF:
+        return ["diff", "-rq", old, new]
     if name == GREP:
         return ["git", "-C", new, "grep", "-l", "import"]
     return ["sh", "-c", " && ".join(shlex.join(compile_all(folder)) for folder in dict.fromkeys(pair.peers))]
@@ -106,7 +105,7 @@ def compile_all(folder):
 def rows(case, options):
     """Runs all programs of a case alternately. Returns a row for each comparison."""
     tree = options.tree
-    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc(), GREP: "git"}
+    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc(), GREP: "git", DIFF: "diff"}
     program["protoc, one side"] = program["protoc, both sides"]
     if case.big and not tree.is_dir():
         return absent(case, f"left out: {tree.name} is not installed")
@@ -121,7 +120,7 @@ def rows(case, options):
         measure.run([measure.native_buf(), "build", pair.peers[1], "-o", "/dev/null"])
     peers = (PREVIOUS,) if options.previous else case.peers
     program[PREVIOUS] = options.previous
-    exits = {"buf breaking": case.buf, PREVIOUS: case.exits}
+    exits = {"buf breaking": case.buf, DIFF: (1,), PREVIOUS: case.exits}
     commands = {None: ([measure.PROTOWARD, *check(pair)], case.exits)}
     for peer in filter(program.get, peers):
         commands[peer] = peer_command(peer, pair, options), exits.get(peer, (0,))
