@@ -346,7 +346,7 @@ pub struct ComparisonArgs {
     #[arg(long, value_parser = by_name::<Strategy>)]
     pub strategy: Option<Strategy>,
 
-    /// Fail on a rule, on all `warnings`, or on what the branch has `accepted`.
+    /// Fail on a rule, `warnings` or `accepted`.
     ///
     /// `protoward explain` lists the rules. With `accepted`, only the files that the target branch
     /// has in .protoward/ count. Can be repeated.
