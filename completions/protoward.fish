@@ -42,7 +42,7 @@ json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'Required compatibility, such as FULL (default)' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, or on all `warnings`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
@@ -90,7 +90,7 @@ json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'Required compatibility, such as FULL (default)' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, or on all `warnings`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
@@ -136,7 +136,7 @@ json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'Required compatibility, such as FULL (default)' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, or on all `warnings`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="protoward" tests="11" failures="7" errors="2" skipped="1">
+<testsuites name="protoward" tests="10" failures="7" errors="2" skipped="1">
   <testsuite name="files" tests="4" failures="3" errors="0" skipped="1">
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="files" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string
@@ -13,7 +13,7 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
       <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
-help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
       <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
@@ -33,7 +33,7 @@ help: add `reserved 6; reserved &quot;old&quot;;`
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3
 impact: a zero or empty value written in v2.proto is not set here
-help: make sure that readers treat a missing `invoice` like zero, or add a new field</system-out>
+help: keep `invoice` as it was, and add a new field; or make sure that readers treat a missing `invoice` like zero, and accept the change</system-out>
   </testsuite>
   <testsuite name="topic: shop.Order" tests="5" failures="4" errors="1" skipped="0">
     <testcase name="UNSUPPORTED_FEATURE: shop.Order" classname="topic: shop.Order" file="order, next.proto">
@@ -56,7 +56,7 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string
@@ -78,7 +78,7 @@ help: keep existing fields outside the oneof, and add new ones to it; or upgrade
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3
 impact: a zero or empty value written in v2.proto is not set here
-help: make sure that readers treat a missing `invoice` like zero, or add a new field
+help: keep `invoice` as it was, and add a new field; or make sure that readers treat a missing `invoice` like zero, and accept the change
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3
@@ -90,10 +90,5 @@ help: add `reserved 6; reserved &quot;old&quot;;`</system-out>
 help: add `;` after `1`</error>
     </testcase>
     <system-out>broken: 1 error (broken.proto, FULL_TRANSITIVE, standard profile)</system-out>
-  </testsuite>
-  <testsuite name="protoward" tests="1" failures="0" errors="0" skipped="0">
-    <testcase name="compatible" classname="protoward"/>
-    <system-out>
-note: protoward.toml:13: the accepted TYPE_CHANGED at `shop.Order.gone` does not occur; correct the entry, or remove it once no version from before the change is compared: it could hide a later break</system-out>
   </testsuite>
 </testsuites>
