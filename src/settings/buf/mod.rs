@@ -1,9 +1,9 @@
 //! Translates the settings of buf to `protoward.toml`, so that a team need not decide everything
 //! again.
 //!
-//! What buf fails must still fail, unless it hurts nobody, and what the team told buf to leave alone
-//! must pass. `workspace` reads the modules, and each becomes a subject: `policy` decides what fails
-//! in it, and `coverage` which files it has. `document` writes the result.
+//! What buf fails must still fail, unless it hurts nobody, and what the team told buf to leave
+//! alone must pass. `workspace` reads the modules, and each becomes a subject: `policy` decides
+//! what fails in it, and `coverage` which files it has. `document` writes the result.
 
 mod rules;
 mod notes;

@@ -4,7 +4,7 @@
 //!
 //! - If a rule for it is on, it must fail, unless we know that no data is affected.
 //! - If the team has turned all its rules off, everywhere or for some paths, it must pass there.
-//! - If the team never asked for its rules, it fails if it hurts data or calls. That is a new check.
+//! - If the team never asked for its rules, it is a new check if it hurts data or calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

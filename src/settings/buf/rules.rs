@@ -9,8 +9,8 @@
 //! ```
 //!
 //! Most of our rules are wider than those of buf. So a counterpart can go on with kinds of
-//! declarations, and then with properties. Rules of buf that fail for the same change must spell its
-//! counterpart in the same way.
+//! declarations, and then with properties. Rules of buf that fail for the same change must spell
+//! its counterpart in the same way.
 
 use itertools::Itertools;
 use serde::Deserialize;
