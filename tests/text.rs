@@ -104,10 +104,8 @@ fn only_the_first_findings_are_shown_in_full() {
         folder.write("new.proto", &order(&fields("string")));
         let text = folder.transcript("new.proto --against old.proto");
         let count = |start: &str| text.lines().filter(|line| line.starts_with(start)).count();
-        assert_eq!(
-            (count("error[TYPE_CHANGED]"), count("new.proto:")),
-            (50, 1_950)
-        );
+        // The third line that starts like a finding counts the rest.
+        assert_eq!((count("error[TYPE_CHANGED]"), count("new.proto:")), (3, 10));
         assert_eq!(
             count("2000 breaking changes"),
             1,

@@ -29,7 +29,6 @@ mod gaps;
 mod remark;
 mod pipeline;
 
-pub(crate) use describe::can_be_accepted;
 pub(crate) use pipeline::check_on_branch;
 pub use pipeline::{audit, check};
 pub use subject::Subject;

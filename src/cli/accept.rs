@@ -9,11 +9,11 @@ use itertools::Itertools;
 use super::args::{AcceptArgs, CheckArgs, Denial};
 use super::run::{self, Purpose};
 use super::{check, edit, files};
-use crate::check::can_be_accepted;
 use crate::model::{
     AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
 };
 use crate::output::count;
+use crate::source::rules::settings_changed;
 use crate::source::{self, Source, is_schema, path_from_directory};
 use crate::wording;
 
@@ -23,12 +23,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         reason,
         check: mut args,
     } = args;
-    if args.comparison.no_config {
-        bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
-    }
-    if args.comparison.deny.contains(&Denial::Accepted) {
-        bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
-    }
+    ensure_decisions_count(&args)?;
 
     // Some elements look like paths or topics. Only a check without arguments can tell them apart.
     let arguments = mem::take(&mut args.proposed);
@@ -49,12 +44,9 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
-    let [folder] = &run.decision_folders.clone()[..] else {
-        let folders = wording::list(
-            run.decision_folders
-                .iter()
-                .map(|path| path.to_string_lossy()),
-        );
+    let folders = mem::take(&mut run.decision_folders);
+    let [folder] = &folders[..] else {
+        let folders = wording::list(folders.iter().map(|path| path.to_string_lossy()));
         bail!("these paths have different settings, and so {folders}: accept one at a time");
     };
     ensure_known(&elements, &run.report)?;
@@ -70,6 +62,24 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 
     write_decision(folder, &reason.0, &breaks, &args)?;
     check::finish(&args, run::check(&args, Purpose::Edit)?)
+}
+
+/// Fails if an option would ignore the new file.
+fn ensure_decisions_count(args: &CheckArgs) -> anyhow::Result<()> {
+    if args.comparison.no_config {
+        bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
+    }
+    if args.comparison.deny.contains(&Denial::Accepted) {
+        bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
+    }
+    if args
+        .comparison
+        .deny
+        .contains(&Denial::Rule(&settings_changed::RULE))
+    {
+        bail!("`--deny SETTINGS_CHANGED` is for branches that may accept nothing: leave it out");
+    }
+    Ok(())
 }
 
 /// Whether an argument names what to accept, and not what to check. `report` is that of a check
@@ -121,17 +131,25 @@ fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
 fn chosen_breaks(report: &Report, elements: &[String], directory: &Path) -> Vec<AcceptedBreak> {
     let mut breaks = Vec::new();
     for finding in report.findings() {
-        if !is_chosen(finding, elements) || !can_be_accepted(finding.rule) {
+        if !is_chosen(finding, elements) {
             continue;
         }
         let Footprint { changes, files } = &finding.footprint;
-        let mut origins = files.new.iter().chain(&files.old);
-        breaks.push(AcceptedBreak {
-            rule: finding.rule,
-            element: finding.element.clone(),
-            file: origins.find_map(|origin| path_from_directory(directory, origin)),
-            changes: changes.iter().map(AcceptedChange::of).collect(),
-        });
+        let paths = files
+            .iter()
+            .map(|file| path_from_directory(directory, file));
+        let mut paths: Vec<Option<String>> = paths.collect();
+        if paths.is_empty() {
+            paths.push(None);
+        }
+        for file in paths {
+            breaks.push(AcceptedBreak {
+                rule: finding.rule,
+                element: finding.element.clone(),
+                file,
+                changes: changes.iter().map(AcceptedChange::of).collect(),
+            });
+        }
     }
 
     // Several subjects may have found the same break.

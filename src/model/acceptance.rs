@@ -7,7 +7,6 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::change::Change;
-use super::old_new::OldNew;
 use super::origin::Origin;
 use super::rule::Rule;
 
@@ -58,8 +57,8 @@ impl Decision {
 pub struct Footprint {
     /// The changes of its errors and warnings in all versions, once for each new value.
     pub changes: Vec<Change>,
-    /// The source of its declaration in each version that has one.
-    pub files: OldNew<Option<Origin>>,
+    /// The source of its declaration, or of each copy of that. Descriptors have none.
+    pub files: Vec<Origin>,
 }
 
 /// Exactly one change to one declaration.
@@ -116,7 +115,7 @@ pub struct Exception {
     /// What it may be. If there are none, it may be anything.
     pub kinds: Vec<ElementKind>,
     /// Patterns for its file, or a directory above that. They start at the directory of the
-    /// settings, or at the checked one.
+    /// settings, or at one that is compared with another directory.
     pub paths: Vec<String>,
     /// Patterns for properties. Each change of the finding has to match one.
     pub properties: Vec<String>,

@@ -67,8 +67,8 @@ impl StatedClaim {
         self
     }
 
-    /// Adds what stands for the old and the new content, such as the commits of a submodule. An
-    /// entry in `protoward.toml` can then accept exactly this change.
+    /// Adds what stands for the old and the new content, such as the commits of a submodule. A
+    /// decision can then accept exactly this change.
     pub(crate) fn with_content(mut self, values: OldNew<String>) -> Self {
         self.changes.push(Change::new(Property::Content, values));
         self

@@ -1,7 +1,7 @@
 //! Whether a group of claims counts, or is accepted.
 
-use std::cell::OnceCell;
 use std::path::Path;
+use std::sync::Arc;
 
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -9,10 +9,10 @@ use itertools::Itertools;
 use super::super::merge::{ClaimGroup, JudgedClaim};
 use super::super::pair::AnySite;
 use super::super::timeline::Timeline;
-use super::locate;
+use super::{locate, protobuf};
 use crate::model::{
     Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
-    OldNew, Origin, Rule, Status,
+    Origin, Status,
 };
 use crate::protobuf::Usage;
 use crate::source::rules::settings_changed;
@@ -46,32 +46,38 @@ impl<'a> Acceptor<'a> {
         }
     }
 
-    /// Returns what it takes to accept exactly the claims of a group, which is at `location`.
-    pub fn footprint(&self, group: &ClaimGroup<'_>, location: Option<&Location>) -> Footprint {
+    /// Returns what it takes to accept exactly the claims of a group.
+    pub fn footprint(&self, group: &ClaimGroup<'_>) -> Footprint {
         if group.level() < Level::Warning {
             return Footprint::default();
         }
+        let claims = || std::iter::once(group.main()).chain(group.errors_and_warnings());
 
-        let main = group.main();
-        let claims = std::iter::once(main).chain(group.errors_and_warnings());
-        let changes = claims
+        let changes = claims()
             .flat_map(|judged| &judged.claim.changes)
             .unique_by(|change| (&change.property, &change.values.new));
-
-        let old_location = locate::in_existing(self.timeline, main);
-        let files = OldNew {
-            old: self.source_file(main.pair.existing, old_location.as_ref()),
-            new: self.source_file(Some(main.pair.proposed), location),
-        };
+        // Copies of a declaration that have the same change are one finding.
+        let files =
+            claims().filter_map(|judged| self.new_file(judged).or_else(|| self.old_file(judged)));
         Footprint {
             changes: changes.cloned().collect(),
-            files,
+            files: files.unique().collect(),
         }
     }
 
+    fn old_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
+        let location = locate::in_existing(self.timeline, judged)?;
+        self.source_file(judged.pair.existing?, location)
+    }
+
+    fn new_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
+        let location = locate::in_proposed(self.timeline, judged)?;
+        self.source_file(judged.pair.proposed, location)
+    }
+
     /// Returns the file of a position in a version, unless it is only a name in a descriptor.
-    fn source_file(&self, index: Option<usize>, location: Option<&Location>) -> Option<Origin> {
-        let input = &self.timeline.history.versions[index?];
+    fn source_file(&self, index: usize, location: Location) -> Option<Origin> {
+        let input = &self.timeline.history.versions[index];
         let is_descriptor = match input.files() {
             Some(files) => !files.has_sources() && !files.pool().files.is_empty(),
             None => input.stored().is_some(),
@@ -79,7 +85,7 @@ impl<'a> Acceptor<'a> {
         if is_descriptor {
             return None;
         }
-        Some(location?.file.clone())
+        Some(location.file)
     }
 
     /// Decides whether the finding for a group counts.
@@ -95,7 +101,7 @@ impl<'a> Acceptor<'a> {
             status: Status::Open,
             unaccepted: None,
         };
-        if group.level() < Level::Warning || !can_be_accepted(main.claim.rule) {
+        if group.level() < Level::Warning {
             return ruling;
         }
         if main.claim.is_undecided {
@@ -103,13 +109,17 @@ impl<'a> Acceptor<'a> {
         }
 
         // Each version may need a decision of its own. The reason is that for the newest one.
-        if let Some(decision) = self.decision_for(main, group, footprint) {
+        if let Some(decision) = self.decision_for(main, group) {
             let mut claims = group.errors_and_warnings();
-            ruling.unaccepted =
-                claims.find(|judged| self.decision_for(*judged, group, footprint).is_none());
+            ruling.unaccepted = claims.find(|judged| self.decision_for(*judged, group).is_none());
             if ruling.unaccepted.is_none() {
                 return Ruling::accepted(&decision.reason, Some(&decision.file));
             }
+        }
+
+        // The settings cannot accept their own edit.
+        if *main.claim.rule == settings_changed::RULE {
+            return ruling;
         }
         if let Some(exception) = self.exception_for(group, footprint, location) {
             return Ruling::accepted(&exception.reason, None);
@@ -125,33 +135,73 @@ impl<'a> Acceptor<'a> {
         &mut self,
         judged: JudgedClaim<'_>,
         group: &ClaimGroup<'_>,
-        footprint: &Footprint,
     ) -> Option<&'a Decision> {
-        let existing = judged.pair.existing;
-        let history = self.timeline.history;
-        let breaks = self.breaks.entry(existing).or_insert_with(|| {
-            let mut by_element = BreaksByElement::default();
-            for decision in history.decisions.since(existing) {
-                for accepted in &decision.breaks {
-                    let known = by_element.entry(&accepted.element).or_default();
-                    known.push((decision, accepted));
-                }
-            }
-            by_element
-        });
+        // Whoever denies this rule by name does not trust the branch.
+        let rule = judged.claim.rule;
+        if *rule == settings_changed::RULE && self.timeline.subject.level_of(rule).is_some() {
+            return None;
+        }
 
-        for (decision, accepted) in breaks.get(&*group.main().claim.element)? {
-            let has_rule = group
-                .claims()
-                .any(|other| other.claim.rule == accepted.rule);
+        for (decision, accepted) in self.breaks_about(judged, group) {
+            let mut rules = group.claims().map(|other| other.claim.rule);
             let mut changes = judged.claim.changes.iter();
-            let has_changes =
-                changes.all(|change| accepted.changes.iter().any(|known| known.covers(change)));
-            if has_rule && has_changes && is_same_copy(decision, accepted, footprint) {
+            if rules.contains(&accepted.rule)
+                && changes.all(|change| accepted.changes.iter().any(|known| known.covers(change)))
+                && self.is_same_copy(judged, decision, accepted)
+            {
                 return Some(decision);
             }
         }
         None
+    }
+
+    /// Returns the accepted breaks that apply to the existing version of a claim, and name its
+    /// element. Its old name counts, too, because it may be renamed before the next release.
+    fn breaks_about(
+        &mut self,
+        judged: JudgedClaim<'_>,
+        group: &ClaimGroup<'_>,
+    ) -> Vec<(&'a Decision, &'a AcceptedBreak)> {
+        let existing = judged.pair.existing;
+        let decisions = self.timeline.history.decisions.since(existing);
+        if decisions.is_empty() {
+            return Vec::new();
+        }
+        let breaks = self
+            .breaks
+            .entry(existing)
+            .or_insert_with(|| by_element(decisions));
+
+        let new_name = group.main().claim.element.as_str();
+        let old_name = protobuf::old_name(self.timeline, judged);
+        let names = std::iter::once(new_name).chain(old_name.as_deref()).dedup();
+        let known = names.filter_map(|name| breaks.get(name));
+        known.flatten().copied().collect()
+    }
+
+    /// Whether a claim is in the file that an accepted break names.
+    ///
+    /// The old file counts, too, because the declaration may be moved before the next release.
+    fn is_same_copy(
+        &self,
+        judged: JudgedClaim<'_>,
+        decision: &Decision,
+        accepted: &AcceptedBreak,
+    ) -> bool {
+        let Some(file) = &accepted.file else {
+            return true;
+        };
+        let folder = decision.file.parent().unwrap_or(Path::new(""));
+        let directory = Decision::directory_around(folder);
+
+        let origins = self
+            .new_file(judged)
+            .into_iter()
+            .chain(self.old_file(judged));
+        let paths: Vec<String> = origins
+            .filter_map(|origin| path_from_directory(directory, &origin))
+            .collect();
+        paths.is_empty() || paths.contains(file)
     }
 
     /// Returns the first exception whose conditions a group meets.
@@ -162,37 +212,50 @@ impl<'a> Acceptor<'a> {
         location: Option<&Location>,
     ) -> Option<&'a Exception> {
         let main = group.main().claim;
-        let file = location.map(|location| &location.file);
-        let paths = OnceCell::new();
 
-        self.timeline.subject.exceptions.iter().find(|exception| {
-            let has_path = |pattern: &String| {
-                let file = file.or(footprint.files.old.as_ref());
-                let paths = paths.get_or_init(|| self.paths_of(file));
-                paths
-                    .iter()
-                    .any(|path| wording::matches_path(pattern, path))
-            };
+        // A declaration in a descriptor has no source, but its position names a file.
+        let mut files: Vec<&Origin> = footprint.files.iter().collect();
+        if files.is_empty() {
+            files.extend(location.map(|location| &location.file));
+        }
+
+        let mut exceptions = self.timeline.subject.exceptions.iter();
+        exceptions.find(|exception| {
             exception.rule.is_none_or(|rule| rule == main.rule)
                 && meets(&exception.elements, |pattern| {
                     wording::matches(pattern, &main.element)
                 })
                 && has_kind(&main.site, &exception.kinds)
                 && has_only_properties(group, &exception.properties)
-                && meets(&exception.paths, has_path)
+                && self.has_only_paths(&files, &exception.paths)
         })
     }
 
+    /// Whether there are no patterns, or there are files, and a pattern matches each of them.
+    fn has_only_paths(&self, files: &[&Origin], patterns: &[String]) -> bool {
+        if patterns.is_empty() {
+            return true;
+        }
+        for file in files {
+            let paths = self.paths_of(file);
+            let mut pairs = patterns.iter().cartesian_product(&paths);
+            if !pairs.any(|(pattern, path)| wording::matches_path(pattern, path)) {
+                return false;
+            }
+        }
+        !files.is_empty()
+    }
+
     /// Returns the paths by which the settings can name a file: from their own directory, or else
-    /// from the top of its repository, and from each checked directory.
-    fn paths_of(&self, file: Option<&Origin>) -> Vec<String> {
-        let Some(file) = file else {
-            return Vec::new();
-        };
+    /// from the top of its repository, and from each directory that is compared with another one.
+    fn paths_of(&self, file: &Origin) -> Vec<String> {
         let inputs = &self.timeline.subject.inputs;
         let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
 
         let mut paths = Vec::from_iter(path_from_directory(&inputs.base, file).or_else(from_top));
+        if Source::are_bare_revisions(&inputs.against) {
+            return paths;
+        }
         for directory in inputs.proposed.iter().filter_map(Source::path) {
             paths.extend(path_from_directory(directory, file));
         }
@@ -213,26 +276,15 @@ impl Ruling<'_> {
     }
 }
 
-/// Whether the findings of a rule can be accepted. An edit of the settings must always be seen.
-pub fn can_be_accepted(rule: &Rule) -> bool {
-    *rule != settings_changed::RULE
-}
-
-/// Whether a finding is in the file that an accepted break names.
-///
-/// The old file counts, too, because the declaration may be moved before the next release.
-fn is_same_copy(decision: &Decision, accepted: &AcceptedBreak, footprint: &Footprint) -> bool {
-    let Some(file) = &accepted.file else {
-        return true;
-    };
-    let directory = Decision::directory_around(decision.file.parent().unwrap_or(Path::new("")));
-    let OldNew { old, new } = &footprint.files;
-
-    let origins = old.iter().chain(new);
-    let paths: Vec<String> = origins
-        .filter_map(|origin| path_from_directory(directory, origin))
-        .collect();
-    paths.is_empty() || paths.contains(file)
+fn by_element(decisions: &[Arc<Decision>]) -> BreaksByElement<'_> {
+    let mut breaks = BreaksByElement::default();
+    for decision in decisions {
+        for accepted in &decision.breaks {
+            let known = breaks.entry(&accepted.element).or_default();
+            known.push((decision, accepted));
+        }
+    }
+    breaks
 }
 
 /// Whether a list of kinds is no condition, or has that of the declaration at a site.

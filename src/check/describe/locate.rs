@@ -76,7 +76,7 @@ pub fn in_existing(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<L
 }
 
 /// Returns the position of a claim in the proposed version.
-fn in_proposed(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<Location> {
+pub fn in_proposed(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<Location> {
     let index = judged.pair.proposed;
     let component = judged.pair.component;
     match &judged.claim.site {

@@ -11,7 +11,6 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-pub use acceptance::can_be_accepted;
 use acceptance::{Acceptor, Ruling};
 use protobuf::{ProtobufDescriber, UsageFinder};
 
@@ -94,12 +93,15 @@ impl<'a> Describer<'a> {
         let timeline = self.timeline;
         let main = group.main();
         let location = locate::group_in_proposed(timeline, group);
-        let footprint = self.acceptor.footprint(group, location.as_ref());
+        let footprint = self.acceptor.footprint(group);
         let Ruling { status, unaccepted } =
             self.acceptor
                 .rule_on(group, &footprint, location.as_ref(), usage);
 
         // If only a part of the finding is accepted, the user needs to see the rest.
+        let unaccepted_location =
+            unaccepted.and_then(|judged| locate::in_proposed(timeline, judged));
+        let location = unaccepted_location.or(location);
         let words = self.put_into_words(unaccepted.unwrap_or(main));
         let examples = if unaccepted.is_none() && words.consequence.is_none() {
             Examples::Shown

@@ -166,6 +166,15 @@ pub fn declarations(site: &ProtobufSite) -> OldNew<Option<ElementId>> {
     site.location.positions()
 }
 
+/// Returns the full name that the declaration of a claim has in the existing version.
+pub fn old_name(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<String> {
+    let AnySite::Protobuf(site) = &judged.claim.site else {
+        return None;
+    };
+    let pools = pools(timeline, judged.pair)?;
+    Some(pools.old.full_name(declarations(site).old?))
+}
+
 /// Returns the position of a declaration in the version with this index.
 pub fn locate(
     timeline: &Timeline<'_>,

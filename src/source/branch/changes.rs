@@ -68,7 +68,15 @@ impl<'a> Branch<'a> {
                 Ok(ComparisonBase {
                     commit: Some(commit),
                     ..
-                }) => Revision::Commit(commit),
+                }) => {
+                    // The build of a release has no branch: all that is committed was merged.
+                    let is_release = new.repository.is_tag(&commit)?;
+                    Revision::Commit(if is_release {
+                        "HEAD".to_owned()
+                    } else {
+                        commit
+                    })
+                }
                 Ok(_) => return Ok(BranchSearch::Nothing),
                 Err(error) if error.kind == ErrorKind::NoRevision => {
                     let unseen = ComparisonBase::unseen(&new.repository, UnseenPart::Settings)?;

@@ -131,7 +131,20 @@ impl<'a> DecisionFolder<'a> {
             return Ok(HashSet::default());
         };
         let files = list(&FileTree::Git(snapshot.clone()), &path)?;
-        Ok(files.into_iter().map(|file| file.name).collect())
+        if !files.is_empty() {
+            return Ok(files.into_iter().map(|file| file.name).collect());
+        }
+
+        // The folder may have been moved since.
+        let mut names = HashSet::default();
+        for path in snapshot.repository.files(Some(snapshot))?.paths() {
+            if let Some((folder, name)) = path.rsplit_once('/')
+                && Path::new(folder).ends_with(Decision::FOLDER)
+            {
+                names.insert(name.to_owned());
+            }
+        }
+        Ok(names)
     }
 
     /// Returns the file with this index, unless it is damaged. Each is only read once.

@@ -2,7 +2,10 @@
 
 use std::ops::Range;
 
+use itertools::Itertools;
+
 use crate::model::{Description, Location, OldNew, Origin, Rule, StatedClaim, rule};
+use crate::wording;
 
 /// The rule.
 pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the settings");
@@ -42,13 +45,22 @@ pub fn compare(
         message.push_str(", and this check already follows that");
     }
     let help = "review it together with the schemas: settings can hide a break";
-    let mut claim =
-        StatedClaim::stated(&RULE, file.path(), Description::new(message, help)).in_file(file);
+    let mut claim = StatedClaim::stated(&RULE, file.path(), Description::new(message, help))
+        .in_file(file)
+        .with_content(texts.map(fingerprint));
 
     if let Some(line) = first_changed_line(&old_text, &new_text) {
         claim.site.location = Some(Location::in_text(file, new_text.as_bytes(), line));
     }
     Some(claim)
+}
+
+/// Returns what stands for the lines of a text, so that accepting one edit accepts no other.
+fn fingerprint(text: Option<&[u8]>) -> String {
+    match text {
+        Some(text) => wording::short_hash(&String::from_utf8_lossy(text).lines().join("\n")),
+        None => "none".to_owned(),
+    }
 }
 
 /// Returns the byte range of the first line of `new` that differs from `old`, without its line
