@@ -16,7 +16,7 @@ use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings};
 use crate::source::rules::settings_changed;
 use crate::source::{
-    self, Branch, BranchChanges, BranchSearch, Inputs, Locator, SettingsFile, Source,
+    self, Branch, BranchChanges, BranchSearch, Inputs, Locator, SettingsFile, SettingsScope, Source,
 };
 
 /// Fewer subjects than this are checked without starting threads.
@@ -284,7 +284,16 @@ fn changes_of_branch(
 
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
-            changes.claims = branch.changed_settings(FILE_NAME)?;
+            // A comparison of files or with a registry is not about the other projects of a branch.
+            let is_about_branch = subjects
+                .iter()
+                .any(|subject| Source::are_bare_revisions(&subject.inputs.against));
+            let scope = if is_denied || is_about_branch {
+                SettingsScope::Repository
+            } else {
+                SettingsScope::Project
+            };
+            changes.claims = branch.changed_settings(FILE_NAME, scope)?;
             if may_miss_schemas(selection, subjects) {
                 let checked: Vec<&Inputs> =
                     subjects.iter().map(|subject| &subject.inputs).collect();

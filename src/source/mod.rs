@@ -37,8 +37,8 @@ mod load;
 mod branch;
 
 pub use branch::{
-    Branch, BranchSearch, ForkPoints, SettingsFile, VersionedDeclaration, head_commit, place_of,
-    proto_files_here,
+    Branch, BranchSearch, ForkPoints, SettingsFile, SettingsScope, VersionedDeclaration,
+    head_commit, place_of, proto_files_here,
 };
 pub use history::{BranchChanges, Content, History, Input};
 pub use http::Registries;

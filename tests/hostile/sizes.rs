@@ -367,5 +367,5 @@ fn invalid_locations_take_linear_time() {
         "--strategy",
         "BACKWARD",
     ]);
-    output.exits_with(1, &["a.proto:7:1", "`M.f3000`", "3000 breaking changes"]);
+    output.exits_with(1, &["a.proto:7:1", "2988 more", "3000 breaking changes"]);
 }

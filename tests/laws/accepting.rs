@@ -98,6 +98,8 @@ struct Team {
 impl Team {
     fn new(old: &Version, profile: Profile) -> Self {
         let scratch = Scratch::new();
+        // Otherwise, the files of `accept` would go to the top of the repository around it.
+        scratch.write("protoward.toml", "");
         old.copy_sources(&scratch, "old");
         let profile = format!("--profile={profile}");
         Self { scratch, profile }

@@ -27,6 +27,15 @@ pub struct Branch<'a> {
     old: Snapshot,
 }
 
+/// Where changed settings are looked for.
+#[derive(Clone, Copy)]
+pub enum SettingsScope {
+    /// Everywhere.
+    Repository,
+    /// In the directory of the settings that the check follows, and below it.
+    Project,
+}
+
 /// The result of [`Branch::find`].
 pub enum BranchSearch<'a> {
     /// The clone has the commit that the branch builds on.
@@ -154,10 +163,14 @@ fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<
 /// Changes to settings.
 impl Branch<'_> {
     /// Reports the changes to the settings that the check follows, and to all other files with this
-    /// `name` in the repository. A file that git does not track is not part of the branch.
-    pub fn changed_settings(&self, name: &str) -> Result<Vec<StatedClaim>> {
+    /// `name` in the `scope`. A file that git does not track is not part of the branch.
+    pub fn changed_settings(&self, name: &str, scope: SettingsScope) -> Result<Vec<StatedClaim>> {
         let repository = &self.new.repository;
-        let has_name = |path: &Path| path.ends_with(name);
+        let directory = match scope {
+            SettingsScope::Repository => Path::new(""),
+            SettingsScope::Project => &self.new.path,
+        };
+        let has_name = |path: &Path| path.ends_with(name) && path.starts_with(directory);
         let mut paths = self
             .new
             .differing_files(&self.old, MaxSize::default(), has_name)?;

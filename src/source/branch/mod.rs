@@ -8,7 +8,7 @@ mod proto_files;
 mod changes;
 mod fork;
 
-pub use changes::{Branch, BranchSearch, head_commit};
+pub use changes::{Branch, BranchSearch, SettingsScope, head_commit};
 pub use fork::{ForkPoints, VersionedDeclaration};
 pub use proto_files::proto_files_here;
 pub use settings_file::{SettingsFile, place_of};
