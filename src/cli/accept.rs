@@ -28,14 +28,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     // Some elements look like paths or topics. Only a check without arguments can tell them apart.
     let arguments = mem::take(&mut args.proposed);
     let mut run = run::check(&args, Purpose::Edit)?;
-    let mut elements = Vec::new();
-    for argument in arguments {
-        if is_element(&argument, &args, &run.report) {
-            elements.push(argument.to_string());
-        } else {
-            args.proposed.push(argument);
-        }
-    }
+    let elements = sort_arguments(arguments, &mut args, &run.report);
     if !args.proposed.is_empty() {
         run = run::check(&args, Purpose::Edit)?;
     }
@@ -44,15 +37,11 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
-    let folders = mem::take(&mut run.decision_folders);
-    let [folder] = &folders[..] else {
-        let folders = wording::list(folders.iter().map(|path| path.to_string_lossy()));
-        bail!("these paths have different settings, and so {folders}: accept one at a time");
-    };
+    let folder = only_folder(&run.decision_folders)?;
     ensure_known(&elements, &run.report)?;
 
     let run = check::fix(&args, run)?;
-    let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(folder));
+    let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(&folder));
     if breaks.is_empty() {
         edit::note(
             "there is nothing new to accept; warnings and undecided findings count only if named",
@@ -60,7 +49,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         return check::finish(&args, run);
     }
 
-    write_decision(folder, &reason.0, &breaks, &args)?;
+    write_decision(&folder, &reason.0, &breaks, &args)?;
     check::finish(&args, run::check(&args, Purpose::Edit)?)
 }
 
@@ -80,6 +69,29 @@ fn ensure_decisions_count(args: &CheckArgs) -> anyhow::Result<()> {
         bail!("`--deny SETTINGS_CHANGED` is for branches that may accept nothing: leave it out");
     }
     Ok(())
+}
+
+/// Returns the arguments that name what to accept, and adds the others to what `args` checks.
+/// `report` is that of a check without arguments.
+fn sort_arguments(arguments: Vec<Source>, args: &mut CheckArgs, report: &Report) -> Vec<String> {
+    let mut elements = Vec::new();
+    for argument in arguments {
+        if is_element(&argument, args, report) {
+            elements.push(argument.to_string());
+        } else {
+            args.proposed.push(argument);
+        }
+    }
+    elements
+}
+
+/// Returns the folder for the new file. Fails if the checked paths have several.
+fn only_folder(folders: &[PathBuf]) -> anyhow::Result<PathBuf> {
+    if let [folder] = folders {
+        return Ok(folder.clone());
+    }
+    let folders = wording::list(folders.iter().map(|path| path.to_string_lossy()));
+    bail!("these paths have different settings, and so {folders}: accept one at a time")
 }
 
 /// Whether an argument names what to accept, and not what to check. `report` is that of a check
@@ -131,29 +143,37 @@ fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
 fn chosen_breaks(report: &Report, elements: &[String], directory: &Path) -> Vec<AcceptedBreak> {
     let mut breaks = Vec::new();
     for finding in report.findings() {
-        if !is_chosen(finding, elements) {
-            continue;
-        }
-        let Footprint { changes, files } = &finding.footprint;
-        let paths = files
-            .iter()
-            .map(|file| path_from_directory(directory, file));
-        let mut paths: Vec<Option<String>> = paths.collect();
-        if paths.is_empty() {
-            paths.push(None);
-        }
-        for file in paths {
-            breaks.push(AcceptedBreak {
-                rule: finding.rule,
-                element: finding.element.clone(),
-                file,
-                changes: changes.iter().map(AcceptedChange::of).collect(),
-            });
+        if is_chosen(finding, elements) {
+            breaks.extend(breaks_of(finding, directory));
         }
     }
 
     // Several subjects may have found the same break.
     breaks.into_iter().unique().collect()
+}
+
+/// Returns what accepts exactly one finding: a break for each file that has it, or else one without
+/// a file.
+fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
+    let Footprint { changes, files } = &finding.footprint;
+    let without_file = AcceptedBreak {
+        rule: finding.rule,
+        element: finding.element.clone(),
+        file: None,
+        changes: changes.iter().map(AcceptedChange::of).collect(),
+    };
+    if files.is_empty() {
+        return vec![without_file];
+    }
+
+    let mut breaks = Vec::new();
+    for file in files {
+        breaks.push(AcceptedBreak {
+            file: path_from_directory(directory, file),
+            ..without_file.clone()
+        });
+    }
+    breaks
 }
 
 /// Writes a new file into a `folder`, and says so.

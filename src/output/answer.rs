@@ -7,6 +7,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
+
 use super::entry::{Entry, EntrySource};
 use super::history::VerdictSentence;
 use super::words;
@@ -113,19 +115,30 @@ impl<'a> AuditAnswer<'a> {
     /// after v2, all breaks are in 1 package: `shop.beta`
     /// ```
     fn describe_recent_breaks(&self) -> Option<VerdictSentence> {
-        let most = MAX_NAMED_PARTS.min(self.parts.len().saturating_sub(1));
-        let count = (1..=most)
-            .rfind(|&count| self.parts[count].latest() < self.parts[count - 1].latest())?;
-
-        let (recent, settled) = self.parts.split_at(count);
+        let (recent, settled) = self.parts.split_at(self.recent_count()?);
         let after = self.name(settled[0].latest());
-        let how_many = words::count(count, noun(recent));
+        let how_many = words::count(recent.len(), noun(recent));
         let names = wording::list(recent.iter().map(|part| part.name.text()));
         Some(VerdictSentence {
             verdict: Verdict::Incompatible,
             start: format!("after {after}, all breaks are in {how_many}"),
             rest: format!(": {names}"),
         })
+    }
+
+    /// Returns the most packages that can be named and whose latest breaks are all later than those
+    /// of the others. There is at least one of each sort.
+    fn recent_count(&self) -> Option<usize> {
+        for count in (1..=MAX_NAMED_PARTS).rev() {
+            if let Some((recent, settled)) = self.parts.split_at_checked(count)
+                && let Some(last_recent) = recent.last()
+                && let Some(first_settled) = settled.first()
+                && first_settled.latest() < last_recent.latest()
+            {
+                return Some(count);
+            }
+        }
+        None
     }
 
     /// Returns the titles of the columns in the table of breaks.
@@ -316,16 +329,8 @@ fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
 
 /// Returns the word for all of these parts.
 fn noun(parts: &[BrokenPart<'_>]) -> &'static str {
-    match parts {
-        [first, others @ ..]
-            if others
-                .iter()
-                .all(|part| part.name.noun() == first.name.noun()) =>
-        {
-            first.name.noun()
-        }
-        _ => "schema",
-    }
+    let mut nouns = parts.iter().map(|part| part.name.noun());
+    nouns.all_equal_value().unwrap_or("schema")
 }
 
 /// Returns the position of the version that introduced a finding, or `None` for any other entry.

@@ -10,6 +10,7 @@ use super::answer::{self, AuditAnswer};
 use super::entry::{self, Entry};
 use super::excerpt::{self, AuditExcerpt, AuditRoom};
 use super::history::{AuditedHistory, GridSign, VerdictSentence};
+use super::listing::SEE_VERBOSE;
 use super::printer::{BOLD, Color, DIM, GREEN, HANGING_INDENT, MAGENTA, Printer, RED, YELLOW};
 use super::{admission, diagnostic, overview, short, summary, text, words};
 use crate::model::{Level, Outcome, Report, Verdict};
@@ -75,8 +76,7 @@ fn print_other_outcomes(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
     }
 
     for sentence in sentences {
-        out.put(sentence)
-            .put(" (`-v` shows all)")
+        out.put(format!("{sentence} {SEE_VERBOSE}"))
             .wrap(HANGING_INDENT);
     }
     for warning in excerpt.other_warnings().take(MAX_OTHER_WARNINGS) {
@@ -107,8 +107,7 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
             overview::print_row(out, row, &widths, Color::new(), Color::new());
         }
         if let Some(others) = answer.describe_omitted(room.packages) {
-            out.paint(DIM, format!("{others} (`-v` shows all)"))
-                .end_line();
+            out.paint(DIM, format!("{others} {SEE_VERBOSE}")).end_line();
         }
         out.end_line();
     }

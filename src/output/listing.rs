@@ -30,7 +30,7 @@ const MAX_IN_FULL: usize = 2;
 /// How many of the findings that are only counted are named.
 const MAX_NAMED: usize = 3;
 /// What follows each count of things that are left out.
-const SEE_VERBOSE: &str = "(`-v` shows all)";
+pub(super) const SEE_VERBOSE: &str = "(`-v` shows all)";
 
 /// How many entries of a section are shown, and how.
 #[derive(Clone, Copy, Default)]

@@ -72,11 +72,9 @@ fn random_layout(random: &mut Random) -> Vec<String> {
 
 /// Returns the level, rule and element of each finding.
 fn findings(scratch: &Scratch, args: &[&str]) -> BTreeSet<String> {
-    let text = scratch
-        .run(".", &[args, &["--format=json"]].concat(), &[])
-        .text;
-    let (json, _) = text.split_once("\n}\n").expect(&text);
-    let report: Value = serde_json::from_str(&format!("{json}}}")).expect(&text);
+    let output = scratch.run(".", &[args, &["--format=json"]].concat(), &[]);
+    let report = output.json();
+    let text = output.text;
     assert_eq!(report["summary"]["errors"], 0, "{text}");
 
     let mut found = BTreeSet::new();

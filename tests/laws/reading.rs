@@ -297,10 +297,7 @@ fn compare_ways_of_reading(scratch: &Scratch, random: &mut Random) -> bool {
     ]);
     let check = |against: &[&str]| {
         let args = [&[directory, option, "--format=json", "--against"], against].concat();
-        let text = scratch.check("repo", &args).text;
-        let (json, _) = text.split_once("\n}\n").expect(&text);
-        let report: Value = serde_json::from_str(&format!("{json}}}")).expect(&text);
-        report["subjects"][0].clone()
+        scratch.check("repo", &args).json()["subjects"][0].clone()
     };
 
     // With two versions, all files are read. Only the latest one is compared.

@@ -148,6 +148,13 @@ pub(crate) struct Output {
 }
 
 impl Output {
+    /// Parses the report of `--format json`. Standard error may follow it.
+    #[track_caller]
+    pub(crate) fn json(&self) -> serde_json::Value {
+        let mut values = serde_json::Deserializer::from_str(&self.text).into_iter();
+        values.next().expect(&self.text).expect(&self.text)
+    }
+
     /// Asserts that the program exited with this code, and printed each of the `parts`.
     #[track_caller]
     pub(crate) fn exits_with(&self, exit: i32, parts: &[&str]) -> &Self {

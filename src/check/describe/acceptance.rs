@@ -93,7 +93,6 @@ impl<'a> Acceptor<'a> {
         &mut self,
         group: &ClaimGroup<'g>,
         footprint: &Footprint,
-        location: Option<&Location>,
         usage: Option<&Usage>,
     ) -> Ruling<'g> {
         let main = group.main();
@@ -121,7 +120,7 @@ impl<'a> Acceptor<'a> {
         if *main.claim.rule == settings_changed::RULE {
             return ruling;
         }
-        if let Some(exception) = self.exception_for(group, footprint, location) {
+        if let Some(exception) = self.exception_for(group, footprint) {
             return Ruling::accepted(&exception.reason, None);
         }
         if usage.is_some_and(|usage| usage.is_only_for_tests) {
@@ -209,15 +208,8 @@ impl<'a> Acceptor<'a> {
         &self,
         group: &ClaimGroup<'_>,
         footprint: &Footprint,
-        location: Option<&Location>,
     ) -> Option<&'a Exception> {
         let main = group.main().claim;
-
-        // A declaration in a descriptor has no source, but its position names a file.
-        let mut files: Vec<&Origin> = footprint.files.iter().collect();
-        if files.is_empty() {
-            files.extend(location.map(|location| &location.file));
-        }
 
         let mut exceptions = self.timeline.subject.exceptions.iter();
         exceptions.find(|exception| {
@@ -227,16 +219,29 @@ impl<'a> Acceptor<'a> {
                 })
                 && has_kind(&main.site, &exception.kinds)
                 && has_only_properties(group, &exception.properties)
-                && self.has_only_paths(&files, &exception.paths)
+                && self.has_only_paths(group, footprint, &exception.paths)
         })
     }
 
-    /// Whether there are no patterns, or there are files, and a pattern matches each of them.
-    fn has_only_paths(&self, files: &[&Origin], patterns: &[String]) -> bool {
+    /// Whether there are no patterns, or a group has files, and a pattern matches each of them.
+    fn has_only_paths(
+        &self,
+        group: &ClaimGroup<'_>,
+        footprint: &Footprint,
+        patterns: &[String],
+    ) -> bool {
         if patterns.is_empty() {
             return true;
         }
-        for file in files {
+
+        // A declaration in a descriptor has no source, but its position names a file.
+        let mut files = footprint.files.clone();
+        if files.is_empty() {
+            let location = locate::group_in_proposed(self.timeline, group);
+            files.extend(location.map(|location| location.file));
+        }
+
+        for file in &files {
             let paths = self.paths_of(file);
             let mut pairs = patterns.iter().cartesian_product(&paths);
             if !pairs.any(|(pattern, path)| wording::matches_path(pattern, path)) {

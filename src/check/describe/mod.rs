@@ -92,16 +92,13 @@ impl<'a> Describer<'a> {
     ) -> Finding {
         let timeline = self.timeline;
         let main = group.main();
-        let location = locate::group_in_proposed(timeline, group);
         let footprint = self.acceptor.footprint(group);
-        let Ruling { status, unaccepted } =
-            self.acceptor
-                .rule_on(group, &footprint, location.as_ref(), usage);
+        let Ruling { status, unaccepted } = self.acceptor.rule_on(group, &footprint, usage);
 
         // If only a part of the finding is accepted, the user needs to see the rest.
-        let unaccepted_location =
-            unaccepted.and_then(|judged| locate::in_proposed(timeline, judged));
-        let location = unaccepted_location.or(location);
+        let location = unaccepted
+            .and_then(|judged| locate::in_proposed(timeline, judged))
+            .or_else(|| locate::group_in_proposed(timeline, group));
         let words = self.put_into_words(unaccepted.unwrap_or(main));
         let examples = if unaccepted.is_none() && words.consequence.is_none() {
             Examples::Shown

@@ -83,32 +83,76 @@ pub fn have_clear_order(stems: &[&str]) -> bool {
 fn notation(stem: &str) -> VersionNotation {
     let parts = stem.split(|letter| !is_digit(letter));
     let numbers: Vec<&str> = parts.filter(|digits| !digits.is_empty()).collect();
-    let starts = number_starts(stem);
-    let has_v = starts.iter().any(|start| follows_v(&stem[..*start]));
+    if let [only] = numbers[..] {
+        return notation_of_one_number(only);
+    }
+    if ends_with_year(stem, &numbers) {
+        return VersionNotation::UnclearDate;
+    }
+
     let has_year = numbers
         .iter()
         .any(|digits| is_year(digits) || is_compact_date(digits));
-    let is_short = |digits: &str| digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'));
-
-    match numbers[..] {
-        [only] if is_compact_date(only) => VersionNotation::Date,
-        [only] if only.len() == 8 && is_year(&only[4..]) => VersionNotation::UnclearDate,
-        [_] if has_year => VersionNotation::Year,
-        [.., day, month, year] if is_short(day) && is_short(month) && is_year(year) => {
-            VersionNotation::UnclearDate
-        }
-        [month, year] if is_short(month) && is_year(year) && !has_v => VersionNotation::UnclearDate,
-        _ if has_year => match of(stem).unwrap_or_default()[..] {
-            [first, _, ..] if is_year(&first.to_string()) => VersionNotation::Date,
-            // The version comes first, and the date only describes it: `v1.4-2024-03-01`.
-            [_, _, ..] => VersionNotation::Number,
-            _ => VersionNotation::UnclearDate,
-        },
-        [.., one, two, three] if [one, two, three].into_iter().all(is_short) && !has_v => {
-            VersionNotation::UnclearDate
-        }
-        _ => VersionNotation::Number,
+    if has_year {
+        return notation_with_year(stem);
     }
+    if ends_with_short_date(stem, &numbers) {
+        return VersionNotation::UnclearDate;
+    }
+    VersionNotation::Number
+}
+
+/// Tells `20240301`, `01032024`, `2024` and `7` apart.
+fn notation_of_one_number(digits: &str) -> VersionNotation {
+    if is_compact_date(digits) {
+        VersionNotation::Date
+    } else if digits.len() == 8 && is_year(&digits[4..]) {
+        VersionNotation::UnclearDate
+    } else if is_year(digits) {
+        VersionNotation::Year
+    } else {
+        VersionNotation::Number
+    }
+}
+
+/// Returns the notation of a name with several numbers, of which one is a year.
+fn notation_with_year(stem: &str) -> VersionNotation {
+    match of(stem).unwrap_or_default()[..] {
+        [first, _, ..] if is_year(&first.to_string()) => VersionNotation::Date,
+        // The version comes first, and the date only describes it: `v1.4-2024-03-01`.
+        [_, _, ..] => VersionNotation::Number,
+        _ => VersionNotation::UnclearDate,
+    }
+}
+
+/// Whether the `numbers` in a name end like `01-03-2024`, or are like `03-2024`.
+fn ends_with_year(stem: &str, numbers: &[&str]) -> bool {
+    match numbers {
+        [.., day, month, year] => {
+            may_be_day_or_month(stem, day) && may_be_day_or_month(stem, month) && is_year(year)
+        }
+        [month, year] => may_be_day_or_month(stem, month) && is_year(year) && !has_v(stem),
+        _ => false,
+    }
+}
+
+/// Whether the `numbers` in a name end like `11-02-12`.
+fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
+    let Some(last) = numbers.last_chunk::<3>() else {
+        return false;
+    };
+    !has_v(stem) && last.iter().all(|digits| may_be_day_or_month(stem, digits))
+}
+
+/// A single digit only counts in a name without dots, because `1.2.3` is no date.
+fn may_be_day_or_month(stem: &str, digits: &str) -> bool {
+    digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'))
+}
+
+/// Whether a `v` marks any number in a name as a version.
+fn has_v(stem: &str) -> bool {
+    let starts = number_starts(stem);
+    starts.iter().any(|start| follows_v(&stem[..*start]))
 }
 
 /// What is between the numbers of a version, or between a date and its time.

@@ -115,26 +115,63 @@ fn read_changed_files(
 
 /// Returns the changed sources. Of too many, those count that are most like the files which the
 /// types are missing from.
-fn choose_files(mut changed: Vec<ChangedFile>, missing: &[&Trail]) -> Vec<ChangedFile> {
-    let paths: HashSet<&str> = missing.iter().map(|trail| &*trail.place.file).collect();
-    let names: HashSet<&str> = paths.iter().map(|path| file_name(path)).collect();
+fn choose_files(changed: Vec<ChangedFile>, missing: &[&Trail]) -> Vec<ChangedFile> {
+    let known = KnownFiles::new(missing);
 
-    changed.retain(|file| is_proto(&file.path) || paths.contains(&*file.path));
-    changed.sort_by_cached_key(|file| {
-        let compared = missing.iter().take(MAX_COMPARED_PATHS);
-        let similarity = compared
-            .map(|trail| shared_parts(Path::new(&file.path), Path::new(&*trail.place.file)))
-            .max();
-        let has_same_path = paths.contains(&*file.path);
-        let has_same_name = names.contains(file_name(&file.path));
-        Reverse((has_same_path, has_same_name, similarity))
-    });
+    // Added files have a limit of their own. Otherwise, the neighbors of a moved file could crowd
+    // out the place that it came from.
+    let mut existing = Vec::new();
+    let mut added = Vec::new();
+    for file in changed {
+        if !is_proto(&file.path) && !known.paths.contains(&*file.path) {
+            continue;
+        }
+        if file.ids.old.is_some() {
+            existing.push(file);
+        } else {
+            added.push(file);
+        }
+    }
 
-    // Otherwise, the neighbors of a moved file could crowd out the place that it came from.
-    let (mut chosen, mut added): (Vec<_>, Vec<_>) =
-        changed.into_iter().partition(|file| file.ids.old.is_some());
-    chosen.truncate(MAX_FILES + paths.len());
-    added.truncate(MAX_FILES + paths.len());
-    chosen.append(&mut added);
+    let mut chosen = known.most_alike(existing);
+    chosen.extend(known.most_alike(added));
     chosen
+}
+
+/// The files in which some missing types were seen last.
+struct KnownFiles<'t> {
+    missing: &'t [&'t Trail],
+    paths: HashSet<&'t str>,
+    names: HashSet<&'t str>,
+}
+
+impl<'t> KnownFiles<'t> {
+    fn new(missing: &'t [&'t Trail]) -> Self {
+        let paths: HashSet<&str> = missing.iter().map(|trail| &*trail.place.file).collect();
+        let names = paths.iter().map(|path| file_name(path)).collect();
+        Self {
+            missing,
+            paths,
+            names,
+        }
+    }
+
+    /// Returns as many of some files as may be read, starting with the one that is most like these.
+    fn most_alike(&self, mut files: Vec<ChangedFile>) -> Vec<ChangedFile> {
+        files.sort_by_cached_key(|file| Reverse(self.likeness(&file.path)));
+        files.truncate(MAX_FILES + self.paths.len());
+        files
+    }
+
+    /// Returns a key that is greater the more a path is like one of these.
+    fn likeness(&self, path: &str) -> impl Ord + use<> {
+        let has_same_path = self.paths.contains(path);
+        let has_same_name = self.names.contains(file_name(path));
+
+        let compared = self.missing.iter().take(MAX_COMPARED_PATHS);
+        let shared = compared
+            .map(|trail| shared_parts(Path::new(path), Path::new(&*trail.place.file)))
+            .max();
+        (has_same_path, has_same_name, shared)
+    }
 }

@@ -51,15 +51,22 @@ pub fn plan<'a>(
     origin: &'a Origin,
 ) -> Result<AvroPlan<'a>> {
     let mut chains = pairing::chains(units);
-    chains.retain(|chain| chain.iter().any(|unit| unit.is_checked));
+    chains.retain(is_checked);
     let removed = removed(units, &chains, last, interest);
 
-    if interest != AvroInterest::History {
-        chains.retain(|chain| chain.last().is_some_and(|unit| unit.version == last));
+    let mut independent = Vec::new();
+    let mut nested = Vec::new();
+    for chain in chains {
+        // Only an audit compares the versions of a type that is gone.
+        if interest != AvroInterest::History && !exists_in(&chain, last) {
+            continue;
+        }
+        if is_always_nested(&chain) {
+            nested.push(chain);
+        } else {
+            independent.push(chain);
+        }
     }
-    let (nested, independent): (Vec<_>, Vec<_>) = chains
-        .into_iter()
-        .partition(|chain| chain.iter().all(|unit| unit.is_nested));
 
     let mut planner = AvroPlanner {
         units,
@@ -86,6 +93,21 @@ pub fn plan<'a>(
     plan.chains
         .sort_by_key(|chain| chain.last().map(|unit| unit.id));
     Ok(plan)
+}
+
+/// Whether the user asks about any version of a type.
+fn is_checked(chain: &AvroChain<'_>) -> bool {
+    chain.iter().any(|unit| unit.is_checked)
+}
+
+/// Whether the version at this position has a type.
+fn exists_in(chain: &AvroChain<'_>, version: usize) -> bool {
+    chain.iter().any(|unit| unit.version == version)
+}
+
+/// Whether a type is defined inside of another one in each of its versions.
+fn is_always_nested(chain: &AvroChain<'_>) -> bool {
+    chain.iter().all(|unit| unit.is_nested)
 }
 
 /// Returns the last versions of the types that were removed. A check only asks about those of the
