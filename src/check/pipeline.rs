@@ -9,7 +9,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::admission::{admission, with_other_bytes};
+use super::admission::{self, ASSUMES_PIP_246, BrokerAnswer};
 use super::audit::Audit;
 use super::compare::compare;
 use super::describe::Describer;
@@ -21,7 +21,8 @@ use super::select::Question;
 use super::subject::Subject;
 use super::timeline::{Mode, Timeline};
 use crate::model::{
-    Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict, Version,
+    Admission, Comparison, ErrorKind, Finding, Level, Outcome, Remark, Report, SchemaSize, Verdict,
+    Version,
 };
 use crate::parallel;
 use crate::protobuf::FileSet;
@@ -117,7 +118,8 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     if let Some(version) = reused {
         let notice = format!("already registered as {}, which is reused", version.name());
         gaps.notices.push(notice);
-        gaps.notices.extend(with_other_bytes(timeline, &question));
+        gaps.notices
+            .extend(admission::with_other_bytes(timeline, &question));
     }
 
     let mut pairs = compare(timeline, &question, plan.steps);
@@ -130,7 +132,13 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let findings = describer.findings(question.proposed, &pairs, listed);
     gaps.errors.extend(describer.into_errors());
 
+    let answer = BrokerAnswer::new(timeline, &question, &pairs, plan.reused);
+    gaps.notices.extend(answer.notice());
+
     let remark = match Verdict::of(&findings, &gaps.errors) {
+        Verdict::Compatible if matches!(answer, BrokerAnswer::RefusesConsumers(_)) => {
+            Some(Remark::ConsumerRefused)
+        }
         Verdict::Compatible => remark::for_check(timeline, &pairs, &findings),
         _ => None,
     };
@@ -141,6 +149,7 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     Outcome {
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: remark::broker_line(timeline, &pairs),
+        refused_consumer: answer.into_refused_consumer(),
         reused_version: reused.and_then(|version| version.number),
         remark,
         ..outcome(timeline, gaps, comparisons, findings)
@@ -164,7 +173,11 @@ fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
     }
     findings.sort_by_key(|finding| Reverse(finding.level));
 
-    let admission = admission(timeline, audit.matrix.as_ref(), &findings);
+    let admission = admission::admission(timeline, audit.matrix.as_ref(), &findings);
+    if admission.as_ref().is_some_and(Admission::assumes_pip_246) {
+        gaps.notices.push(ASSUMES_PIP_246.to_owned());
+    }
+
     let matrix = if timeline.history.has_no_schema() {
         None
     } else {
@@ -276,6 +289,7 @@ fn outcome(
         notices: gaps.notices.into_iter().unique().collect(),
         unseen: history.unseen.clone(),
         broker_line: None,
+        refused_consumer: None,
         reused_version: None,
         remark: None,
         positions: HashMap::default(),

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use super::timeline::{Timeline, TimelineSchema};
 use crate::avro::AvroDocument;
-use crate::model::{Broker, Operation, Strategy};
+use crate::model::{Broker, Checker, Operation, Strategy};
 use crate::pulsar::{
     self, Action, ExistingVersion, Refusal, RegistryPlan, SchemaProposal, SchemaType, StoredSchema,
     Unreadable,
@@ -53,6 +53,13 @@ impl Question {
         question.existing = old..old + 1;
         question.broker.operation = None;
         question.is_about_edits = true;
+        question
+    }
+
+    /// Asks the same of a broker with another checker.
+    pub fn with_checker(&self, checker: Checker) -> Self {
+        let mut question = self.clone();
+        question.broker.checker = checker;
         question
     }
 

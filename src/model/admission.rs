@@ -39,9 +39,34 @@ pub struct Rejection {
     pub verdict: Verdict,
 }
 
+impl Rejection {
+    /// Says why the version is refused: `TYPE_CHANGED at shop.Order.id`.
+    pub fn cause(&self) -> String {
+        let rule = self.rule.id;
+        if self.element == rule {
+            return rule.to_owned();
+        }
+        format!("{rule} at {}", self.element)
+    }
+
+    /// Says who refuses the version: any broker, or only one with the strict checker.
+    pub fn broker_name(&self) -> &'static str {
+        if self.is_new {
+            "the broker with PIP-246"
+        } else {
+            "the broker"
+        }
+    }
+}
+
 impl Admission {
     /// Returns the refused consumers, and then the latest version if that is blocked.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.refused_consumers.iter().chain(&self.blocked)
+    }
+
+    /// Whether anything is refused that a broker without PIP-246 accepts.
+    pub fn assumes_pip_246(&self) -> bool {
+        self.rejections().any(|rejection| rejection.is_new)
     }
 }

@@ -90,7 +90,7 @@ pub struct Version {
 }
 
 impl Version {
-    /// Returns a short name for messages: `main`, `v3.proto`, `schemas.json (version 3)`.
+    /// Returns a short name for messages: `main`, `v3.proto`, `schemas.json (v3)`.
     pub fn name(&self) -> String {
         let Some(number) = self.number else {
             return match &self.origin {
@@ -104,10 +104,10 @@ impl Version {
             return self.file_name().to_owned();
         }
         match &self.origin {
-            Origin::Registry(_) => format!("version {number}"),
-            Origin::Commit { revision, .. } => format!("{revision} (version {number})"),
-            Origin::Staged(path) => format!("{path} (version {number})"),
-            origin => format!("{origin} (version {number})"),
+            Origin::Registry(_) => format!("v{number}"),
+            Origin::Commit { revision, .. } => format!("{revision} (v{number})"),
+            Origin::Staged(path) => format!("{path} (v{number})"),
+            origin => format!("{origin} (v{number})"),
         }
     }
 

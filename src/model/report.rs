@@ -141,6 +141,9 @@ pub struct Outcome {
     /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted
     /// breaks do not change it.
     pub broker_line: Option<String>,
+    /// In a check, why the broker refuses a consumer with a schema that it accepts from a producer.
+    /// This does not affect the verdict.
+    pub refused_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// What can be said besides the verdict, if that is compatible.
@@ -216,6 +219,8 @@ pub enum Remark {
     /// The breaks are accepted or lowered here, but a registry with Confluent's interface rejects
     /// them.
     RegistryRejects,
+    /// Producers can use the schema, because it is registered. But the broker refuses consumers.
+    ConsumerRefused,
     /// The strategy of the registry compares nothing.
     RegistryAcceptsAll,
     /// There was no version to compare with.

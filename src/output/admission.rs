@@ -12,47 +12,50 @@ const MAX_LISTED_CONSUMERS: usize = 8;
 /// them. Returns no sentence unless the outcome is the audit of a topic.
 ///
 /// ```text
-/// refused by the broker: consumers with version 0, 1: TYPE_CHANGED at shop.Key.id
-/// blocked by the broker: new versions that resemble the latest: TYPE_CHANGED at shop.Key.id
+/// refused by the broker with PIP-246: consumers with v0, v1: TYPE_CHANGED at shop.Key.id
+/// blocked by the broker: new versions that resemble the latest (not new): ALWAYS_INCOMPATIBLE
 /// ```
 pub(super) fn describe(outcome: &Outcome) -> Vec<VerdictSentence> {
     let Some(admission) = &outcome.admission else {
         return Vec::new();
     };
     if admission.refused_consumers.is_empty() && admission.blocked.is_none() {
-        let everyone = "consumers with any version, and new versions";
-        return vec![by_the_broker(Verdict::Compatible, "accepted", everyone)];
+        return vec![VerdictSentence::with_first_word(
+            Verdict::Compatible,
+            "accepted",
+            "by the broker: consumers with any version, and new versions",
+        )];
     }
 
     let mut sentences = Vec::new();
 
     // Consecutive versions that are refused for the same cause share a sentence.
-    let groups = admission
-        .refused_consumers
-        .chunk_by(|one, next| describe_cause(one) == describe_cause(next));
+    let groups = admission.refused_consumers.chunk_by(|one, next| {
+        one.is_new == next.is_new && describe_cause(one) == describe_cause(next)
+    });
     for group in groups {
-        let versions = list_consumers(group);
-        let cause = describe_cause(&group[0]);
-        let rest = format!("consumers with version {versions}: {cause}");
-        sentences.push(by_the_broker(Verdict::Incompatible, "refused", &rest));
+        let consumers = format!("consumers with {}", list_consumers(group));
+        sentences.push(describe_rejection("refused", &consumers, &group[0]));
     }
 
     if let Some(rejection) = &admission.blocked {
         let not_new = not_new_marker(rejection);
-        let cause = describe_cause(rejection);
-        let rest = format!("new versions that resemble the latest{not_new}: {cause}");
-        sentences.push(by_the_broker(Verdict::Incompatible, "blocked", &rest));
+        let versions = format!("new versions that resemble the latest{not_new}");
+        sentences.push(describe_rejection("blocked", &versions, rejection));
     }
 
     sentences
 }
 
-/// Returns the sentence `VERB by the broker: REST`.
-fn by_the_broker(verdict: Verdict, verb: &str, rest: &str) -> VerdictSentence {
-    VerdictSentence::with_first_word(verdict, verb, &format!("by the broker: {rest}"))
+/// Returns the sentence `VERB by the broker: WHOM: CAUSE`.
+fn describe_rejection(verb: &str, whom: &str, rejection: &Rejection) -> VerdictSentence {
+    let broker = rejection.broker_name();
+    let cause = describe_cause(rejection);
+    let rest = format!("by {broker}: {whom}: {cause}");
+    VerdictSentence::with_first_word(Verdict::Incompatible, verb, &rest)
 }
 
-/// Lists the versions of refused consumers: `0 (not new), 1`, or `0, 1, … and 9 other versions`.
+/// Lists the versions of refused consumers: `v0 (not new), v1`, or `v0, v1, … and 9 other versions`.
 pub(super) fn list_consumers(refused: &[Rejection]) -> String {
     let names = refused.iter().map(consumer_name);
     if refused.len() <= MAX_LISTED_CONSUMERS {
@@ -67,7 +70,7 @@ pub(super) fn list_consumers(refused: &[Rejection]) -> String {
 /// Returns the number or else the name of a refused version, with its [`not_new_marker`].
 fn consumer_name(rejection: &Rejection) -> String {
     let name = match rejection.version.number {
-        Some(number) => number.to_string(),
+        Some(number) => format!("v{number}"),
         None => rejection.version.name(),
     };
     name + not_new_marker(rejection)
@@ -82,13 +85,7 @@ pub(super) fn not_new_marker(rejection: &Rejection) -> &'static str {
 /// Says why the broker refuses a version: `TYPE_CHANGED at shop.Order.id`. If the settings let the
 /// break pass, ` (accepted)` follows.
 pub(super) fn describe_cause(rejection: &Rejection) -> String {
-    let rule = rejection.rule.id;
-    let mut cause = if rejection.element == rule {
-        rule.to_owned()
-    } else {
-        format!("{rule} at {}", rejection.element)
-    };
-
+    let mut cause = rejection.cause();
     if rejection.verdict == Verdict::Compatible {
         cause += " (accepted)";
     }

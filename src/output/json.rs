@@ -61,6 +61,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
 
         verdict: outcome.verdict().name(),
         reused_version: outcome.reused_version,
+        refused_consumer: outcome.refused_consumer.as_ref().map(|rejection| &rejection.broker_line),
         compared_with: &outcome.compared_with,
 
         files: size.files,

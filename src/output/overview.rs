@@ -16,7 +16,7 @@ const NO_VALUE: &str = "-";
 ///
 /// ```text
 /// subject  strategy  versions  cause
-/// orders   FULL      1-4       TYPE_CHANGED at shop.Order.id
+/// orders   FULL      v1-v4     TYPE_CHANGED at shop.Order.id
 ///
 /// 1 of 140 subjects is affected. Details: protoward audit …
 /// ```
@@ -274,7 +274,7 @@ fn audit_command(outcome: &Outcome) -> Option<String> {
     Some(format!("protoward audit {quoted}"))
 }
 
-/// Returns the numbers of the first and the last version: `0-3`, or `0` if there is only one.
+/// Returns the numbers of the first and the last version: `v0-v3`, or `v0` if there is only one.
 /// Returns `None` if the outcome has no history, or no version has a number.
 fn describe_version_range(outcome: &Outcome) -> Option<String> {
     let versions = &outcome.matrix.as_ref()?.versions;
@@ -282,8 +282,8 @@ fn describe_version_range(outcome: &Outcome) -> Option<String> {
 
     let first = numbers.next()?;
     match numbers.next_back() {
-        Some(last) => Some(format!("{first}-{last}")),
-        None => Some(first.to_string()),
+        Some(last) => Some(format!("v{first}-v{last}")),
+        None => Some(format!("v{first}")),
     }
 }
 

@@ -368,6 +368,7 @@ pub(super) fn describe_remark(remark: Remark) -> &'static str {
     match remark {
         Remark::BrokerRejects => "the broker still rejects it",
         Remark::RegistryRejects => "the registry still rejects it",
+        Remark::ConsumerRefused => "only for producers: consumers are refused",
         Remark::RegistryAcceptsAll => {
             "nothing was compared, because the registry accepts everything: set `--strategy`"
         }

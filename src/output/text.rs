@@ -148,7 +148,7 @@ pub(super) fn print_log(out: &mut Printer, report: &Report) {
 ///
 /// ```text
 /// compared with v1.proto, BACKWARD: compatible
-/// compared with version 3 (key), FORWARD: identical, nothing to compare
+/// compared with v3 (key), FORWARD: identical, nothing to compare
 /// ```
 fn print_comparison(out: &mut Printer, comparison: &Comparison) {
     out.put("compared with ").put(comparison.existing.name());

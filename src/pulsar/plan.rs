@@ -77,7 +77,7 @@ impl RegistryPlan {
     }
 
     /// Whether any step rejects the schema without a comparison.
-    pub(super) fn has_refusal(&self) -> bool {
+    pub fn has_refusal(&self) -> bool {
         self.steps
             .iter()
             .any(|step| matches!(step.action, Action::Refuse(_)))

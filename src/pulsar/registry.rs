@@ -172,8 +172,8 @@ impl SchemaProposal<'_> {
                 return Err(Refusal::Union);
             }
         } else if schema_type.is_primitive() {
-            let has_data = schema.data().is_some_and(|data| !data.is_empty());
-            if has_data {
+            let data = schema.data().unwrap_or_default();
+            if !schema_type.is_empty_definition(data) {
                 return Err(RejectionReason::PrimitiveWithData(schema_type.clone()).into());
             }
         }

@@ -99,13 +99,19 @@ impl SchemaType {
         self.avro_encoding().is_some()
     }
 
-    /// Whether the type needs no schema, so that the stored data must be empty.
+    /// Whether the type needs no schema, so that there is nothing to evolve.
     pub fn is_primitive(&self) -> bool {
         let may_have_data = matches!(
             self.name(),
             "PROTOBUF_NATIVE" | "KEY_VALUE" | "EXTERNAL" | "BYTES" | "NONE"
         );
         !self.is_avro() && !may_have_data
+    }
+
+    /// Whether the broker takes this data for no definition, as a primitive type must have.
+    pub fn is_empty_definition(&self, data: &[u8]) -> bool {
+        // The Python client sends its missing definition as JSON.
+        data.is_empty() || (self.name() == "STRING" && data == b"null")
     }
 }
 

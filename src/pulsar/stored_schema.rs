@@ -197,6 +197,14 @@ impl StoredSchema {
         ]
     }
 
+    /// Whether it is a primitive type, or its key and its value both are.
+    pub fn is_primitive(&self) -> bool {
+        let parts = self.parts();
+        parts
+            .iter()
+            .all(|part| part.schema.schema_type().is_primitive())
+    }
+
     /// Returns the full name of the root message, or the name of the Avro schema.
     ///
     /// `None` if the schema cannot be built, or has no such name.

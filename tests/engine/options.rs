@@ -228,6 +228,20 @@ fn what_a_source_and_a_descriptor_cannot_compare_is_said() {
     }
 }
 
+#[test]
+fn a_source_is_only_the_same_as_a_descriptor_with_all_its_options() {
+    for (old, new, changes) in CUSTOM_CASES {
+        let (old, new) = (format!("{HEADER} {old}"), format!("{HEADER} {new}"));
+        let stored = schema(descriptor(&old));
+        assert!(stored.is_same(&schema(source(&old))), "{old}");
+
+        // Descriptors lack the options of extension ranges.
+        if !changes.is_empty() && !new.contains("extensions") {
+            assert!(!stored.is_same(&schema(source(&new))), "{new}");
+        }
+    }
+}
+
 /// Makes the first message of the compared file the root.
 fn schema(pool: Pool) -> Schema {
     let file = pool.file_named(FILE).expect("the file");

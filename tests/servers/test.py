@@ -34,6 +34,29 @@ ORDER = {
     "rootMessageTypeName": "shop.Order",
     "rootFileDescriptorName": "order.proto",
 }
+# The same without the oneof, and the same with `option java_package = "com.shop";`.
+WITHOUT_ONEOF = ORDER | {
+    "fileDescriptorSet": "ClwKC29yZGVyLnByb3RvEgRzaG9wIj8KBU9yZGVyEg4KAmlkGAEgASgFUgJpZBISCgRjYXJkGAIgASgJUgRjYXJkEhIKBGliYW4YAyABKAlSBGli"
+    "YW5iBnByb3RvMw==",
+}
+IN_JAVA_PACKAGE = ORDER | {
+    "fileDescriptorSet": "CnMKC29yZGVyLnByb3RvEgRzaG9wIkoKBU9yZGVyEg4KAmlkGAEgASgFUgJpZBIUCgRjYXJkGAIgASgJSABSBGNhcmQSFAoEaWJhbhgDIAEoCUgA"
+    "UgRpYmFuQgUKA3BheUIKCghjb20uc2hvcGIGcHJvdG8z",
+}
+
+
+def native(data):
+    return {"type": "PROTOBUF_NATIVE", "schema": json.dumps(data)}
+
+
+def is_refused(connect, schema, padding=""):
+    typed = pulsar.schema.BytesSchema()
+    typed._schema_info = _pulsar.SchemaInfo(_pulsar.SchemaType.__members__[schema["type"]], "", schema["schema"] + padding)
+    try:
+        connect(typed).close()
+    except pulsar.IncompatibleSchema:
+        return True
+    return False
 
 
 def order(fields):
@@ -76,12 +99,14 @@ class Pulsar(Case):
         for namespace in ["prod", "old"]:
             servers.create_namespace(broker, namespace)
         broker.call("POST", "/namespaces/shop/prod/permissions/consumer", ["consume"])
-        native = {"type": "PROTOBUF_NATIVE", "schema": json.dumps(ORDER)}
         types = {"key.schema.type": "STRING", "value.schema.type": "PROTOBUF_NATIVE", "kv.encoding.type": "INLINE"}
         keyed = {"type": "KEY_VALUE", "schema": json.dumps({"key": "", "value": ORDER}), "properties": types}
-        servers.create_topic(broker, "shop/prod/orders", [native], "FULL", partitions=2)
-        servers.create_topic(broker, "shop/prod/sealed", [native], "ALWAYS_INCOMPATIBLE")
+        servers.create_topic(broker, "shop/prod/orders", [native(ORDER)], "FULL", partitions=2)
+        servers.create_topic(broker, "shop/prod/sealed", [native(ORDER)], "ALWAYS_INCOMPATIBLE")
         servers.create_topic(broker, "shop/prod/keyed", [keyed], "FULL")
+        servers.create_topic(broker, "shop/prod/reused", [native(ORDER), native(WITHOUT_ONEOF)], "BACKWARD")
+        servers.create_topic(broker, "shop/prod/forward", [native(WITHOUT_ONEOF)], "FORWARD")
+        servers.create_topic(broker, "shop/prod/lines", [], "FULL")
         servers.create_topic(broker, "shop/prod/empty", [], "FULL")
         broker.call("POST", "/schemas/shop/prod/unused/schema", {"type": "JSON", "schema": record("int"), "properties": {}})
         create = lambda it: servers.create_topic(broker, f"shop/old/{it['topic']}", it["schemas"], it["strategy"], it["partitions"])
@@ -106,21 +131,41 @@ class Pulsar(Case):
         self.check(added, "pulsar:shop/prod/orders", 2, "--strategy", PULSAR_TOKEN=self.consumer)
         self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED", "--strategy", "FULL", PULSAR_TOKEN=self.consumer)
 
-    def test_audit_names_exactly_the_clients_that_are_refused(self):
-        _, report = self.run_program("audit", "pulsar:sh*/ol*/*")
-        said = {subject["name"]: subject["admission"] for subject in report["subjects"]}
+    def connect(self):
         quiet = pulsar.FileLogger(pulsar.LoggerLevel.Error, os.devnull)
         client = pulsar.Client(self.broker.service, pulsar.AuthenticationToken(self.broker.token), logger=quiet)
         self.addCleanup(client.close)
+        return client
 
-        def is_refused(connect, schema, padding=""):
-            typed = pulsar.schema.BytesSchema()
-            typed._schema_info = _pulsar.SchemaInfo(_pulsar.SchemaType.__members__[schema["type"]], "", schema["schema"] + padding)
-            try:
-                connect(typed).close()
-            except pulsar.IncompatibleSchema:
-                return True
-            return False
+    def test_a_consumer_is_refused_although_its_producer_is_not(self):
+        client, same = self.connect(), order("int32 id = 1;")
+        for name, says in [("reused", "refused by the broker with PIP-246: ONEOF_CONFLICT"), ("forward", "until a producer")]:
+            topic = f"persistent://shop/prod/{name}"
+            consume = lambda schema: client.subscribe(topic, "test", schema=schema)
+            self.check(same, topic, 0, says)
+            self.assertTrue(is_refused(consume, native(ORDER)))
+            self.assertFalse(is_refused(lambda schema: client.create_producer(topic, schema=schema), native(ORDER)))
+            self.assertEqual(is_refused(consume, native(ORDER)), name == "reused")
+
+    def test_another_java_package_is_another_schema(self):
+        client, topic = self.connect(), "persistent://shop/prod/sealed"
+        produce = lambda schema: client.create_producer(topic, schema=schema)
+        self.assertFalse(is_refused(produce, native(ORDER)))
+        self.assertTrue(is_refused(produce, native(IN_JAVA_PACKAGE)))
+        source = order("int32 id = 1;")["order.proto"] + 'option java_package = "com.shop";'
+        self.check({"order.proto": source}, topic, 1, "ALWAYS_INCOMPATIBLE")
+
+    def test_strings_of_the_python_client(self):
+        client, topic = self.connect(), "persistent://shop/prod/lines"
+        client.create_producer(topic, schema=pulsar.schema.StringSchema()).close()
+        client.subscribe(topic, "test", schema=pulsar.schema.StringSchema()).close()
+        code, report = self.run_program("audit", topic)
+        self.assertEqual((code, report["subjects"][0]["admission"]), (0, {"refused_consumers": [], "blocked": None}))
+
+    def test_audit_names_exactly_the_clients_that_are_refused(self):
+        _, report = self.run_program("audit", "pulsar:sh*/ol*/*")
+        said = {subject["name"]: subject["admission"] for subject in report["subjects"]}
+        client = self.connect()
 
         refusals = 0
         for topic in servers.topics():

@@ -5,6 +5,7 @@
 
 use std::fmt;
 use std::ops::Range;
+use std::str::FromStr;
 
 use super::types::Kind;
 
@@ -117,10 +118,16 @@ impl fmt::Display for DefaultValue {
     }
 }
 
-/// Prints a float like Java 19 and later: with the fewest digits that read back as the same value,
-/// but at least two, and without an exponent from 10⁻³ to 10⁷.
-fn format_like_java(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> String {
+/// Prints a float like Java 21: with the fewest digits that read back as the same value, but at
+/// least two, and without an exponent from 10⁻³ to 10⁷.
+fn format_like_java<F>(value: F) -> String
+where
+    F: Copy + PartialEq + Into<f64> + FromStr + fmt::Display + fmt::UpperExp,
+{
     let double: f64 = value.into();
+    if double.is_nan() {
+        return "NaN".to_owned();
+    }
     if double == f64::INFINITY {
         return "Infinity".to_owned();
     }
@@ -128,18 +135,36 @@ fn format_like_java(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -
         return "-Infinity".to_owned();
     }
 
-    // Unlike `Display`, `Debug` prints `100.0` with its fraction, as Java does.
-    if double.is_nan() || double == 0.0 || (1e-3..1e7).contains(&double.abs()) {
-        return format!("{value:?}");
-    }
-
-    // Java always prints a digit after the point: `1.0E10`, where Rust prints `1E10`.
-    let shortest = format!("{value:E}");
-    if shortest.contains('.') {
-        shortest
+    let is_plain = double == 0.0 || (1e-3..1e7).contains(&double.abs());
+    let shortest = if is_plain {
+        format!("{value}")
     } else {
-        format!("{value:.1E}")
+        format!("{value:E}")
+    };
+
+    // Java always prints a digit after the point. And of two numbers that are equally near, it
+    // takes the even one, which Rust only does if it is told how many digits to print.
+    let decimals = count_decimals(&shortest).max(1);
+    let nearest = if is_plain {
+        format!("{value:.decimals$}")
+    } else {
+        format!("{value:.decimals$E}")
+    };
+
+    // Floats are denser below a power of two, so the nearest number may stand for another one.
+    if nearest.parse::<F>().is_ok_and(|parsed| parsed == value) {
+        nearest
+    } else {
+        shortest
     }
+}
+
+/// Counts the digits after the point of a number such as `1.25E10`.
+fn count_decimals(number: &str) -> usize {
+    let Some((_, fraction)) = number.split_once('.') else {
+        return 0;
+    };
+    fraction.bytes().take_while(u8::is_ascii_digit).count()
 }
 
 /// Parses an integer that may start with a minus sign.
@@ -507,6 +532,10 @@ mod tests {
             ("1.0d", "1.0"),
             ("1e10", "1.0E10"),
             ("4.9e-324", "4.9E-324"),
+            ("2e-323", "2.0E-323"),
+            ("1e-323", "9.9E-324"),
+            ("3.07242584228515625", "3.0724258422851562"),
+            ("2.98023223876953125e-8", "2.9802322387695312E-8"),
             ("-0", "-0.0"),
             ("0x1p3", "8.0"),
             ("0x1.8p1", "3.0"),

@@ -13,6 +13,7 @@
 //! | `features` | features, and the values that declarations inherit |
 //! | `implied` | the values that follow from the package of a file |
 //! | `formats` | what cannot be compared between a source and a descriptor |
+//! | `identity` | whether two versions would be compiled to the same bytes |
 
 mod value;
 mod definitions;
@@ -24,10 +25,12 @@ mod implied;
 mod names;
 mod formats;
 mod compare;
+mod identity;
 mod meaning;
 
 pub use compare::changes;
 pub use formats::{has_uncompared_options, is_visibility_comparable};
+pub use identity::are_identical;
 pub use meaning::{OptionMeaning, meaning};
 
 pub use super::descriptor::options::OptionValue;

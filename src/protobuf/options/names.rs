@@ -55,6 +55,15 @@ pub(super) struct OptionPlace<'p> {
 }
 
 impl<'p> OptionPlace<'p> {
+    /// Returns the extension that a name such as `(auth)` means here, if the schema has it.
+    pub(super) fn extension(self, option: &'p str) -> Option<&'p Field> {
+        let spelling = OptionSpelling {
+            written: without_parentheses(option)?,
+            place: self,
+        };
+        spelling.extension()
+    }
+
     fn package(self) -> &'p str {
         &self.pool[self.pool.file(self.declaration)].package
     }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::definitions::{OptionDefinitions, name_of_encoded};
+use super::definitions::{FieldDefinition, OptionDefinitions, name_of_encoded};
 use super::value::ValuesByName;
 use super::{OptionValue, encoded, features, text};
 use crate::protobuf::descriptor::options::{WrittenOption, WrittenOptions};
@@ -71,14 +71,13 @@ pub(super) fn read_option(
     definitions: &OptionDefinitions<'_>,
 ) -> Vec<OptionValue> {
     let known = definitions.known_by_name(name);
-    let contents: Vec<&[u8]> = parts.iter().copied().map(content).collect();
-
-    let values = match parts.first() {
-        Some(WrittenOption::Encoded(_)) => decode(parts, definitions),
-        _ => text::read(&contents, known),
+    let definition = match parts.first().and_then(|part| part.record()) {
+        Some(record) => definitions.by_number(record.number),
+        None => known,
     };
-    let Some(values) = values else {
-        return vec![OptionValue::malformed(OptionValue::Text(contents.concat()))];
+    let Some(values) = read_as_written(parts, definition) else {
+        let bytes = contents(parts).concat();
+        return vec![OptionValue::malformed(OptionValue::Text(bytes))];
     };
 
     match (&values[..], known) {
@@ -87,17 +86,25 @@ pub(super) fn read_option(
     }
 }
 
-/// Reads the records of one option of a descriptor.
-fn decode(
+/// Returns the values that all statements or records of one option give it, even if that is its
+/// default. `None` if they are malformed.
+pub(super) fn read_as_written(
     parts: &[WrittenOption<'_>],
-    definitions: &OptionDefinitions<'_>,
+    definition: Option<FieldDefinition<'_>>,
 ) -> Option<Vec<OptionValue>> {
-    let definition = definitions.by_number(parts.first()?.record()?.number);
+    if !matches!(parts.first(), Some(WrittenOption::Encoded(_))) {
+        return text::read(&contents(parts), definition);
+    }
+
     let mut records = Vec::new();
     for part in parts {
         records.push(part.record()?.value);
     }
     encoded::read(&records, definition)
+}
+
+fn contents<'o>(parts: &[WrittenOption<'o>]) -> Vec<&'o [u8]> {
+    parts.iter().copied().map(content).collect()
 }
 
 /// Returns the bytes that hold the value of an option.

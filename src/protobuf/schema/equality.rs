@@ -5,18 +5,18 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::declarations::{Enum, EnumValue, File, Message, Method, Target};
+use super::declarations::{Enum, EnumValue, File, Import, Message, Method, Target};
 use super::pool::{FileId, MessageId, Pool, Schema};
-use super::{Visibility, WrittenOptions};
+use super::{ElementId, Visibility, WrittenOptions};
 use crate::model::OldNew;
 use crate::protobuf::options;
 
 impl Schema {
     /// Whether both schemas have the same root, and their files and imports the same declarations.
     ///
-    /// The names and the options of the files do not matter, nor does the visibility of types. The
-    /// options of declarations do, as far as they can be compared. The result is `false` if either
-    /// schema uses a type from a missing import.
+    /// All options count, also those of the files. The names of the files do not matter, because
+    /// they depend on where a compiler is run, nor does the visibility of types. The result is
+    /// `false` if either schema uses a type or an option from a missing import.
     pub fn is_same(&self, other: &Self) -> bool {
         let pools = PoolComparison {
             left_pool: self.pool(),
@@ -46,7 +46,7 @@ struct PoolComparison<'p> {
 
 impl PoolComparison<'_> {
     /// Whether two files are the same, and so is everything that they import, directly or
-    /// indirectly. Imports are paired by their position, so their names may differ.
+    /// indirectly. Imports are paired by their position.
     fn is_same_with_imports(&self, left_root: FileId, right_root: FileId) -> bool {
         let left_files = file_ids_by_name(self.left_pool);
         let right_files = file_ids_by_name(self.right_pool);
@@ -86,17 +86,19 @@ impl PoolComparison<'_> {
             && self.has_same_options(left_file, right_file)
     }
 
-    /// Whether all options in two files with the same declarations have the same values.
+    /// Whether two files with the same declarations, and all that they declare, set the same options.
     fn has_same_options(&self, left_file: FileId, right_file: FileId) -> bool {
         let pools = OldNew {
             old: self.left_pool,
             new: self.right_pool,
         };
+        let are_identical =
+            |&old: &ElementId, &new: &ElementId| options::are_identical(pools, OldNew { old, new });
+
         let left_declarations = self.left_pool.declarations_of(left_file);
         let right_declarations = self.right_pool.declarations_of(right_file);
-        is_same_list(&left_declarations, &right_declarations, |&old, &new| {
-            options::changes(pools, OldNew { old, new }).is_empty()
-        })
+        are_identical(&ElementId::File(left_file), &ElementId::File(right_file))
+            && is_same_list(&left_declarations, &right_declarations, are_identical)
     }
 
     fn has_same_messages(&self, left_file: FileId, right_file: FileId) -> bool {
@@ -176,9 +178,15 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
 /// Whether two files agree in what matters apart from their declarations.
 fn has_same_header(left: &File, right: &File) -> bool {
     left.dialect == right.dialect
+        && left.package == right.package
+        && left.is_deprecated == right.is_deprecated
         && left.unsupported_feature == right.unsupported_feature
         && left.has_extensions == right.has_extensions
-        && left.imports.len() == right.imports.len()
+        && is_same_list(&left.imports, &right.imports, is_same_import)
+}
+
+fn is_same_import(left: &Import, right: &Import) -> bool {
+    left.written == right.written && left.kind == right.kind
 }
 
 fn is_same_enum(left: &Enum, right: &Enum) -> bool {

@@ -464,10 +464,10 @@ fn report_missing(reference: &Reference, version: &Version) -> StatedClaim {
     not_compared::change(name, message, help)
 }
 
-/// Adds a version number to a name, if there is one: `orders (version 3)`.
+/// Adds a version number to a name, if there is one: `orders (v3)`.
 fn with_version(name: impl Display, number: Option<u64>) -> String {
     match number {
-        Some(number) => format!("{name} (version {number})"),
+        Some(number) => format!("{name} (v{number})"),
         None => name.to_string(),
     }
 }

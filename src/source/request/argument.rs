@@ -1,5 +1,5 @@
-//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC` and
-//! `confluent:SUBJECT`. No other code knows this syntax.
+//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC`,
+//! `persistent://TOPIC` and `confluent:SUBJECT`. No other code knows this syntax.
 
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
@@ -288,6 +288,10 @@ impl FromStr for Source {
             Some(("pulsar", topic)) => {
                 return topic.parse().map(Locator::Topic).map(Self::Registry);
             }
+            // This is how Pulsar's own tools and logs name a topic.
+            Some(("persistent" | "non-persistent", rest)) if rest.starts_with("//") => {
+                return argument.parse().map(Locator::Topic).map(Self::Registry);
+            }
             Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
             _ => {}
         }
@@ -402,6 +406,14 @@ mod tests {
             );
             assert_eq!(parse(argument).to_string(), argument);
         }
+    }
+
+    #[test]
+    fn full_names_of_topics() {
+        for topic in ["persistent://shop/prod/*", "non-persistent://shop/prod/a"] {
+            assert_eq!(parse(topic), parse(&format!("pulsar:{topic}")));
+        }
+        assert!(parse("persistent:a.proto").path().is_some());
     }
 
     #[test]
