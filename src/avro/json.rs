@@ -26,6 +26,23 @@ pub(super) struct JsonNode {
     pub(super) value: JsonValue,
 }
 
+impl JsonNode {
+    pub(super) fn string(offset: usize, text: impl Into<Box<str>>) -> Self {
+        let value = JsonValue::String(text.into());
+        Self { offset, value }
+    }
+
+    pub(super) fn integer(offset: usize, number: u32) -> Self {
+        let value = JsonValue::Integer(number.to_string().into());
+        Self { offset, value }
+    }
+
+    pub(super) fn array(offset: usize, items: Vec<Self>) -> Self {
+        let value = JsonValue::Array(items.into());
+        Self { offset, value }
+    }
+}
+
 /// Nodes are equal if their values are, wherever they stand.
 impl PartialEq for JsonNode {
     fn eq(&self, other: &Self) -> bool {
@@ -281,7 +298,7 @@ impl JsonParser<'_> {
 }
 
 /// Sorts the members of an object by key. Of several members with the same key, the last one wins.
-fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
+pub(super) fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
     // The sort is stable and `dedup_by` keeps the first of a run, so the last has to come first.
     members.reverse();
     members.sort_by(|left, right| left.key.cmp(&right.key));

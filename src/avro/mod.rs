@@ -17,6 +17,7 @@ mod json;
 mod schema;
 mod equality;
 mod defaults;
+mod write;
 mod parse;
 mod document;
 mod budget;
@@ -31,6 +32,9 @@ pub use claim::AvroSite;
 pub use compare::{AvroRequest, compare};
 pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
-pub use parse::{AvroNames, AvroOutline, AvroShape};
+pub use parse::{
+    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroShape,
+    starts_like_idl,
+};
 pub use resolve::AvroEncoding;
 pub use schema::AvroSchema;

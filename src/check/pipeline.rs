@@ -42,7 +42,13 @@ pub fn check(subject: &Subject) -> Report {
 
 /// Does the same as [`check`], and also reports what the branch has changed outside of all subjects.
 pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Report {
-    let loaded = source::load(&subject.inputs, extent(subject), subject.strategy, branch);
+    let loaded = source::load(
+        &subject.inputs,
+        extent(subject),
+        &subject.roots,
+        subject.strategy,
+        branch,
+    );
     report(subject, loaded, Mode::Check)
 }
 
@@ -51,7 +57,7 @@ pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Repo
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
-    let loaded = source::load_history(&subject.inputs, subject.strategy);
+    let loaded = source::load_history(&subject.inputs, &subject.roots, subject.strategy);
     let sources = subject.inputs.against.iter();
     Report {
         sources: sources.map(ToString::to_string).collect(),

@@ -111,9 +111,9 @@ pub enum Command {
 pub struct CheckArgs {
     /// What to check: files, directories or subjects.
     ///
-    /// This can be a `.proto` or `.avsc` file, a directory, a descriptor set from `protoc` or `buf
-    /// build`, schema data from a registry, or `-` for standard input. `git:REF:PATH` reads any of
-    /// these from git. Multiple schemas are checked one by one.
+    /// This can be a `.proto`, `.avsc`, `.avdl` or `.avpr` file, a directory, a descriptor set from
+    /// `protoc` or `buf build`, schema data from a registry, or `-` for standard input.
+    /// `git:REF:PATH` reads any of these from git. Multiple schemas are checked one by one.
     ///
     /// It can also be the name of a subject in `protoward.toml`. By default, all subjects are
     /// checked, or all schemas in the repository if there are no subjects.

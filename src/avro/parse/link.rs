@@ -4,6 +4,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use super::form::AvroImport;
+use super::header::AvroHeader;
 use crate::avro::error::ParseError;
 use crate::avro::schema::{AvroKind, AvroSchema, TypeId};
 use crate::wording::{self, simple_name};
@@ -13,6 +15,10 @@ pub(super) struct UnlinkedSchema {
     pub(super) schema: AvroSchema,
     /// The first definition of each full name.
     pub(super) definitions: HashMap<Arc<str>, TypeId>,
+    /// The imports of the first text.
+    pub(super) imports: Vec<AvroImport>,
+    /// The header of the first text, if that is a collection.
+    pub(super) header: Option<AvroHeader>,
 }
 
 impl UnlinkedSchema {

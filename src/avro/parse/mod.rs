@@ -1,22 +1,34 @@
 //! Turns the text of a schema into an [`AvroSchema`] (section 2 of the contract).
 //!
+//! The text may be in any `form`. `idl` translates the one that is not JSON.
+//!
 //! A type can be used before it is defined, so this takes two passes. The `parser` turns JSON into
 //! types, and leaves a placeholder for each name that it does not know yet. Then `link` replaces
 //! the placeholders. The checks that need to know all types come last, and are in this file.
 
 mod java;
 mod object;
+mod form;
+mod header;
+mod idl;
 mod link;
 mod parser;
 mod outline;
 mod extract;
 
+use std::path::Path;
+
+pub(super) use form::AvroText;
+pub use form::{AvroForm, AvroImport};
+pub use header::{AvroHeader, AvroMessage};
+pub use idl::starts_like_idl;
 use itertools::Itertools;
 use link::UnlinkedSchema;
 pub use outline::{AvroOutline, AvroShape};
 
 use super::defaults::{DefaultChecker, DefaultCriterion};
 use super::error::ParseError;
+use super::json::{self, JsonNode};
 use super::schema::{AvroKind, AvroSchema};
 use crate::wording;
 
@@ -25,6 +37,12 @@ impl AvroSchema {
     ///
     /// Offsets count as if all texts were joined by line feeds.
     pub fn parse_all(texts: &[&[u8]]) -> Result<Self, ParseError> {
+        let texts = texts.iter().map(|text| AvroText::of_schema(text));
+        Self::parse_texts(&texts.collect_vec())
+    }
+
+    /// Like [`Self::parse_all`], for texts in any form.
+    pub(super) fn parse_texts(texts: &[AvroText<'_>]) -> Result<Self, ParseError> {
         let schema = parser::parse_unlinked(texts)?.link()?;
         schema.check_unions()?;
         Ok(schema)
@@ -73,10 +91,31 @@ impl AvroSchema {
     }
 }
 
+impl AvroForm {
+    /// Returns the form of a file that is known to be Avro: by its name or, if that says nothing,
+    /// by its text.
+    pub fn detect(path: &Path, bytes: &[u8]) -> Self {
+        if let Some(form) = Self::of_name(path) {
+            return form;
+        }
+        if starts_like_idl(bytes) {
+            return Self::Idl;
+        }
+        match json::parse(&String::from_utf8_lossy(bytes), 0) {
+            Ok(JsonNode { value, .. })
+                if value.get("protocol").is_some() && value.get("type").is_none() =>
+            {
+                Self::Protocol
+            }
+            _ => Self::Schema,
+        }
+    }
+}
+
 /// The full names that connect the text of a schema with other texts.
 #[derive(Debug, Default)]
 pub struct AvroNames {
-    /// The type at the top level, or the members of a union there.
+    /// The type at the top level, or the members of a union there. In a collection, all named types.
     pub defined: Vec<String>,
     /// The types that the text uses without defining them.
     pub missing: Vec<String>,
@@ -85,7 +124,7 @@ pub struct AvroNames {
 impl AvroNames {
     /// Finds the names that a text defines and lacks. Returns `None` if it is not a schema.
     pub fn parse(text: &[u8]) -> Option<Self> {
-        let unlinked = parser::parse_unlinked(&[text]).ok()?;
+        let unlinked = parser::parse_unlinked(&[AvroText::of_schema(text)]).ok()?;
         Some(Self::of(&unlinked))
     }
 
@@ -94,10 +133,13 @@ impl AvroNames {
         let mut names = Self::default();
 
         let top_level = match &schema.types[schema.root].kind {
-            AvroKind::Union(members) => &**members,
-            _ => &[schema.root],
+            _ if unlinked.header.is_some() => {
+                unlinked.definitions.values().copied().sorted().collect()
+            }
+            AvroKind::Union(members) => members.to_vec(),
+            _ => vec![schema.root],
         };
-        for &id in top_level {
+        for id in top_level {
             if let Some(name) = schema.types[id].full_name() {
                 names.defined.push(name.to_owned());
             }

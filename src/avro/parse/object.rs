@@ -60,13 +60,17 @@ impl SchemaObject {
         }
     }
 
+    /// Takes a member that has to be an array if it is there.
+    pub(super) fn take_optional_array(&mut self, key: &str) -> Result<Box<[JsonNode]>, ParseError> {
+        if !self.contains(key) {
+            return Ok(Box::default());
+        }
+        self.take_array(key)
+    }
+
     /// Takes `aliases`, which is an optional array of strings.
     pub(super) fn take_aliases(&mut self) -> Result<Vec<Box<str>>, ParseError> {
-        if !self.contains("aliases") {
-            return Ok(Vec::new());
-        }
-
-        let items = self.take_array("aliases")?;
+        let items = self.take_optional_array("aliases")?;
         let mut aliases = Vec::with_capacity(items.len());
         for item in items {
             let JsonValue::String(alias) = item.value else {

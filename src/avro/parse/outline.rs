@@ -10,6 +10,8 @@ use std::sync::LazyLock;
 
 use itertools::Itertools;
 
+use super::form::{AvroForm, AvroImport, AvroText};
+use super::header::AvroHeader;
 use super::link::UnlinkedSchema;
 use super::{AvroNames, parser};
 use crate::avro::json::JsonMember;
@@ -21,11 +23,17 @@ static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 /// What the text of a schema defines and uses.
 #[derive(Debug)]
 pub struct AvroOutline {
+    /// How it is written.
+    pub form: AvroForm,
+    /// The files that it imports.
+    pub imports: Vec<AvroImport>,
+    /// What it says besides its types, if it is a collection without errors.
+    pub header: Option<Box<AvroHeader>>,
     /// The names that connect it with other texts.
     pub names: AvroNames,
     /// Whether its top level only defines named types: one, or a union of them.
     pub is_named: bool,
-    /// Its top level.
+    /// Its top level. In a collection, the digest also differs if the imports do.
     pub whole: AvroShape,
     /// All named types that it defines, including nested ones, by their full names.
     pub types: BTreeMap<String, AvroShape>,
@@ -38,49 +46,81 @@ pub struct AvroShape {
     pub digest: u64,
     /// The full names of the types in it, whether it defines them or refers to them.
     pub uses: Vec<String>,
+    /// The other full names under which it is read.
+    pub aliases: Box<[Box<str>]>,
 }
 
 impl AvroOutline {
     /// Outlines a text. One that is no schema has no names, and the digest of its bytes.
-    pub fn new(text: &[u8]) -> Self {
-        let Ok(unlinked) = parser::parse_unlinked(&[text]) else {
-            return Self::without_names(DIGEST_KEY.hash_one(text));
+    pub fn new(form: AvroForm, bytes: &[u8]) -> Self {
+        let Ok(unlinked) = parser::parse_unlinked(&[AvroText { form, bytes }]) else {
+            return Self::without_names(form, DIGEST_KEY.hash_one(bytes));
         };
+        let names = AvroNames::of(&unlinked);
         let UnlinkedSchema {
             schema,
             definitions,
-        } = &unlinked;
+            imports,
+            header,
+        } = unlinked;
 
         let mut types = BTreeMap::new();
-        for (name, &id) in definitions {
-            let mut builder = ShapeBuilder::new(schema);
+        for (name, &id) in &definitions {
+            let mut builder = ShapeBuilder::new(&schema);
             builder.add_definition(id);
-            types.insert(name.to_string(), builder.finish());
+            let mut shape = builder.finish();
+            if let Some(declared) = &schema.types[id].name {
+                shape.aliases.clone_from(&declared.aliases);
+            }
+            types.insert(name.to_string(), shape);
         }
-        let mut whole = ShapeBuilder::new(schema);
+        let mut whole = ShapeBuilder::new(&schema);
         whole.add_use(schema.root);
+        for import in &imports {
+            whole.add(&import.path);
+        }
 
-        let names = AvroNames::of(&unlinked);
-        let top_level_count = schema.types[schema.root].kind.members().len().max(1);
+        let root = &schema.types[schema.root];
+        let is_named = match &header {
+            Some(header) if header.names_schema() => {
+                root.name.is_some() || matches!(root.kind, AvroKind::Reference(_))
+            }
+            Some(_) => true,
+            None => names.defined.iter().unique().count() == root.kind.members().len().max(1),
+        };
         Self {
-            is_named: names.defined.iter().unique().count() == top_level_count,
+            form,
+            imports,
+            header: header.map(Box::new),
             names,
+            is_named,
             whole: whole.finish(),
             types,
         }
     }
 
     /// Stands for a text that cannot be read. It may have changed, so it is like no other.
-    pub fn unreadable() -> Self {
-        Self::without_names(RandomState::new().hash_one(()))
+    pub fn unreadable(form: AvroForm) -> Self {
+        Self::without_names(form, RandomState::new().hash_one(()))
     }
 
-    fn without_names(digest: u64) -> Self {
-        let uses = Vec::new();
+    /// Whether the text stands for this named type, and no other.
+    pub fn stands_for(&self, name: &str) -> bool {
+        self.is_named && self.whole.uses == [name]
+    }
+
+    fn without_names(form: AvroForm, digest: u64) -> Self {
         Self {
+            form,
+            imports: Vec::new(),
+            header: None,
             names: AvroNames::default(),
             is_named: false,
-            whole: AvroShape { digest, uses },
+            whole: AvroShape {
+                digest,
+                uses: Vec::new(),
+                aliases: Box::default(),
+            },
             types: BTreeMap::new(),
         }
     }
@@ -106,6 +146,7 @@ impl<'a> ShapeBuilder<'a> {
         AvroShape {
             digest: self.hasher.finish(),
             uses: self.uses.into_iter().unique().map(str::to_owned).collect(),
+            aliases: Box::default(),
         }
     }
 

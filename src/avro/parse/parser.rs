@@ -1,16 +1,20 @@
 //! Turns the JSON of a schema into a list of types, and checks each of them as far as that is
 //! possible without knowing the types that follow.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::mem;
 use std::sync::Arc;
 
+use itertools::Itertools;
 use strum::VariantArray as _;
 
-use super::java;
+use super::form::{AvroForm, AvroImport, AvroText, WrittenFile, WrittenProtocol};
+use super::header::{AvroHeader, AvroMessage};
 use super::link::UnlinkedSchema;
 use super::object::{LocatedString, SchemaObject};
+use super::{idl, java};
 use crate::avro::error::ParseError;
-use crate::avro::json::{self, JsonNode, JsonValue};
+use crate::avro::json::{self, JsonMember, JsonNode, JsonValue};
 use crate::avro::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
     namespace_of,
@@ -44,24 +48,48 @@ const MAX_NAME_BYTES: usize = 100_000_000;
 /// Parses the types in all texts, but does not resolve references to those that are defined later.
 ///
 /// The first text provides the root. Offsets count as if all texts were joined by line feeds.
-pub(super) fn parse_unlinked(texts: &[&[u8]]) -> Result<UnlinkedSchema, ParseError> {
+pub(super) fn parse_unlinked(texts: &[AvroText<'_>]) -> Result<UnlinkedSchema, ParseError> {
     let mut parser = AvroParser::new();
+    let mut imports = Vec::new();
+    let mut header = None;
+
     let mut start = 0;
-    for (index, bytes) in texts.iter().enumerate() {
-        let text = str::from_utf8(bytes)
-            .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
-        let node = json::parse(text, start)?;
-        let top_level = parser.parse_type(node, NO_NAMESPACE)?;
+    for (index, text) in texts.iter().enumerate() {
+        let file = read(*text, start)?;
+        let parsed = parser.parse_file(file, text.form, start)?;
         if index == 0 {
-            parser.schema.root = top_level;
+            parser.schema.root = parsed.root;
+            imports = parsed.imports;
+            header = parsed.header;
         }
-        start += text.len() + "\n".len();
+        start += text.bytes.len() + "\n".len();
     }
 
     Ok(UnlinkedSchema {
         schema: parser.schema,
         definitions: parser.definitions,
+        imports,
+        header,
     })
+}
+
+/// Reads the syntax of a text that begins at the offset `start`.
+fn read(text: AvroText<'_>, start: usize) -> Result<WrittenFile, ParseError> {
+    let characters = str::from_utf8(text.bytes)
+        .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
+    match text.form {
+        AvroForm::Schema => Ok(WrittenFile::of_schema(json::parse(characters, start)?)),
+        AvroForm::Protocol => WrittenFile::of_protocol(json::parse(characters, start)?),
+        AvroForm::Idl => idl::parse(characters, start),
+    }
+}
+
+/// What remains of a text once its types are in the schema.
+struct ParsedAvroFile {
+    /// The schema that it stands for.
+    root: TypeId,
+    imports: Vec<AvroImport>,
+    header: Option<AvroHeader>,
 }
 
 /// Adds the types that it parses to a schema.
@@ -412,6 +440,125 @@ impl AvroParser {
         let id = self.schema.types.len();
         self.schema.types.push(avro_type);
         id
+    }
+}
+
+/// Whole texts, and what a protocol has besides types.
+impl AvroParser {
+    /// Parses a text that begins at the offset `start`. A collection that names no schema stands for
+    /// its only type, or else for the union of all that it declares.
+    fn parse_file(
+        &mut self,
+        file: WrittenFile,
+        form: AvroForm,
+        start: usize,
+    ) -> Result<ParsedAvroFile, ParseError> {
+        let namespace = &file.namespace;
+        let mut declared = Vec::new();
+        for node in file.types {
+            let offset = node.offset;
+            let id = self.parse_type(node, namespace)?;
+            let Some(name) = self.schema.types[id].full_name() else {
+                return Err(ParseError::new(offset, "a protocol only lists named types"));
+            };
+            declared.push(self.definitions[name]);
+        }
+        let declared: Box<[TypeId]> = declared.into_iter().unique().collect();
+
+        let mut header = match file.protocol {
+            Some(protocol) => self.parse_protocol(protocol, namespace)?,
+            None => AvroHeader::default(),
+        };
+        let root = match (file.schema, &*declared) {
+            (Some(node), _) if form.is_collection() => {
+                header.offset = node.offset;
+                let root = self.parse_type(node, namespace)?;
+                header.attributes = self.schema.type_to_json(root);
+                root
+            }
+            (Some(node), _) => self.parse_type(node, namespace)?,
+            (None, &[only]) => only,
+            (None, _) => self.add_plain_type(start, AvroKind::Union(declared)),
+        };
+
+        Ok(ParsedAvroFile {
+            root,
+            imports: file.imports,
+            header: form.is_collection().then_some(header),
+        })
+    }
+
+    fn parse_protocol(
+        &mut self,
+        protocol: WrittenProtocol,
+        namespace: &str,
+    ) -> Result<AvroHeader, ParseError> {
+        let offset = protocol.name.offset;
+        let full_name = self.qualify(&protocol.name.text, namespace, offset)?;
+
+        // Of two messages with the same name, Avro keeps the last one.
+        let mut messages = BTreeMap::new();
+        for JsonMember { key, node } in protocol.messages {
+            // Findings name a message together with its protocol.
+            self.count_name_bytes(full_name.len(), node.offset)?;
+            messages.insert(key.into(), self.parse_message(node, namespace)?);
+        }
+
+        Ok(AvroHeader {
+            protocol: Some(full_name.into()),
+            offset,
+            attributes: protocol.attributes.iter().join(", "),
+            messages,
+        })
+    }
+
+    /// Parses a message such as `{"request": [], "response": "null"}`.
+    fn parse_message(
+        &mut self,
+        node: JsonNode,
+        namespace: &str,
+    ) -> Result<AvroMessage, ParseError> {
+        let JsonValue::Object(members) = node.value else {
+            return Err(ParseError::new(node.offset, "a message is an object"));
+        };
+        let mut object = SchemaObject::new(node.offset, members);
+        let mut docs = object.take_all(&["doc"]).into_vec();
+
+        let mut parameters = Vec::new();
+        for node in object.take_array("request")? {
+            let mut parameter = self.parse_field(node, namespace)?;
+            docs.extend(mem::take(&mut parameter.remarks));
+            parameters.push(self.schema.field_to_json(&parameter));
+        }
+        let response = self.parse_type(object.take_required("response")?, namespace)?;
+        let mut errors = Vec::new();
+        for node in object.take_optional_array("errors")? {
+            let error = self.parse_type(node, namespace)?;
+            errors.push(self.schema.type_to_json(error));
+        }
+
+        let one_way = object.take("one-way");
+        let is_one_way = one_way.is_some_and(|node| node.value == JsonValue::Bool(true));
+        if is_one_way && response != Primitive::Null as TypeId {
+            let message = "a one-way message cannot have a response";
+            return Err(ParseError::new(node.offset, message));
+        }
+
+        let response = self.schema.type_to_json(response);
+        let mut parts = vec![format!("({}) -> {response}", parameters.join(", "))];
+        if !errors.is_empty() {
+            parts.push(format!("throws {}", errors.join(", ")));
+        }
+        if is_one_way {
+            parts.push("oneway".to_owned());
+        }
+        parts.extend(object.into_properties().iter().map(ToString::to_string));
+
+        Ok(AvroMessage {
+            offset: node.offset,
+            signature: parts.join(" "),
+            docs: docs.iter().join(", "),
+        })
     }
 }
 

@@ -20,6 +20,8 @@ pub struct Input {
     pub content: Result<Content, Vec<InputError>>,
     /// If it is a directory, the Avro schemas in it. They get histories of their own.
     pub avro: Option<Arc<AvroDirectory>>,
+    /// If it is an IDL file or a protocol, where that is. Its types can get histories of their own.
+    pub collection: Option<Arc<AvroCollection>>,
     /// Its commit, if it is what the checked path was there. The decisions that this commit has are
     /// about earlier changes.
     pub commit: Option<SnapshotId>,
@@ -36,7 +38,7 @@ pub enum Content {
     Stored(StoredSchema),
 }
 
-/// The `.avsc` files of a directory. They are only read once it is known which types are compared.
+/// The Avro files of a directory. They are only read once it is known which types are compared.
 #[derive(Debug)]
 pub struct AvroDirectory {
     /// The tree that has the directory.
@@ -47,6 +49,15 @@ pub struct AvroDirectory {
     pub names: Vec<String>,
 }
 
+/// Where an IDL file or a protocol is.
+#[derive(Debug)]
+pub struct AvroCollection {
+    /// The tree that has the file.
+    pub tree: FileTreeId,
+    /// Its path there.
+    pub path: PathBuf,
+}
+
 impl Input {
     /// Makes a version that is no directory with Avro schemas.
     pub fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
@@ -54,6 +65,7 @@ impl Input {
             version,
             content,
             avro: None,
+            collection: None,
             commit: None,
         }
     }
@@ -88,7 +100,7 @@ impl Input {
             .is_some_and(|files| files.pool().files.is_empty() && !files.is_partial())
     }
 
-    /// Whether it is a directory whose only schemas are `.avsc` files.
+    /// Whether it is a directory whose only schemas are Avro files.
     pub fn has_only_avro_files(&self) -> bool {
         self.avro.is_some() && self.is_empty()
     }
@@ -140,6 +152,34 @@ impl Input {
         match &self.content {
             Ok(Content::Avro(document)) => Some(document),
             _ => None,
+        }
+    }
+
+    /// Whether it is an IDL file or a protocol, and none of its types has been chosen.
+    pub fn is_avro_collection(&self) -> bool {
+        self.avro_document()
+            .is_some_and(AvroDocument::is_collection)
+    }
+
+    /// Returns the one schema of an IDL file or a protocol that is compared with an `other` version,
+    /// which is unreadable if that is not clear. Any other input stays as it is.
+    #[must_use]
+    pub fn with_avro_root_like(&self, other: Option<&Self>) -> Self {
+        let Some(document) = self
+            .avro_document()
+            .filter(|document| document.is_collection())
+        else {
+            return self.clone();
+        };
+        let name = other.and_then(|other| other.roots().pop());
+        let content = match document.with_root_like(name.as_deref(), &self.version.origin) {
+            Ok(chosen) => Ok(Content::Avro(Arc::new(chosen))),
+            Err(error) => Err(error.into()),
+        };
+        Self {
+            content,
+            collection: None,
+            ..self.clone()
         }
     }
 
@@ -198,8 +238,8 @@ impl Input {
         Some(Arc::new(FileSet::new(pool, &[])))
     }
 
-    /// Returns the schema of a topic with this root message. Registry data and Avro schemas ignore
-    /// `root`. Other inputs need it, unless they have only one top-level message.
+    /// Returns the schema of a topic with this root message. Registry data and single Avro schemas
+    /// ignore `root`. Protobuf files need it, unless they have only one top-level message.
     ///
     /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept
     /// errors in descriptors, so those are left to [`StoredSchema::reconstruct`].
@@ -208,7 +248,15 @@ impl Input {
         let files = match &self.content {
             Ok(Content::Files(files)) => files,
             Ok(Content::Stored(schema)) => return Ok(schema.clone()),
-            Ok(Content::Avro(document)) => return Ok(StoredSchema::from_avro(version, document)),
+            Ok(Content::Avro(document)) => {
+                let document = match root {
+                    Some(root) if document.is_collection() => {
+                        &Arc::new(document.with_named_root(root, &version.origin)?)
+                    }
+                    _ => document,
+                };
+                return Ok(StoredSchema::from_avro(version, document));
+            }
             Err(errors) => return Err(errors.clone()),
         };
 

@@ -1,20 +1,22 @@
-//! Knows which `.avsc` file defines which type.
+//! Knows which Avro file defines which type, and which files IDL imports.
 //!
-//! Avro has no import statements, so finding one type means looking at all files. They are only
-//! outlined for that, once, and all schemas of a repository or directory share the result.
+//! An `.avsc` file has no import statements, so finding one type means looking at all files. They
+//! are only outlined for that, once, and all schemas of a repository or directory share the result.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::avro::AvroOutline;
+use super::idl::{IdlSearchPath, TreePath, without_dots};
+use crate::avro::{AvroFile, AvroForm, AvroImport, AvroOutline};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::is_for_tests;
+use crate::source::request::Inputs;
 use crate::source::system::{MaxSize, is_avro, relative_to_here};
 use crate::source::tree::{FileTree, Repository, Snapshot};
 
@@ -29,12 +31,18 @@ const SMALL_FILE_BYTES: usize = 4096;
 #[derive(Debug)]
 pub struct AvroIndex {
     /// The outline of each file. One that has errors or cannot be read defines no type.
+    ///
+    /// This includes all files that they import, whatever these are called and wherever they are.
     pub files: BTreeMap<PathBuf, AvroOutline>,
     /// For those of the files that are symbolic links, where they lead.
     pub link_targets: HashMap<PathBuf, PathBuf>,
     tree: FileTree,
     /// The path of the repository or directory in `tree`.
     top: PathBuf,
+    /// For each file with imports, the file that each of them means, if there is one.
+    imports: HashMap<PathBuf, Vec<Option<PathBuf>>>,
+    /// Where the imported files are that are not below `top`. Their paths here are only names.
+    outside: HashMap<PathBuf, TreePath>,
     /// The files that a sparse checkout leaves out, with the index of git, which has them.
     left_out: HashMap<PathBuf, FileTree>,
     /// The files that define each type at their top level.
@@ -49,28 +57,29 @@ impl AvroIndex {
     pub fn of_directory(
         tree: &FileTree,
         directory: &Path,
-        files: &[String],
-        max_size: MaxSize,
+        files: &[impl AsRef<Path>],
+        inputs: &Inputs,
     ) -> Result<Self> {
-        let mut index = Self::empty(tree.clone(), directory.to_owned(), max_size);
+        let mut index = Self::empty(tree.clone(), directory.to_owned(), inputs.max_size);
         for file in files {
-            index.add(Path::new(file))?;
+            index.add(file.as_ref())?;
         }
+        index.add_imports(inputs)?;
         Ok(index)
     }
 
-    /// Outlines the `.avsc` files that git knows in a snapshot, or else in the work tree. Symbolic
+    /// Outlines the Avro files that git knows in a snapshot, or else in the work tree. Symbolic
     /// links count if they lead to a file in the repository.
     pub fn of_repository(
         repository: &Rc<Repository>,
         snapshot: Option<&Snapshot>,
-        max_size: MaxSize,
+        inputs: &Inputs,
     ) -> Result<Self> {
         let (top, sources) = match snapshot {
             Some(snapshot) => (PathBuf::new(), snapshot.sources()?),
             None => (repository.directory().to_owned(), repository.sources()?),
         };
-        let mut index = Self::empty(FileTree::of_snapshot(snapshot), top, max_size);
+        let mut index = Self::empty(FileTree::of_snapshot(snapshot), top, inputs.max_size);
 
         for file in sources.files().iter().filter(|file| is_avro(file)).sorted() {
             if sources.left_out.contains(file) {
@@ -86,6 +95,7 @@ impl AvroIndex {
                 index.add(file)?;
             }
         }
+        index.add_imports(inputs)?;
         Ok(index)
     }
 
@@ -95,6 +105,8 @@ impl AvroIndex {
             link_targets: HashMap::default(),
             tree,
             top,
+            imports: HashMap::default(),
+            outside: HashMap::default(),
             left_out: HashMap::default(),
             by_name: HashMap::default(),
             small_texts: HashMap::default(),
@@ -104,27 +116,128 @@ impl AvroIndex {
     }
 
     fn add(&mut self, file: &Path) -> Result<()> {
+        self.outline(file, |text| AvroForm::detect(file, text))?;
+        for name in &self.files[file].names.defined {
+            let files = self.by_name.entry(name.clone()).or_default();
+            files.push(file.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Reads a file, and keeps its outline. `form_of` gets its text.
+    fn outline(&mut self, file: &Path, form_of: impl Fn(&[u8]) -> AvroForm) -> Result<()> {
         let text = match self.read(file) {
             Ok(text) => text,
             // Like a syntax error, this is reported if the file is checked.
             Err(error) if matches!(error.kind, ErrorKind::TooLarge | ErrorKind::Unreadable) => {
-                let outline = AvroOutline::unreadable();
+                let outline = AvroOutline::unreadable(form_of(&[]));
                 self.files.insert(file.to_owned(), outline);
                 return Ok(());
             }
             Err(error) => return Err(error),
         };
 
-        let outline = AvroOutline::new(&text);
-        for name in &outline.names.defined {
-            let files = self.by_name.entry(name.clone()).or_default();
-            files.push(file.to_owned());
-        }
+        let outline = AvroOutline::new(form_of(&text), &text);
         self.files.insert(file.to_owned(), outline);
         if text.len() < SMALL_FILE_BYTES {
             self.small_texts.insert(file.to_owned(), text);
         }
         Ok(())
+    }
+
+    /// Finds the file that each import means, and outlines those that are new.
+    fn add_imports(&mut self, inputs: &Inputs) -> Result<()> {
+        let importers = self
+            .files
+            .iter()
+            .filter(|(_, outline)| !outline.imports.is_empty());
+        let mut pending: Vec<PathBuf> = importers.map(|(file, _)| file.clone()).collect();
+        if pending.is_empty() {
+            return Ok(());
+        }
+
+        let top = self.locate(Path::new("")).1;
+        let search_path = IdlSearchPath::new(&self.tree, &top, inputs)?;
+        while let Some(importer) = pending.pop() {
+            let mut targets = Vec::new();
+            for import in self.files[&importer].imports.clone() {
+                let target = self.find_import(&import.path, &importer, &search_path)?;
+                if let Some(file) = &target
+                    && !self.files.contains_key(file)
+                {
+                    self.outline(file, |_| AvroForm::of_name(file).unwrap_or(import.form))?;
+                    pending.push(file.clone());
+                }
+                targets.push(target);
+            }
+            self.imports.insert(importer, targets);
+        }
+        Ok(())
+    }
+
+    /// Returns the path that an imported file has here, or `None` if there is no such file.
+    fn find_import(
+        &mut self,
+        import: &str,
+        importer: &Path,
+        search_path: &IdlSearchPath,
+    ) -> Result<Option<PathBuf>> {
+        // Most imports mean a file that is known, which may not even be on disk.
+        if !self.outside.contains_key(importer)
+            && let Some(beside) = without_dots(&importer.with_file_name("").join(import))
+            && beside.is_relative()
+            && self.files.contains_key(&beside)
+        {
+            return Ok(Some(beside));
+        }
+
+        let (tree, path) = self.locate(importer);
+        let tree = tree.clone();
+        let Some(found) = search_path.find(import, &TreePath { tree, path })? else {
+            return Ok(None);
+        };
+
+        if found.tree.id() == self.tree.id()
+            && let Some(top) = self.tree.real_path(&self.locate(Path::new("")).1)?
+            && let Ok(inside) = found.path.strip_prefix(top)
+        {
+            return Ok(Some(inside.to_owned()));
+        }
+        let name = Path::new("..").join(&found.path);
+        self.outside.insert(name.clone(), found);
+        Ok(Some(name))
+    }
+
+    /// Whether a file is here, and is IDL or a protocol.
+    pub fn is_collection(&self, file: &Path) -> bool {
+        let outline = self.files.get(file);
+        outline.is_some_and(|outline| outline.form.is_collection())
+    }
+
+    /// Whether a file is only here because it is imported from another directory.
+    pub fn is_outside(&self, file: &Path) -> bool {
+        self.outside.contains_key(file)
+    }
+
+    /// Returns a file and then, each once, those that it imports directly or through others.
+    pub fn with_imports<'a>(&'a self, file: &'a Path) -> impl Iterator<Item = &'a Path> {
+        let mut seen = HashSet::from_iter([file]);
+        let mut pending = VecDeque::from([file]);
+        std::iter::from_fn(move || {
+            let next = pending.pop_front()?;
+            for target in self.imports.get(next).into_iter().flatten().flatten() {
+                if seen.insert(target) {
+                    pending.push_back(target);
+                }
+            }
+            Some(next)
+        })
+    }
+
+    /// Returns the first import of a file for which there is no file.
+    pub fn missing_import(&self, file: &Path) -> Option<&AvroImport> {
+        let position = self.imports.get(file)?.iter().position(Option::is_none)?;
+        Some(&self.files[file].imports[position])
     }
 
     /// Returns the files that define a type at their top level.
@@ -156,11 +269,14 @@ impl AvroIndex {
         if let Some(staged) = self.left_out.get(file) {
             return (staged, file.to_owned());
         }
-        let path = self.top.join(file);
-        if self.tree.is_disk() {
-            return (&self.tree, relative_to_here(&path));
+        let (tree, path) = match self.outside.get(file) {
+            Some(outside) => (&outside.tree, outside.path.clone()),
+            None => (&self.tree, self.top.join(file)),
+        };
+        if tree.is_disk() {
+            return (tree, relative_to_here(&path));
         }
-        (&self.tree, path)
+        (tree, path)
     }
 
     /// Reads a file for the schema `user`.
@@ -176,8 +292,18 @@ impl AvroIndex {
         Ok((tree.editable(&path), self.read(file)?))
     }
 
-    /// Reads a file.
-    pub fn read(&self, file: &Path) -> Result<Vec<u8>> {
+    /// Reads a file, in its form and with the name that positions in it have.
+    pub fn open(&self, file: &Path) -> Result<AvroFile> {
+        let (tree, path) = self.locate(file);
+        let form = self.files[file].form;
+        Ok(AvroFile::in_form(
+            form,
+            tree.editable(&path),
+            self.read(file)?,
+        ))
+    }
+
+    fn read(&self, file: &Path) -> Result<Vec<u8>> {
         if let Some(text) = self.small_texts.get(file) {
             return Ok(text.clone());
         }

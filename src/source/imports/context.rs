@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::avro_index::AvroIndex;
 use crate::model::Result;
-use crate::source::history::AvroDirectory;
+use crate::source::history::{AvroCollection, AvroDirectory};
 use crate::source::request::Inputs;
 use crate::source::system::{Cache, cached, is_avro};
 use crate::source::tree::{FileTree, FileTreeId, Repositories, Repository, Snapshot};
@@ -26,6 +26,8 @@ enum AvroIndexKey {
     Below(FileTreeId, PathBuf),
     /// Those directly in a directory.
     Inside(FileTreeId, PathBuf),
+    /// Only this one.
+    File(FileTreeId, PathBuf),
 }
 
 /// A file or directory, and the Avro schemas from which it can use types.
@@ -53,7 +55,7 @@ impl<'a> LoadContext<'a> {
         let tree = FileTree::of_snapshot(snapshot).id();
         let key = AvroIndexKey::Repository(tree, repository.directory().to_owned());
         cached(&self.avro_indexes, &key, || {
-            AvroIndex::of_repository(repository, snapshot, self.inputs.max_size).map(Rc::new)
+            AvroIndex::of_repository(repository, snapshot, self.inputs).map(Rc::new)
         })
     }
 
@@ -68,8 +70,22 @@ impl<'a> LoadContext<'a> {
                     names.push(child.name);
                 }
             }
-            AvroIndex::of_directory(tree, directory, &names, self.inputs.max_size).map(Rc::new)
+            AvroIndex::of_directory(tree, directory, &names, self.inputs).map(Rc::new)
         })
+    }
+
+    /// Returns an IDL file or a protocol, with nothing around it but the files that it imports.
+    pub fn avro_collection(&self, collection: &AvroCollection) -> Result<IndexedPath> {
+        let AvroCollection { tree, path } = collection;
+        let directory = path.parent().unwrap_or(Path::new(""));
+        let name = PathBuf::from(path.file_name().unwrap_or_default());
+
+        let key = AvroIndexKey::File(tree.clone(), path.clone());
+        let index = cached(&self.avro_indexes, &key, || {
+            let tree = tree.open(&self.repositories)?;
+            AvroIndex::of_directory(&tree, directory, &[&name], self.inputs).map(Rc::new)
+        })?;
+        Ok(IndexedPath { index, path: name })
     }
 
     /// Returns the Avro schemas around a file: those of the whole repository if git knows the file,
@@ -107,7 +123,7 @@ impl<'a> LoadContext<'a> {
         }
 
         let index = cached(&self.avro_indexes, &key, || {
-            AvroIndex::of_directory(&tree, path, names, self.inputs.max_size).map(Rc::new)
+            AvroIndex::of_directory(&tree, path, names, self.inputs).map(Rc::new)
         })?;
         let path = PathBuf::new();
         Ok(IndexedPath { index, path })

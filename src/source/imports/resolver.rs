@@ -16,13 +16,11 @@ use std::rc::Rc;
 use foldhash::HashSet;
 
 use super::context::LoadContext;
-use super::tree::{INPUT_TREE, ImportTree, TreePlace};
+use super::tree::{INPUT_TREE, ImportTree, TreePlace, highest_importable_directory};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::protobuf::{SourceText, syntax};
-use crate::source::request::{InputType, Inputs};
-use crate::source::system::{
-    Cache, absolute_path, cached, disk, is_in_git_directory, path_below, repository_top,
-};
+use crate::source::request::InputType;
+use crate::source::system::{Cache, absolute_path, cached, disk, is_in_git_directory};
 use crate::source::tree::{FileIndex, FileTree, Snapshot, directories, refuse_escaping_links};
 
 /// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
@@ -492,34 +490,6 @@ impl<'a> ImportResolver<'a> {
     fn snapshot(&self) -> Option<&Snapshot> {
         self.input_tree().files.snapshot()
     }
-}
-
-/// Returns the highest directory whose files an input in `directory` can import.
-///
-/// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
-/// the directory of the settings file (`inputs.base`), and `directory` itself.
-fn highest_importable_directory(directory: &Path, inputs: &Inputs) -> PathBuf {
-    if let Some(top) = repository_top(directory) {
-        return top;
-    }
-    let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());
-
-    let highest_import_directory = inputs
-        .proto_paths
-        .iter()
-        .filter_map(|path| absolute_path(path))
-        .filter(|path| path_below(path, &directory).is_some())
-        .min_by_key(|path| path.components().count());
-    if let Some(highest) = highest_import_directory {
-        return highest;
-    }
-
-    if let Some(base) = absolute_path(&inputs.base)
-        && path_below(&base, &directory).is_some()
-    {
-        return base;
-    }
-    directory
 }
 
 /// Whether a path is allowed in an import, because it stays inside the directory where it starts.

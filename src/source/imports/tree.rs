@@ -7,7 +7,8 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::source::system::{path_below, relative_to};
+use crate::source::request::Inputs;
+use crate::source::system::{absolute_path, path_below, relative_to, repository_top};
 use crate::source::tree::FileTree;
 
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
@@ -126,4 +127,32 @@ impl ImportTree {
         let parts: Option<Vec<&str>> = relative.iter().map(|part| part.to_str()).collect();
         Some(parts?.join("/").into())
     }
+}
+
+/// Returns the highest directory whose files an input in `directory` can import.
+///
+/// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
+/// the directory of the settings file (`inputs.base`), and `directory` itself.
+pub(super) fn highest_importable_directory(directory: &Path, inputs: &Inputs) -> PathBuf {
+    if let Some(top) = repository_top(directory) {
+        return top;
+    }
+    let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());
+
+    let highest_import_directory = inputs
+        .proto_paths
+        .iter()
+        .filter_map(|path| absolute_path(path))
+        .filter(|path| path_below(path, &directory).is_some())
+        .min_by_key(|path| path.components().count());
+    if let Some(highest) = highest_import_directory {
+        return highest;
+    }
+
+    if let Some(base) = absolute_path(&inputs.base)
+        && path_below(&base, &directory).is_some()
+    {
+        return base;
+    }
+    directory
 }

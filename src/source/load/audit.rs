@@ -14,8 +14,9 @@ use crate::source::read::proposed;
 use crate::source::request::{Inputs, Source};
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
-/// repository. Without a `strategy`, a live registry is asked for its own.
-pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
+/// repository. Without a `strategy`, a live registry is asked for its own. `roots` are the types
+/// that the user named.
+pub fn load_history(inputs: &Inputs, roots: &[String], strategy: Option<Strategy>) -> Loaded {
     let context = LoadContext::new(inputs);
     let mut history = ExistingReader::without_proposed(&context, strategy).read(&inputs.against);
 
@@ -39,7 +40,7 @@ pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
     }
 
     let histories = refuse_several_topics(&history.versions)
-        .and_then(|()| avro::split(&context, history, AvroInterest::History));
+        .and_then(|()| avro::split(&context, history, AvroInterest::History, roots));
     match histories {
         Ok(histories) => loaded.histories = histories,
         Err(error) => loaded.errors.push(error),

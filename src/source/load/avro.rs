@@ -9,18 +9,19 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
+use super::{avro_root, protocol};
+use crate::model::{ErrorKind, InputError, Location, OldNew, Origin, Result, StatedClaim, Version};
 use crate::protobuf::is_test_or_third_party;
 use crate::protobuf::rules::{added, message_removed};
 use crate::source::history::{Content, History, Input};
-use crate::source::imports::{IndexedPath, LoadContext};
+use crate::source::imports::{AvroIndex, IndexedPath, LoadContext};
 use crate::source::plan::FollowedPath;
 use crate::source::plan::avro::{
-    self, AvroContents, AvroDefinition, AvroInterest, AvroScope, AvroUnit,
+    self, AvroContents, AvroDefinition, AvroInterest, AvroScope, AvroUnit, CollectionPair,
 };
 use crate::source::read::indexed_avro_file;
 use crate::source::rules::file_skipped;
-use crate::source::system::{is_avro, with_slashes};
+use crate::source::system::{is_avro, is_avro_idl, with_slashes};
 use crate::source::tree::Snapshot;
 
 /// How many types and members may be copied out of the files that define several types. Each type
@@ -54,6 +55,7 @@ pub fn in_git(
             index: context.avro_in_git(&new.repository, snapshot)?,
             paired: PathBuf::new(),
             checked: Some(new.path.clone()),
+            collection: None,
         }));
         let origin = match snapshot {
             Some(snapshot) => snapshot.origin(&new.path),
@@ -75,7 +77,7 @@ pub fn in_git(
     Ok(found)
 }
 
-/// Whether any `.avsc` file of the repository may differ from that in one of the commits.
+/// Whether any Avro file of the repository may differ from that in one of the commits.
 fn may_have_changed(context: &LoadContext<'_>, followed: &FollowedPath) -> Result<bool> {
     // A link changes with the file that it leads to, whatever that is called.
     let sources = match &followed.new.snapshot {
@@ -83,6 +85,10 @@ fn may_have_changed(context: &LoadContext<'_>, followed: &FollowedPath) -> Resul
         None => followed.new.repository.sources()?,
     };
     if sources.links().iter().any(|link| is_avro(&link.path)) {
+        return Ok(true);
+    }
+    // IDL can import a file of any name.
+    if sources.files().iter().any(is_avro_idl) {
         return Ok(true);
     }
 
@@ -98,17 +104,37 @@ fn may_have_changed(context: &LoadContext<'_>, followed: &FollowedPath) -> Resul
     Ok(false)
 }
 
-/// Splits a history with directories into one for their Protobuf sources, and one for each type.
+/// Splits a history with directories or collections into one for their Protobuf sources, and one for
+/// each type. `roots` are the types that the user named.
 pub fn split(
     context: &LoadContext<'_>,
     mut history: History,
     interest: AvroInterest,
+    roots: &[String],
 ) -> Result<Vec<History>> {
-    if history.versions.iter().all(|input| input.avro.is_none()) {
+    let has_directories = history.versions.iter().any(|input| input.avro.is_some());
+    if !has_directories && !roots.is_empty() {
         return Ok(vec![history]);
     }
-    let is_one_file =
-        interest == AvroInterest::Changes && history.versions.last().is_some_and(Input::names_root);
+    if avro_root::is_one_schema(&history, context.inputs) {
+        avro_root::choose(&mut history);
+    }
+
+    // The types of a proposed file with errors must not count as removed.
+    let proposed = match interest {
+        AvroInterest::History => None,
+        AvroInterest::Changes | AvroInterest::NamedFile => history.versions.last(),
+    };
+    let has_collections = history
+        .versions
+        .iter()
+        .any(|input| input.collection.is_some())
+        && proposed.is_none_or(|input| input.content.is_ok());
+    if !has_directories && !has_collections {
+        return Ok(vec![history]);
+    }
+
+    let is_one_file = has_directories && proposed.is_some_and(Input::names_root);
     let interest = if is_one_file {
         AvroInterest::NamedFile
     } else {
@@ -152,6 +178,15 @@ fn contents_of(
     input: &Input,
     interest: AvroInterest,
 ) -> Result<AvroContents> {
+    if let Some(collection) = &input.collection {
+        let IndexedPath { index, path } = context.avro_collection(collection)?;
+        return Ok(AvroContents::Files(AvroScope {
+            index,
+            paired: PathBuf::new(),
+            checked: Some(PathBuf::new()),
+            collection: Some(path),
+        }));
+    }
     if input.is_avro() {
         let name = input.roots().pop();
         return Ok(AvroContents::Schema { name });
@@ -172,6 +207,7 @@ fn contents_of(
         index,
         paired,
         checked,
+        collection: None,
     }))
 }
 
@@ -181,6 +217,9 @@ fn read_as_one_schema(
     inputs: &[Input],
     contents: &[AvroContents],
 ) -> Option<Vec<Input>> {
+    if inputs.iter().any(Input::is_avro_collection) {
+        return None;
+    }
     let has_named_file = inputs.iter().any(Input::is_avro);
 
     let mut only_files = Vec::new();
@@ -195,7 +234,8 @@ fn read_as_one_schema(
         let file = scope.paired.join(name);
         let is_list = scope.index.files.get(&file)?.names.defined.len() > 1;
         let is_one_schema = input.has_only_avro_files() && (has_named_file || !is_list);
-        if !is_one_schema || context.inputs.excludes_path(name) {
+        if !is_one_schema || scope.index.is_collection(&file) || context.inputs.excludes_path(name)
+        {
             return None;
         }
         let index = Rc::clone(&scope.index);
@@ -226,6 +266,17 @@ fn has_more_than_avro(history: &History, interest: AvroInterest) -> bool {
     })
 }
 
+/// Whether a collection is new, has other imports or another list of types, or has lost a file that
+/// it imports.
+fn has_other_statements(pair: &CollectionPair<'_>) -> bool {
+    let statements = pair.as_ref().map(|file| {
+        let file = file.as_ref()?;
+        let is_complete = file.index.missing_import(file.file).is_none();
+        Some((file.outline.whole.digest, is_complete))
+    });
+    statements.old != statements.new
+}
+
 /// Reads the types that are compared.
 struct AvroLoader<'a> {
     context: &'a LoadContext<'a>,
@@ -237,6 +288,10 @@ struct AvroLoader<'a> {
     files: HashMap<(usize, PathBuf), Input>,
     /// The total size of the types that were copied out of those.
     extracted_size: usize,
+    /// The mistakes that were reported. One file can have many types, and many importers.
+    mistakes: HashSet<Location>,
+    /// The files for tests that were skipped.
+    skipped: HashSet<Origin>,
     found: AvroHistories,
 }
 
@@ -254,6 +309,8 @@ impl<'a> AvroLoader<'a> {
             interest,
             files: HashMap::default(),
             extracted_size: 0,
+            skipped: HashSet::default(),
+            mistakes: HashSet::default(),
             found: AvroHistories::default(),
         }
     }
@@ -297,7 +354,76 @@ impl<'a> AvroLoader<'a> {
             }
             self.add_chain(chain, history)?;
         }
+
+        let first_asked = match self.interest {
+            AvroInterest::Changes | AvroInterest::NamedFile => last,
+            AvroInterest::History => 0,
+        };
+        for version in first_asked..=last {
+            self.add_collections(version)?;
+        }
         Ok(self.found)
+    }
+
+    /// Adds what a version has changed in its IDL files and protocols, apart from their types.
+    fn add_collections(&mut self, version: usize) -> Result<()> {
+        let previous = version.checked_sub(1);
+        let contents = OldNew {
+            old: previous.map_or(&AvroContents::Nothing, |previous| &self.contents[previous]),
+            new: &self.contents[version],
+        };
+
+        for pair in avro::pair_collections(contents, self.context.inputs) {
+            let claims = protocol::claims(&pair)?;
+            if !claims.is_empty() || has_other_statements(&pair) {
+                self.add_errors(&pair, version);
+            }
+            if let Some(previous) = previous {
+                let existing = self.version(previous);
+                let claims = claims
+                    .into_iter()
+                    .map(|claim| claim.against(existing.clone()));
+                self.found.claims.extend(claims);
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the new version of a collection, and adds its error if it has one.
+    fn add_errors(&mut self, pair: &CollectionPair<'_>, version: usize) {
+        let Some(new) = &pair.new else {
+            return;
+        };
+        let input = self.read_file(version, new.index, new.file).clone();
+
+        if let Some(error) = input.error_of_kind(ErrorKind::InvalidSchema)
+            && self.is_test_or_third_party(version, new.file, "")
+        {
+            self.skip(&with_slashes(new.file), error);
+        } else if input.content.is_err() && !self.is_reported(&input) {
+            self.found.histories.push(History {
+                directories: vec![version],
+                may_be_first: true,
+                ..input.into()
+            });
+        }
+    }
+
+    /// Reports that a file is skipped because of its error, once for all of its types.
+    fn skip(&mut self, file: &str, error: &InputError) {
+        if self.skipped.insert(error.input.clone()) {
+            let claim = file_skipped::has_errors(file, error);
+            self.found.claims.push(claim);
+        }
+    }
+
+    /// Whether an input has a mistake that was reported before. From now on, it counts as reported.
+    fn is_reported(&mut self, input: &Input) -> bool {
+        let location = input
+            .errors()
+            .first()
+            .and_then(|error| error.location.clone());
+        location.is_some_and(|location| !self.mistakes.insert(location))
     }
 
     /// Reads the versions of a type into its `history`, and adds that if it has something to say.
@@ -305,19 +431,18 @@ impl<'a> AvroLoader<'a> {
         let Some((newest, older)) = chain.split_last() else {
             return Ok(());
         };
-        let file = with_slashes(newest.path);
+        let file = newest.file_name();
 
         let proposed = self.read_in_chain(newest, chain)?;
         if let Some(error) = proposed.error_of_kind(ErrorKind::InvalidSchema)
-            && self.is_test_or_third_party(newest)
+            && let Some(definition) = newest.definition
+            && let name = newest.name.unwrap_or_default()
+            && self.is_test_or_third_party(newest.version, definition.file, name)
         {
-            // One file may have many types.
-            let is_reported = |claim: &StatedClaim| claim.element == file;
-            if !self.found.claims.last().is_some_and(is_reported) {
-                self.found
-                    .claims
-                    .push(file_skipped::has_errors(&file, error));
-            }
+            self.skip(&file, error);
+            return Ok(());
+        }
+        if self.is_reported(&proposed) {
             return Ok(());
         }
 
@@ -365,24 +490,16 @@ impl<'a> AvroLoader<'a> {
         let Some(AvroDefinition { index, file, .. }) = unit.definition else {
             return Ok(self.versions[unit.version].clone());
         };
-        let number = self.versions[unit.version].version.number;
-        let indexed = IndexedPath {
-            index: Rc::clone(index),
-            path: file.to_owned(),
-        };
-        let whole_file = self
-            .files
-            .entry((unit.version, file.to_owned()))
-            .or_insert_with(|| indexed_avro_file(self.context, &indexed, number));
+        let whole_file = self.read_file(unit.version, index, file).clone();
 
         let (Some(name), Some(document)) = (unit.name, whole_file.avro_document()) else {
-            return Ok(whole_file.clone());
+            return Ok(whole_file);
         };
-        if document.name() == Some(name) {
-            return Ok(whole_file.clone());
+        if document.name() == Some(name) && !document.is_collection() {
+            return Ok(whole_file);
         }
         let Some(extracted) = document.with_root(name) else {
-            return Ok(whole_file.clone());
+            return Ok(whole_file);
         };
 
         // Finding the type takes time, too, however small it is.
@@ -397,16 +514,29 @@ impl<'a> AvroLoader<'a> {
         Ok(Input::new(Arc::clone(&whole_file.version), Ok(content)))
     }
 
-    /// Whether a unit is in such a directory below the one that the user asks about.
-    fn is_test_or_third_party(&self, unit: &AvroUnit<'_>) -> bool {
-        let (AvroContents::Files(scope), Some(definition)) =
-            (&self.contents[unit.version], unit.definition)
-        else {
+    /// Reads a whole file of the version at this position, unless that was done before.
+    fn read_file(&mut self, version: usize, index: &Rc<AvroIndex>, file: &Path) -> &Input {
+        let number = self.versions[version].version.number;
+        let indexed = IndexedPath {
+            index: Rc::clone(index),
+            path: file.to_owned(),
+        };
+        self.files
+            .entry((version, file.to_owned()))
+            .or_insert_with(|| indexed_avro_file(self.context, &indexed, number))
+    }
+
+    /// Whether a file of a version is in such a directory below the one that the user asks about.
+    /// `name` is the full name of a type in it, or empty.
+    fn is_test_or_third_party(&self, version: usize, file: &Path, name: &str) -> bool {
+        let AvroContents::Files(scope) = &self.contents[version] else {
             return false;
         };
         let checked = scope.checked.as_deref().unwrap_or(Path::new(""));
-        let path = definition.file.strip_prefix(checked).unwrap_or(unit.path);
-        is_test_or_third_party(&with_slashes(path), unit.name.unwrap_or_default())
+        let path = file
+            .strip_prefix(checked)
+            .or_else(|_| file.strip_prefix(&scope.paired));
+        is_test_or_third_party(&with_slashes(path.unwrap_or(file)), name)
     }
 
     fn added(&self, unit: &AvroUnit<'_>) -> StatedClaim {

@@ -34,9 +34,11 @@ pub enum Extent {
 }
 
 /// Loads the schemas of a check. Without a `strategy`, a live registry is asked for its own.
+/// `roots` are the types that the user named.
 pub fn load(
     inputs: &Inputs,
     extent: Extent,
+    roots: &[String],
     strategy: Option<Strategy>,
     branch: &BranchChanges,
 ) -> Loaded {
@@ -55,6 +57,7 @@ pub fn load(
         context: &context,
         plan: &plan,
         extent,
+        roots,
         strategy,
         shared_existing: None,
         base: None,
@@ -76,6 +79,7 @@ struct CheckLoader<'a> {
     context: &'a LoadContext<'a>,
     plan: &'a Plan,
     extent: Extent,
+    roots: &'a [String],
     strategy: Option<Strategy>,
     /// The existing versions, if they are the same for all proposed schemas and were read.
     shared_existing: Option<History>,
@@ -100,7 +104,8 @@ impl CheckLoader<'_> {
         match self.plan.proposal(self.context, source)? {
             Proposal::Schema => {
                 if let Some(history) = self.history_of(source)? {
-                    let histories = avro::split(self.context, history, AvroInterest::Changes)?;
+                    let histories =
+                        avro::split(self.context, history, AvroInterest::Changes, self.roots)?;
                     self.loaded.histories.extend(histories);
                 }
                 Ok(())

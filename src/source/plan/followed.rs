@@ -47,7 +47,7 @@ impl FollowedPath {
         Ok(followed)
     }
 
-    /// Whether there are `.avsc` files below it, or were in one of the commits.
+    /// Whether there are Avro files below it, or were in one of the commits.
     pub(super) fn has_avro_files(&self) -> Result<bool> {
         let directory = &self.new.path;
         // The differences come first, because git is meanwhile listing the files.

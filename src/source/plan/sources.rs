@@ -180,7 +180,7 @@ impl Plan {
     }
 }
 
-/// Decides how the earlier versions of a named `.avsc` file are found.
+/// Decides how the earlier versions of a named Avro file are found.
 ///
 /// The file is one schema, which may be that of a topic. So as long as it had the same path, that
 /// is its earlier version, whatever type was in it.

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use crate::avro::starts_like_idl;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::descriptor_set::{is_descriptor_set, is_truncated_set};
 use crate::pulsar::envelope;
@@ -21,6 +22,25 @@ const RESPONSE_KEYS: [&str; 8] = [
     "version",
 ];
 
+/// Members that only JSON Schema has at its top level.
+const JSON_SCHEMA_KEYS: [&str; 12] = [
+    "$schema",
+    "$id",
+    "$ref",
+    "$defs",
+    "definitions",
+    "required",
+    "additionalProperties",
+    "patternProperties",
+    "allOf",
+    "anyOf",
+    "oneOf",
+    "enum",
+];
+
+/// The types of JSON Schema that Avro does not have.
+const JSON_SCHEMA_TYPES: [&str; 3] = ["object", "integer", "number"];
+
 impl InputType {
     /// Returns the type of a file. Fails if it is none that can be checked.
     pub(crate) fn detect(bytes: &[u8], input: &Origin) -> Result<Self> {
@@ -28,13 +48,6 @@ impl InputType {
             return Ok(Self::DescriptorSet);
         }
         let path = Path::new(input.path());
-        if path
-            .extension()
-            .is_some_and(|extension| extension == "avdl")
-        {
-            let message = "Avro IDL is not supported: convert it to `.avsc` files";
-            return Err(unsupported(input, message));
-        }
         let named = Self::of_name(path);
         if named == Some(Self::Avro) {
             return Ok(Self::Avro);
@@ -50,6 +63,9 @@ impl InputType {
             [b'{', b'"'] => return detect_object(bytes, input),
             [b'{', ..] if !is_named_source => return detect_object(bytes, input),
             _ => {}
+        }
+        if named.is_none() && starts_like_idl(bytes) {
+            return Ok(Self::Avro);
         }
         if is_truncated_set(bytes) {
             return Ok(Self::DescriptorSet);
@@ -84,29 +100,38 @@ fn first_characters(bytes: &[u8]) -> Vec<u8> {
 enum JsonEvidence {
     Nothing,
     Response,
+    JsonSchema,
     Unsupported,
     Avro,
     Native,
 }
 
 impl JsonEvidence {
-    fn of_member(key: &str) -> Self {
+    /// `value` is the JSON text of the member's value.
+    fn of_member(key: &str, value: &str) -> Self {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
-            "fields" | "symbols" => Self::Avro,
-            "$schema" | "file" | "reason" | "error_code" => Self::Unsupported,
+            "fields" | "symbols" | "protocol" => Self::Avro,
+            "file" | "reason" | "error_code" => Self::Unsupported,
+            "type" if is_type_of_json_schema(value) => Self::JsonSchema,
+            _ if JSON_SCHEMA_KEYS.contains(&key) => Self::JsonSchema,
             _ if RESPONSE_KEYS.contains(&key) => Self::Response,
             _ => Self::Nothing,
         }
     }
 }
 
+/// Whether the JSON text of a `type` is one that only JSON Schema has.
+fn is_type_of_json_schema(value: &str) -> bool {
+    value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
+}
+
 /// Returns the type of a JSON object.
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     let text = envelope::to_utf8(bytes);
     let mut evidence = JsonEvidence::Nothing;
-    let read = envelope::for_each_member(&text, |key, _| {
-        evidence = evidence.max(JsonEvidence::of_member(key));
+    let read = envelope::for_each_member(&text, |key, value| {
+        evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
     });
 
     // A broker may have stored broken data, but a list of versions is always a response.
@@ -121,9 +146,13 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
         JsonEvidence::Avro => Ok(InputType::Avro),
         JsonEvidence::Response => Ok(InputType::Registry),
         JsonEvidence::Nothing => Err(no_schema(input)),
+        JsonEvidence::JsonSchema => {
+            let message = "this is JSON Schema, which is not supported";
+            Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
+        }
         JsonEvidence::Unsupported => {
-            let message = "is a registry's error, JSON Schema or a descriptor set in JSON, \
-                           none of which can be checked";
+            let message = "is a registry's error or a descriptor set in JSON, \
+                           neither of which can be checked";
             Err(unsupported(input, message))
         }
     }

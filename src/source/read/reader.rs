@@ -6,11 +6,11 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::directory::{self, PathKind};
-use crate::avro::{AvroDocument, AvroFile, AvroNames};
+use crate::avro::{AvroDocument, AvroFile, AvroForm, AvroNames};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::protobuf::{Exclusions, FileSelection, SourceText, descriptor_set};
 use crate::pulsar::StoredSchema;
-use crate::source::history::{AvroDirectory, Content, History, Input};
+use crate::source::history::{AvroCollection, AvroDirectory, Content, History, Input};
 use crate::source::imports::{ImportResolver, IndexedPath, InputSources, LoadContext, NamedFile};
 use crate::source::request::InputType;
 use crate::source::system::{is_avro, is_proto};
@@ -144,10 +144,39 @@ impl Reader<'_> {
                 let exclusions = Exclusions(&self.context.inputs.exclude);
                 Content::Files(Arc::new(files.excluding(exclusions)))
             }
-            InputType::Avro => self.avro_schema(bytes, path, version)?,
+            InputType::Avro => return Ok(self.avro_file(bytes, path, version)?.into()),
             InputType::Proto => self.proto_source(bytes, path, &version.origin)?,
         };
         Ok(Input::new(Arc::clone(version), Ok(content)).into())
+    }
+
+    fn avro_file(
+        &self,
+        bytes: Vec<u8>,
+        path: Option<&Path>,
+        version: &Arc<Version>,
+    ) -> Result<Input, Vec<InputError>> {
+        let form = AvroForm::detect(path.unwrap_or(Path::new("")), &bytes);
+        let mut collection = None;
+
+        let content = match path {
+            _ if !form.is_collection() => self.avro_schema(bytes, path, version)?,
+            Some(path) if !self.tree.is_disk() || path.is_file() => {
+                let (tree, path) = (self.tree.id(), path.to_owned());
+                let place = collection.insert(Arc::new(AvroCollection { tree, path }));
+                let file = self.context.avro_collection(place)?;
+                indexed_avro_content(self.context, &file, version)?
+            }
+            // A pipe has no directory from which it could import, and cannot be read again.
+            _ => {
+                let main = AvroFile::in_form(form, version.origin.clone(), bytes);
+                avro_content(main, Vec::new(), version)?
+            }
+        };
+        Ok(Input {
+            collection,
+            ..Input::new(Arc::clone(version), Ok(content))
+        })
     }
 
     fn avro_schema(
@@ -271,18 +300,32 @@ pub fn indexed_avro_file(
     let origin = tree.origin(&path);
     let version = Arc::new(Version { origin, number });
 
-    let read = || {
-        let main = AvroFile::new(tree.editable(&path), file.index.read(&file.path)?);
-        let names = &file.index.files[&file.path].names;
-        let imports = imports::avro_files(context, file, names, &version.origin)?;
-        match avro_content(main, imports, &version) {
-            Err(_) if tree.is_confidential(&path, InputType::Avro)? => {
-                Err(conceal(&version.origin).into())
-            }
-            read => read,
+    let content = indexed_avro_content(context, file, &version);
+    Input::new(version, content)
+}
+
+/// Parses a file of an index, with the files that it needs.
+fn indexed_avro_content(
+    context: &LoadContext<'_>,
+    file: &IndexedPath,
+    version: &Version,
+) -> ContentOrErrors {
+    let main = file.index.open(&file.path)?;
+    let names = &file.index.files[&file.path].names;
+    let parsed = imports::avro_files(context, file, names, &version.origin).and_then(|imports| {
+        let document = AvroDocument::new(main, imports);
+        document.validate(version)?;
+        Ok(document)
+    });
+
+    let (tree, path) = file.index.locate(&file.path);
+    match parsed {
+        Ok(document) => Ok(Content::Avro(Arc::new(document))),
+        Err(_) if tree.is_confidential(&path, InputType::Avro)? => {
+            Err(conceal(&version.origin).into())
         }
-    };
-    Input::new(Arc::clone(&version), read())
+        Err(error) => Err(imports::conceal_in_imports(file, error)?.into()),
+    }
 }
 
 /// Parses an Avro schema, which may use the types in `imports`.

@@ -158,6 +158,7 @@ impl ConfluentSubject<'_> {
         }
 
         if let Some(proposed) = proposed
+            && let proposed = &proposed.with_avro_root_like(history.versions.last())
             && proposed.content.is_ok()
             && let Some(latest) = versions.last()
         {
@@ -556,12 +557,12 @@ impl SchemaUpload {
     /// Returns the upload for a proposed schema, or `None` unless that is one `.proto` or `.avsc`
     /// file with its imports.
     fn from_input(proposed: &Input) -> Option<Self> {
-        let avro_texts = match &proposed.content {
-            Ok(Content::Avro(document)) => document.texts(),
-            Ok(Content::Stored(schema)) => schema.avro_texts(),
-            _ => Vec::new(),
+        let avro_text = match &proposed.content {
+            Ok(Content::Avro(document)) => Some(document.json_text()),
+            Ok(Content::Stored(schema)) => schema.avro_texts().first().copied().map(Into::into),
+            _ => None,
         };
-        if let Some(text) = avro_texts.first() {
+        if let Some(text) = &avro_text {
             return Some(Self {
                 language: "AVRO",
                 text: text.to_vec(),

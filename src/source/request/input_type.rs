@@ -13,7 +13,7 @@ pub enum InputType {
     Native,
     /// A registry response with one version or several.
     Registry,
-    /// An Avro schema, a JSON text.
+    /// An Avro schema, a protocol or IDL.
     Avro,
 }
 
@@ -23,7 +23,7 @@ impl InputType {
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
             "proto" => Some(Self::Proto),
             "json" => Some(Self::Native),
-            "avsc" => Some(Self::Avro),
+            "avsc" | "avdl" | "avpr" => Some(Self::Avro),
             "binpb" | "pb" | "desc" | "protoset" | "bin" => Some(Self::DescriptorSet),
             _ => None,
         }

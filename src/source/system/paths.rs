@@ -78,8 +78,14 @@ pub fn is_proto(path: impl AsRef<Path>) -> bool {
     ends_with(path.as_ref(), b".proto")
 }
 
+/// Whether a file is an Avro schema, a protocol or IDL, by its name.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
-    ends_with(path.as_ref(), b".avsc")
+    let path = path.as_ref();
+    ends_with(path, b".avsc") || ends_with(path, b".avpr") || is_avro_idl(path)
+}
+
+pub fn is_avro_idl(path: impl AsRef<Path>) -> bool {
+    ends_with(path.as_ref(), b".avdl")
 }
 
 /// This is asked about every file of a repository, and is much faster than [`Path::extension`].

@@ -16,6 +16,9 @@ use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 /// How many definitions may be looked at. Many types can share one long chain of others.
 const MAX_STEPS: usize = 50_000_000;
 
+/// How many steps it counts to follow an import of IDL.
+const STEPS_PER_IMPORT: usize = 3;
+
 /// Identifies two definitions by the addresses of their shapes.
 type DefinitionIds = OldNew<*const AvroShape>;
 
@@ -114,6 +117,16 @@ impl<'a> AvroChanges<'a> {
         };
         if let Some(definition) = in_file(user.file) {
             return Ok(Some(definition));
+        }
+
+        if index.is_collection(user.file) {
+            for file in index.with_imports(user.file) {
+                self.spend(STEPS_PER_IMPORT * (1 + index.files[file].imports.len()))?;
+                if let Some(definition) = in_file(file) {
+                    return Ok(Some(definition));
+                }
+            }
+            return Ok(None);
         }
 
         self.spend(index.defining(name).len())?;

@@ -2,18 +2,23 @@
 //!
 //! This is one way for checks and audits, in git and on disk. Files are only containers: they may
 //! be split, merged and moved. `units` lists the types, `pairing` finds the versions of each, with
-//! the help of `folders`, and `changes` tells which of them changed.
+//! the help of `folders`, and `changes` tells which of them changed. `collections` pairs IDL files
+//! and protocols, for what they have besides types.
 
 mod units;
 mod folders;
 mod pairing;
 mod changes;
+mod collections;
 
 use changes::AvroChanges;
+pub use collections::{CollectionPair, pairs as pair_collections};
 use folders::{FolderLikeness, FolderVersions};
 use foldhash::{HashMap, HashSet};
 pub use pairing::AvroChain;
-pub use units::{AvroContents, AvroDefinition, AvroScope, AvroUnit, list as list_units};
+pub use units::{
+    AvroContents, AvroDefinition, AvroScope, AvroUnit, PairedFile, list as list_units,
+};
 
 use crate::model::{Origin, Result};
 

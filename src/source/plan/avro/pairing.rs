@@ -108,6 +108,7 @@ impl<'a> AvroPairing<'a> {
 
     fn pair_renamed(&mut self, old: &[&'a AvroUnit<'a>]) {
         self.pair_in_file(|unit| top_level(unit)?.simple_name());
+        self.pair_by_alias();
         for pair in self.sole_pairs_in_files() {
             self.add(pair);
         }
@@ -116,6 +117,27 @@ impl<'a> AvroPairing<'a> {
         // A file has moved with its namespace, or has no name but its own.
         self.pair_anywhere(|unit| Some((top_level(unit)?.simple_name(), unit.path.file_name()?)));
         self.drop_paired();
+    }
+
+    /// Pairs each new type of a collection with an old one whose name is among its aliases.
+    fn pair_by_alias(&mut self) {
+        self.drop_paired();
+        let old_units = self.left.old.iter().copied().filter_map(top_level);
+        let old_by_name: HashMap<_, _> = old_units.map(|unit| (unit.name, unit)).collect();
+
+        for new in self.left.new.clone() {
+            let Some(definition) = new.definition else {
+                continue;
+            };
+            if !definition.index.is_collection(definition.file) {
+                continue;
+            }
+            for alias in &definition.shape.aliases {
+                if let Some(&old) = old_by_name.get(&Some(&**alias)) {
+                    self.add_unless_successor(OldNew { old, new });
+                }
+            }
+        }
     }
 
     /// Pairs the units that have the same path and the same key.
@@ -160,10 +182,15 @@ impl<'a> AvroPairing<'a> {
     }
 
     /// Returns the units that are the only ones left at the top level of both versions of a file.
+    ///
+    /// Types come and go in a collection, so there this is no sign of a rename.
     fn sole_pairs_in_files(&mut self) -> Vec<UnitPair<'a>> {
         let mut pairs = Vec::new();
         for group in self.groups(|unit| Some(top_level(unit)?.path)) {
-            if let (&[old], &[new]) = (&group.old[..], &group.new[..]) {
+            if let (&[old], &[new]) = (&group.old[..], &group.new[..])
+                && !old.is_one_of_many()
+                && !new.is_one_of_many()
+            {
                 pairs.push(OldNew { old, new });
             }
         }

@@ -22,11 +22,11 @@ pub enum AvroContents {
         /// Its full name, if it has one.
         name: Option<String>,
     },
-    /// The version is a directory.
+    /// The version is a directory, or an IDL file or protocol with its imports.
     Files(AvroScope),
 }
 
-/// The `.avsc` files of a directory, among those around it. All paths are those of the index.
+/// The Avro files of a directory, among those around it. All paths are those of the index.
 pub struct AvroScope {
     /// All files from which types can be used.
     pub index: Rc<AvroIndex>,
@@ -34,6 +34,9 @@ pub struct AvroScope {
     pub paired: PathBuf,
     /// The directory or file in `paired` that the user asks about, if any.
     pub checked: Option<PathBuf>,
+    /// The IDL file or protocol that the version is, unless it is a directory. The files that it
+    /// imports are part of it, wherever they are.
+    pub collection: Option<PathBuf>,
 }
 
 /// One version of a named type, or of a schema without a name.
@@ -44,7 +47,7 @@ pub struct AvroUnit<'a> {
     pub version: usize,
     /// Its full name. A file has none if it has errors, or is more than a list of named types.
     pub name: Option<&'a str>,
-    /// Its file, from the paired directory. Empty if the version is one schema.
+    /// Its file, from the paired directory. Empty if the version is that file.
     pub path: &'a Path,
     /// Where it is defined. `None` if the version is one schema.
     pub definition: Option<AvroDefinition<'a>>,
@@ -73,7 +76,15 @@ impl<'a> AvroUnit<'a> {
     pub fn element(&self) -> String {
         match self.name {
             Some(name) => name.to_owned(),
-            None => with_slashes(self.path),
+            None => self.file_name(),
+        }
+    }
+
+    /// Returns what findings call its file.
+    pub fn file_name(&self) -> String {
+        match self.definition {
+            Some(definition) if self.path.as_os_str().is_empty() => with_slashes(definition.file),
+            _ => with_slashes(self.path),
         }
     }
 
@@ -86,6 +97,15 @@ impl<'a> AvroUnit<'a> {
         self.name.map(simple_name)
     }
 
+    /// Whether it is only one of the types in a collection, and not what that file stands for.
+    pub(super) fn is_one_of_many(&self) -> bool {
+        let (Some(name), Some(AvroDefinition { index, file, .. })) = (self.name, self.definition)
+        else {
+            return false;
+        };
+        index.is_collection(file) && !index.files[file].stands_for(name)
+    }
+
     /// Whether it is all that its file has at the top level.
     pub(super) fn fills_file(&self) -> bool {
         let Some(AvroDefinition { index, file, .. }) = self.definition else {
@@ -96,15 +116,33 @@ impl<'a> AvroUnit<'a> {
 }
 
 /// A file whose types are paired.
-struct PairedFile<'a> {
-    index: &'a Rc<AvroIndex>,
+pub struct PairedFile<'a> {
+    pub index: &'a Rc<AvroIndex>,
     /// Its path in the index.
-    file: &'a Path,
-    /// Its path from the paired directory.
-    path: &'a Path,
-    outline: &'a AvroOutline,
-    is_checked: bool,
+    pub file: &'a Path,
+    /// Its path from the paired directory. Empty if the version is this file.
+    pub(super) path: &'a Path,
+    pub outline: &'a AvroOutline,
+    pub(super) is_checked: bool,
     is_named_by_user: bool,
+}
+
+impl PairedFile<'_> {
+    /// Whether it is more than a list of types.
+    fn is_one_schema(&self) -> bool {
+        let is_named_schema = self.is_named_by_user && !self.outline.form.is_collection();
+        is_named_schema || !self.outline.is_named
+    }
+}
+
+impl AvroContents {
+    /// Returns the files whose types are paired.
+    pub(super) fn paired_files(&self, inputs: &Inputs) -> Vec<PairedFile<'_>> {
+        match self {
+            Self::Files(scope) => scope.paired_files(inputs),
+            Self::Nothing | Self::Schema { .. } => Vec::new(),
+        }
+    }
 }
 
 impl AvroScope {
@@ -112,17 +150,14 @@ impl AvroScope {
     fn paired_files(&self, inputs: &Inputs) -> Vec<PairedFile<'_>> {
         let mut files = Vec::new();
         for (file, outline) in &self.index.files {
-            let Ok(path) = file.strip_prefix(&self.paired) else {
+            let Some(path) = self.paired_path(file) else {
                 continue;
             };
-            if self.is_link_to_checked_file(file) {
-                continue;
-            }
             let checked = self.checked.as_ref();
             let from_checked = checked.and_then(|checked| file.strip_prefix(checked).ok());
 
             let is_excluded = |path: &Path| inputs.excludes_path(&with_slashes(path));
-            let is_named_by_user = checked == Some(file);
+            let is_named_by_user = checked == Some(file) || self.collection.as_ref() == Some(file);
             if !is_named_by_user && (is_excluded(path) || from_checked.is_some_and(is_excluded)) {
                 continue;
             }
@@ -136,6 +171,17 @@ impl AvroScope {
             });
         }
         files
+    }
+
+    /// Returns the path by which a file is paired, or `None` if it is not part of the version.
+    fn paired_path<'f>(&self, file: &'f Path) -> Option<&'f Path> {
+        match &self.collection {
+            // The versions of a file can have any names, such as `v1.avdl` and `v2.avdl`.
+            Some(collection) if collection == file => Some(Path::new("")),
+            Some(_) => Some(file),
+            None if self.index.is_outside(file) || self.is_link_to_checked_file(file) => None,
+            None => file.strip_prefix(&self.paired).ok(),
+        }
     }
 
     /// Whether a file is only another name of one that is compared anyway.
@@ -152,14 +198,11 @@ impl AvroScope {
 pub fn list<'a>(versions: &'a [AvroContents], inputs: &Inputs) -> Vec<AvroUnit<'a>> {
     let mut files_by_version = Vec::new();
     for contents in versions {
-        files_by_version.push(match contents {
-            AvroContents::Files(scope) => scope.paired_files(inputs),
-            AvroContents::Nothing | AvroContents::Schema { .. } => Vec::new(),
-        });
+        files_by_version.push(contents.paired_files(inputs));
     }
     let all_files = files_by_version.iter().flatten();
     let whole_paths: HashSet<&Path> = all_files
-        .filter(|file| file.is_named_by_user || !file.outline.is_named)
+        .filter(|file| file.is_one_schema())
         .map(|file| file.path)
         .collect();
 
@@ -196,7 +239,8 @@ fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> 
 }
 
 /// Adds the units of a file. `whole_paths` are the files whose union is a schema, and not just a
-/// list of types: the user has named them, or they have a member such as `null` in some version.
+/// list of types: the user has named them, or they have errors or a member such as `null` in some
+/// version.
 fn add_file<'a>(
     units: &mut Vec<AvroUnit<'a>>,
     version: usize,
@@ -221,11 +265,16 @@ fn add_file<'a>(
         is_checked: file.is_checked,
     };
 
-    let is_union = outline.names.defined.len() > 1;
-    let mut top_level: HashSet<&String> = HashSet::default();
-    if !outline.is_named || (is_union && whole_paths.contains(file.path)) {
+    let is_collection = outline.form.is_collection();
+    let is_list = is_collection || outline.names.defined.len() > 1;
+    let is_whole = !outline.is_named || (is_list && whole_paths.contains(file.path));
+    if is_whole {
         units.push(unit(units.len(), None, &outline.whole));
-    } else {
+    }
+
+    // With `schema array<Order>;`, the types stand beside the schema, and not inside of it.
+    let mut top_level: HashSet<&String> = HashSet::default();
+    if !is_whole || (is_collection && !outline.is_named) {
         top_level.extend(&outline.names.defined);
     }
 

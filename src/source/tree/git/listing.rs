@@ -141,7 +141,7 @@ impl Repository {
         Ok(left_out.map(|file| file.path.to_owned()).collect())
     }
 
-    /// Returns the `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones
+    /// Returns the Protobuf and Avro files in the work tree: those that git tracks, and new ones
     /// that it does not ignore.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
         cached(&self.sources, WORK_TREE_ID, || {
@@ -250,7 +250,7 @@ impl Snapshot {
         }
     }
 
-    /// Returns all `.proto` and `.avsc` files of this snapshot.
+    /// Returns all Protobuf and Avro files of this snapshot.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
         let id = self.tree_id().unwrap_or(INDEX_ID);
         cached(&self.repository.sources, id, || {

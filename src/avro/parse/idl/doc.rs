@@ -1,0 +1,56 @@
+//! Turns a doc comment into the `doc` that Avro's compiler would write, so that a team can switch
+//! to the generated schemas without a finding.
+
+use itertools::Itertools;
+
+/// The characters that indent a line.
+const BLANKS: [char; 2] = [' ', '\t'];
+
+/// Removes the margin from what stands between `/**` and `*/`.
+pub(super) fn without_margin(comment: &str) -> String {
+    let text = comment.trim();
+    without_stars(text, "**")
+        .or_else(|| without_stars(text, "*"))
+        .unwrap_or_else(|| without_indentation(text))
+}
+
+/// Removes the `stars` and one blank from the start of each line. `None` unless all have them.
+fn without_stars(text: &str, stars: &str) -> Option<String> {
+    let mut lines = Vec::new();
+    for line in text.split('\n') {
+        let rest = line.trim_start_matches(BLANKS).strip_prefix(stars)?;
+        lines.push(rest.strip_prefix(BLANKS).unwrap_or(rest));
+    }
+    Some(lines.join("\n"))
+}
+
+/// Removes the indentation that all lines after the first one share.
+fn without_indentation(text: &str) -> String {
+    let indentation = |line: &str| line.len() - line.trim_start_matches(BLANKS).len();
+    let later_lines = text.split('\n').skip(1);
+    let shared = later_lines.map(indentation).min().unwrap_or_default();
+
+    text.split('\n')
+        .map(|line| &line[shared.min(indentation(line))..])
+        .join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn margins() {
+        let cases = [
+            (" a ", "a"),
+            ("\n * a\n *   b\n *\n *c\n ", "a\n  b\n\nc"),
+            ("\n ** a\n ** b\n ", "a\nb"),
+            (" a\n    b\n      c ", "a\nb\n  c"),
+            (" a\n * b\n ", "a\n* b"),
+            ("\n * a\n\n * b\n ", "* a\n\n * b"),
+        ];
+        for (comment, doc) in cases {
+            assert_eq!(without_margin(comment), doc, "{comment}");
+        }
+    }
+}

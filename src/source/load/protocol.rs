@@ -1,0 +1,124 @@
+//! Reports what changed in a collection besides its types.
+//!
+//! The messages of a protocol are remote procedures, which no rule judges. Their edits must not
+//! pass unseen, so they are undecided until somebody accepts them.
+
+use std::collections::BTreeSet;
+
+use crate::avro::{AvroFile, AvroHeader, AvroMessage};
+use crate::model::{Description, OldNew, Result, StatedClaim};
+use crate::protobuf::rules::{added, edited, not_compared};
+use crate::source::plan::avro::{CollectionPair, PairedFile};
+use crate::source::system::with_slashes;
+
+/// A claim, and the byte offset that it points at in the file of each version that has its element.
+struct HeaderClaim {
+    claim: StatedClaim,
+    offsets: OldNew<Option<usize>>,
+}
+
+/// Returns the claims about the headers of a pair. There are none if a version has errors, because
+/// these are reported instead.
+pub(super) fn claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
+    let files = pair.as_ref().map(Option::as_ref);
+    let has_errors = |file: &PairedFile<'_>| file.outline.header.is_none();
+    let Some(latest) = files.new.or(files.old) else {
+        return Ok(Vec::new());
+    };
+    if files.old.is_some_and(has_errors) || files.new.is_some_and(has_errors) {
+        return Ok(Vec::new());
+    }
+
+    let headers = files.map(|file| file?.outline.header.as_deref());
+    let mut found = message_claims(headers);
+    if let Some(headers) = headers.both() {
+        found.extend(header_claim(headers, &with_slashes(latest.file)));
+    }
+    if found.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let texts = OldNew {
+        old: files.old.map(open).transpose()?,
+        new: files.new.map(open).transpose()?,
+    };
+    let mut claims = Vec::new();
+    for HeaderClaim { claim, offsets } in found {
+        let positions = texts.as_ref().zip(offsets);
+        let locations = positions.map(|(text, offset)| Some(text.as_ref()?.locate_token(offset?)));
+        claims.push(claim.located(locations.new.or(locations.old)));
+    }
+    Ok(claims)
+}
+
+fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
+    file.index.open(file.file)
+}
+
+/// Claims an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
+fn header_claim(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderClaim> {
+    let OldNew { old, new } = headers;
+    if old.protocol == new.protocol && old.attributes == new.attributes {
+        return None;
+    }
+
+    let (element, message) = match (&old.protocol, &new.protocol) {
+        (Some(old), Some(new)) if old != new => {
+            (&**new, format!("protocol `{old}` is now called `{new}`"))
+        }
+        (Some(_), Some(new)) => (
+            &**new,
+            format!("the documentation or the annotations of protocol `{new}` changed"),
+        ),
+        _ => (
+            file,
+            format!("the `schema` or `protocol` of `{file}` changed"),
+        ),
+    };
+    Some(HeaderClaim {
+        claim: StatedClaim::stated(&edited::RULE, element, Description::new(message, "")),
+        offsets: headers.map(|header| Some(header.offset)),
+    })
+}
+
+fn message_claims(headers: OldNew<Option<&AvroHeader>>) -> Vec<HeaderClaim> {
+    let protocols = headers.map(|header| header?.protocol.as_deref());
+    let Some(protocol) = protocols.new.or(protocols.old) else {
+        return Vec::new();
+    };
+    let existing = headers.old.into_iter().chain(headers.new);
+    let names: BTreeSet<&String> = existing.flat_map(|header| header.messages.keys()).collect();
+
+    let mut claims = Vec::new();
+    for name in names {
+        let messages = headers.map(|header| header?.messages.get(name));
+        if let Some(claim) = message_claim(&format!("{protocol}.{name}"), messages) {
+            let offsets = messages.map(|message| Some(message?.offset));
+            claims.push(HeaderClaim { claim, offsets });
+        }
+    }
+    claims
+}
+
+fn message_claim(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<StatedClaim> {
+    let what_happened = match (messages.old, messages.new) {
+        (None, _) => {
+            let description = added::describe("message", name);
+            return Some(StatedClaim::stated(&added::RULE, name, description));
+        }
+        (Some(_), None) => "was removed",
+        (Some(old), Some(new)) if old.signature != new.signature => "changed",
+        (Some(old), Some(new)) if old.docs != new.docs => {
+            let message = format!("the documentation of message `{name}` changed");
+            let description = Description::new(message, "");
+            return Some(StatedClaim::stated(&edited::RULE, name, description));
+        }
+        (Some(_), Some(_)) => return None,
+    };
+
+    let message =
+        format!("message `{name}` {what_happened}, but the messages of protocols are not compared");
+    let help = "make sure that its clients and servers still agree, and accept the change";
+    let signatures = messages.map(|message| message.map_or("", |message| &message.signature));
+    Some(not_compared::change(name, message, help).with_content(signatures.map(str::to_owned)))
+}
