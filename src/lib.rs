@@ -31,6 +31,7 @@ mod model;
 mod protobuf;
 mod avro;
 mod pulsar;
+mod confluent;
 mod source;
 mod rules;
 mod check;

@@ -1,18 +1,13 @@
 //! Compares two versions of a schema, by taking the steps of the other modules in order.
 
-use std::thread;
-
 use super::budget::AvroBudget;
 use super::claim::{self, AvroClaimer, AvroSite};
 use super::diff::AvroDiff;
 use super::matching::AvroMatching;
 use super::resolve::{AvroEncoding, AvroReading};
 use super::schema::AvroSchema;
+use super::stack::on_large_stack;
 use crate::model::{Claim, Direction, OldNew};
-
-/// The size of the stack for a comparison, which is enough for the deepest resolution. Only the
-/// part that is used takes up memory.
-const STACK_BYTES: usize = 64 * 1024 * 1024;
 
 /// What a comparison is asked.
 #[derive(Clone, Copy, Debug)]
@@ -31,16 +26,7 @@ pub struct AvroRequest<'a> {
 /// 3. Those that are the same whichever version reads.
 /// 4. `COMPARISON_LIMIT_EXCEEDED`, for each step that reached a limit.
 pub fn compare(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<Claim<AvroSite>> {
-    // Types can refer to each other in long chains, which the usual stack is too small for.
-    let claims = thread::scope(|scope| {
-        let worker = thread::Builder::new()
-            .stack_size(STACK_BYTES)
-            .spawn_scoped(scope, || find_claims(schemas, request))
-            .ok()?;
-        worker.join().ok()
-    });
-
-    // There is no result if the thread could not be started, or panicked.
+    let claims = on_large_stack(|| find_claims(schemas, request));
     claims.unwrap_or_else(|| vec![claim::limit_exceeded(schemas.new, None)])
 }
 

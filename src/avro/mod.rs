@@ -9,6 +9,8 @@
 //! 4. `claim` gives those problems to their [`rules`], with the changes that cause them, and then
 //!    reports the other changes.
 //!
+//! `compatibility` and `validity` are two more checks of Avro's, which Confluent's registry uses.
+//!
 //! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
 //! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
 
@@ -18,18 +20,22 @@ mod schema;
 mod equality;
 mod defaults;
 mod write;
+mod validity;
 mod parse;
 mod document;
 mod budget;
+mod stack;
 mod matching;
 mod diff;
 mod resolve;
+mod compatibility;
 pub mod rules;
 mod claim;
 mod compare;
 
-pub use claim::AvroSite;
+pub use claim::{AvroSite, limit_exceeded};
 pub use compare::{AvroRequest, compare};
+pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities};
 pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
 pub use parse::{
@@ -38,3 +44,4 @@ pub use parse::{
 };
 pub use resolve::AvroEncoding;
 pub use schema::AvroSchema;
+pub use validity::{InvalidPart, InvalidPartKind};

@@ -10,7 +10,7 @@ use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use super::error::ParseError;
 use super::json::{JsonMember, JsonNode};
-use crate::model::OldNew;
+use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 
 /// A parsed schema. It remembers the position of each declaration in its text.
@@ -94,6 +94,13 @@ impl<'a> OldNew<&'a AvroSchema> {
             return "top-level union".to_owned();
         }
         self.new.describe(self.new.root)
+    }
+}
+
+impl<'a> WriterReader<&'a AvroSchema> {
+    /// Looks up a type in each of the schemas.
+    pub(super) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
+        self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 }
 

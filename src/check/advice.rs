@@ -85,13 +85,19 @@ impl<'a> Advice<'a> {
         };
 
         // A conservative rule may object even where no value is affected.
-        let still_fails = claims.iter().any(|claim| {
-            claim.counts_for(safe) && timeline.level_for(claim, &[safe]) == Level::Error
-        });
-        if still_fails {
+        let errors: Vec<_> = claims
+            .iter()
+            .filter(|claim| claim.counts_for(safe))
+            .filter(|claim| timeline.level_for(claim, &[safe]) == Level::Error)
+            .collect();
+        // The registry would refuse the schema whatever is accepted here.
+        if errors.iter().any(|claim| claim.refusal.is_some()) {
+            return None;
+        }
+        if !errors.is_empty() {
             return match timeline.profile {
                 Profile::Standard => Some(format!("use `--profile wire --strategy {strategy}`")),
-                // The broker would reject the schema whatever is accepted here.
+                // So would the broker.
                 Profile::Pulsar => None,
                 _ => Some("accept the change".to_owned()),
             };
@@ -116,10 +122,10 @@ fn safe_direction(claims: &[&AnyClaim]) -> Option<Direction> {
     Some(broken.opposite())
 }
 
-/// Returns the claims that are not known to be harmless.
+/// Returns the claims that are not known to be harmless. A refusal says nothing about values.
 fn harmful<'c>(claims: &[&'c AnyClaim]) -> impl Iterator<Item = &'c AnyClaim> {
     claims
         .iter()
         .copied()
-        .filter(|claim| claim.impact != Some(Impact::None))
+        .filter(|claim| claim.impact != Some(Impact::None) && claim.refusal.is_none())
 }

@@ -83,14 +83,16 @@ pub struct JudgedClaim<'a> {
 
 impl JudgedClaim<'_> {
     /// Returns a key that sorts the claims that matter most to the front.
-    fn priority(&self) -> (Reverse<Level>, Levels) {
+    fn priority(&self) -> (Reverse<Level>, bool, Levels) {
         // The broker stops at a break or at what it cannot compare, whichever it meets first. So
         // those two keep their order.
         let rank = match self.claim.levels {
             Levels::Undecided => Levels::Break,
             levels => levels,
         };
-        (Reverse(self.level), rank)
+        // Our own rules say more about an edit than that a registry refuses it.
+        let is_refusal = self.claim.refusal.is_some();
+        (Reverse(self.level), is_refusal, rank)
     }
 }
 
@@ -198,6 +200,17 @@ impl<'a> ClaimGroup<'a> {
             .filter(|judged| rule.is_none_or(|rule| judged.claim.rule == rule))
             .min_by_key(|judged| Reverse(judged.pair.existing))
             .unwrap_or(self.shown[0].judged)
+    }
+
+    /// Returns a registry's names for what it refuses, each once.
+    pub fn registry_reasons(&self) -> Vec<String> {
+        let refusals = self
+            .claims()
+            .filter_map(|judged| judged.claim.refusal.as_ref());
+        refusals
+            .filter_map(|refusal| refusal.name.clone())
+            .unique()
+            .collect()
     }
 
     /// Returns the changes of all claims against the version of the main claim, starting with its

@@ -5,6 +5,7 @@
 //! | load | [`source`](crate::source), `timeline` | reads the versions, and finds their roots |
 //! | select | `select`, `audit` | decides which versions are compared |
 //! | compare | `compare`, `pair` | collects the claims about two versions, without prose |
+//! | ask | `registry` | adds what a registry with Confluent's interface refuses |
 //! | judge | `judge` | gives each claim a level |
 //! | merge | `merge` | groups the claims about one concern; the highest level counts |
 //! | describe | `describe`, `advice` | makes a finding of each group |
@@ -19,6 +20,7 @@ mod select;
 mod language;
 mod pair;
 mod compare;
+mod registry;
 mod merge;
 mod advice;
 mod describe;

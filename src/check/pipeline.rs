@@ -15,7 +15,7 @@ use super::compare::compare;
 use super::describe::Describer;
 use super::gaps::{Gaps, skippable_files};
 use super::merge::{ClaimGroup, merge};
-use super::pair::Pair;
+use super::registry::{self, AuditedRegistry};
 use super::remark;
 use super::select::Question;
 use super::subject::Subject;
@@ -129,7 +129,9 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     }
 
     let mut pairs = compare(timeline, &question, plan.steps);
-    pairs.extend(unexplained_refusal(timeline, &pairs));
+    let (registry, refusals) = registry::ask(timeline, &question, &pairs);
+    gaps.notices.extend(registry.notice());
+    pairs.extend(refusals);
     pairs.extend(gaps.add_comparisons(&question, &pairs));
 
     let groups = merge(timeline, &pairs);
@@ -145,7 +147,7 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
         Verdict::Compatible if matches!(answer, BrokerAnswer::RefusesConsumers(_)) => {
             Some(Remark::ConsumerRefused)
         }
-        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings),
+        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings, &registry),
         _ => None,
     };
     let comparisons = pairs
@@ -156,6 +158,7 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: remark::broker_line(timeline, &pairs),
         refused_consumer: answer.into_refused_consumer(),
+        registry_accepts: registry.accepts(&gaps.errors),
         reused_version: reused.and_then(|version| version.number),
         remark,
         ..outcome(timeline, gaps, comparisons, findings)
@@ -168,9 +171,11 @@ fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
     let mut gaps = gaps_of_audit(timeline, &audit);
 
     let mut describer = Describer::new(timeline);
+    let mut registry = AuditedRegistry::default();
     let mut findings = Vec::new();
     for (proposed, mut pairs) in audit.rounds.into_iter().enumerate() {
         let question = Question::new(timeline, proposed);
+        pairs.extend(registry.new_refusals(timeline, &question, &pairs));
         pairs.extend(gaps.add_comparisons(&question, &pairs));
 
         let groups = merge(timeline, &pairs);
@@ -191,6 +196,7 @@ fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
     };
     Outcome {
         remark: remark::for_registry(timeline),
+        registry_accepts: registry.answer.accepts(&gaps.errors),
         positions: positions(timeline.history),
         matrix,
         admission,
@@ -230,19 +236,6 @@ fn gaps_of_audit<'a>(timeline: &'a Timeline<'a>, audit: &Audit) -> Gaps<'a> {
         gaps.notices.push(notice.to_owned());
     }
     gaps
-}
-
-/// Returns the refusal of a live registry, unless one of our own errors explains it.
-fn unexplained_refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
-    let refusal = timeline.history.refusal.as_ref()?;
-    for pair in pairs {
-        for claim in &pair.claims {
-            if !claim.is_undecided && pair.level(timeline, claim) == Level::Error {
-                return None;
-            }
-        }
-    }
-    Some(Pair::stated(None, timeline.last(), refusal.clone()))
 }
 
 /// Returns the first [`MAX_FINDINGS`] groups, and notes in `gaps` if there are more.
@@ -296,6 +289,7 @@ fn outcome(
         unseen: history.unseen.clone(),
         broker_line: None,
         refused_consumer: None,
+        registry_accepts: None,
         reused_version: None,
         remark: None,
         positions: HashMap::default(),

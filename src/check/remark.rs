@@ -5,15 +5,21 @@
 
 use super::compare;
 use super::pair::Pair;
+use super::registry::RegistryAnswer;
 use super::timeline::Timeline;
 use crate::model::{Finding, Level, Operation, Remark, Strategy};
 
 /// Returns the remark for a check whose verdict is compatible.
-pub fn for_check(timeline: &Timeline<'_>, pairs: &[Pair], findings: &[Finding]) -> Option<Remark> {
+pub fn for_check(
+    timeline: &Timeline<'_>,
+    pairs: &[Pair],
+    findings: &[Finding],
+    registry: &RegistryAnswer,
+) -> Option<Remark> {
     if broker_line(timeline, pairs).is_some() {
         return Some(Remark::BrokerRejects);
     }
-    if timeline.history.refusal.is_some() {
+    if *registry == RegistryAnswer::Refuses {
         return Some(Remark::RegistryRejects);
     }
 

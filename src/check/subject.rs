@@ -16,10 +16,11 @@ pub struct Subject {
     /// and services are.
     pub roots: Vec<String>,
     /// Which readers must understand which writers. By default, it is the strategy of a live
-    /// registry, or else [`Strategy::Full`].
+    /// registry, or else [that of the profile](Profile::default_strategy).
     pub strategy: Option<Strategy>,
     /// Sets the levels of all rules. By default, it is [`Profile::Pulsar`] if the question is about
-    /// a topic, and otherwise [`Profile::Standard`].
+    /// a topic, [`Profile::Confluent`] for a subject in a live registry, and otherwise
+    /// [`Profile::Standard`].
     pub profile: Option<Profile>,
     /// Changes the levels of single rules. The last entry for a rule counts. Undecided findings are
     /// errors whatever this says.

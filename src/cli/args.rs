@@ -324,14 +324,16 @@ pub struct InspectArgs {
 /// The options of all commands that compare.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
-    /// What fails: wire, standard, json, api or pulsar.
+    /// What fails: wire, standard, json, api, pulsar or confluent.
     ///
     /// wire: a value is lost, misread or refused, or a call fails. standard: also what a
     /// conservative rule rejects, such as int32 to int64 with BACKWARD. json: also a changed name
     /// or form in JSON. api: also what may change generated code, or the meaning of a number.
-    /// pulsar: exactly what Pulsar's broker rejects.
+    /// pulsar: exactly what Pulsar's broker rejects. confluent: standard, and also what
+    /// Confluent's Schema Registry refuses.
     ///
-    /// The default is standard, but pulsar with --root or with schema data from Pulsar.
+    /// The default is standard, but pulsar with --root or with schema data from Pulsar, and
+    /// confluent with `confluent:SUBJECT`.
     #[arg(long, ignore_case = true, hide_possible_values = true)]
     pub profile: Option<Profile>,
 
@@ -339,10 +341,11 @@ pub struct ComparisonArgs {
     ///
     /// BACKWARD: new readers can read old data. FORWARD: old readers can read new data. FULL: both.
     /// These compare with the latest version only. Add _TRANSITIVE to compare with all earlier
-    /// versions, for example FULL_TRANSITIVE. ALWAYS_COMPATIBLE and ALWAYS_INCOMPATIBLE compare
-    /// nothing. Case-insensitive; `-` and `_` are interchangeable.
+    /// versions, for example FULL_TRANSITIVE. ALWAYS_COMPATIBLE (or NONE) and
+    /// ALWAYS_INCOMPATIBLE compare nothing. Case-insensitive; `-` and `_` are interchangeable.
     ///
-    /// With a live registry, the default is the strategy of the topic or subject.
+    /// With a live registry, the default is the strategy of the topic or subject. Otherwise, it is
+    /// BACKWARD in the profile confluent.
     #[arg(long, value_parser = by_name::<Strategy>)]
     pub strategy: Option<Strategy>,
 

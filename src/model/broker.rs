@@ -109,8 +109,6 @@ pub enum LineForm {
     Avro,
     /// This whole line. It does not depend on a comparison, because none is made.
     Verbatim(String),
-    /// There is no line, because it is another registry that refuses the schema.
-    Unlogged,
 }
 
 /// The work of a comparison, in the units in which the broker limits it (contract, section 5).

@@ -41,6 +41,8 @@ pub struct Claim<S> {
     pub impact: Option<Impact>,
     /// What Pulsar's broker logs, if it is asked and rejects the change. Only `pulsar` sets this.
     pub rejection: Option<Box<BrokerFacts>>,
+    /// Set if the claim is that a registry with Confluent's interface refuses the change.
+    pub refusal: Option<Box<RegistryRefusal>>,
     /// Where the declaration is, and how to describe the claim.
     pub site: S,
 }
@@ -64,8 +66,24 @@ impl<S> Claim<S> {
             is_in_response: false,
             impact: None,
             rejection: None,
+            refusal: None,
             site,
         }
+    }
+
+    /// Marks the claim as a refusal, for which the registry may have a name.
+    #[must_use]
+    pub fn refused_as(mut self, name: Option<&str>) -> Self {
+        let name = name.map(str::to_owned);
+        self.refusal = Some(Box::new(RegistryRefusal { name }));
+        self
+    }
+
+    /// Says that it only counts for a strategy with this direction.
+    #[must_use]
+    pub fn in_direction(mut self, direction: Direction) -> Self {
+        self.direction = Some(direction);
+        self
     }
 
     /// Converts the site, so that claims about different languages fit into one list.
@@ -82,6 +100,7 @@ impl<S> Claim<S> {
             is_in_response: self.is_in_response,
             impact: self.impact,
             rejection: self.rejection,
+            refusal: self.refusal,
             site: convert(self.site),
         }
     }
@@ -102,6 +121,14 @@ impl<S> Claim<S> {
         self.direction
             .is_none_or(|direction| asked.contains(&direction))
     }
+}
+
+/// Why a registry with Confluent's interface refuses a change.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct RegistryRefusal {
+    /// The registry's name for it, such as `MESSAGE_REMOVED`. An invalid schema has none, and some
+    /// registries never give one.
+    pub name: Option<String>,
 }
 
 /// What a claim is about. Several rules may have something to say about it, but users get only one

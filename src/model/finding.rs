@@ -38,6 +38,9 @@ pub struct Finding {
     /// What differs from the newest existing version that it affects, with the most important
     /// change first. There are none if a schema is refused as a whole, or could not be compared.
     pub changes: Vec<Change>,
+    /// If a registry with Confluent's interface refuses the edit, its names for the reasons, such as
+    /// `MESSAGE_REMOVED`.
+    pub registry_reasons: Vec<String>,
     /// What it takes to accept exactly this finding. Empty if it is only information.
     pub(crate) footprint: Footprint,
     /// An edit of the proposed file that helps. There is none in an audit, or for something that is

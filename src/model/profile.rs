@@ -1,5 +1,7 @@
 //! How much changes matter. Each rule has a level, and a profile sets the levels of all rules.
 
+use super::strategy::Strategy;
+
 /// How much a finding matters, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, clap::ValueEnum)]
 pub enum Level {
@@ -27,4 +29,16 @@ pub enum Profile {
     Api,
     /// Exactly what Pulsar's broker rejects.
     Pulsar,
+    /// Like standard, and also whatever Confluent's Schema Registry refuses.
+    Confluent,
+}
+
+impl Profile {
+    /// Returns the strategy that applies if neither the user nor a live registry names one.
+    pub fn default_strategy(self) -> Strategy {
+        match self {
+            Self::Confluent => Strategy::Backward,
+            _ => Strategy::Full,
+        }
+    }
 }

@@ -144,6 +144,10 @@ pub struct Outcome {
     /// In a check, why the broker refuses a consumer with a schema that it accepts from a producer.
     /// This does not affect the verdict.
     pub refused_consumer: Option<Rejection>,
+    /// Whether the registry takes the schema or, in an audit, all versions. Levels and accepted
+    /// breaks do not change it. `None` if the profile has no registry and none was asked, or if
+    /// errors kept it from being found out.
+    pub registry_accepts: Option<bool>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// What can be said besides the verdict, if that is compatible.

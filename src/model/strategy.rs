@@ -1,7 +1,7 @@
 //! Which versions must be able to read each other's data (contract, sections 1 and 9).
 
 /// Which readers must understand which writers. The names are those of schema registries.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 #[value(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Strategy {
     /// The proposed schema reads data of the latest version.
@@ -13,11 +13,11 @@ pub enum Strategy {
     /// All versions read data of the proposed schema.
     ForwardTransitive,
     /// Both directions with the latest version.
-    #[default]
     Full,
     /// Both directions with all versions.
     FullTransitive,
     /// Every change is accepted.
+    #[value(alias = "NONE")]
     AlwaysCompatible,
     /// Every change is rejected.
     AlwaysIncompatible,

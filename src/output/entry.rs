@@ -10,6 +10,7 @@ use crate::model::{
     Direction, Finding, InputError, Level, Location, Origin, Outcome, Report, Status, UsedBy,
 };
 use crate::source::RepoPaths;
+use crate::wording;
 
 /// How many of the older versions that a finding affects are named.
 const MAX_NAMED_VERSIONS: usize = 3;
@@ -205,7 +206,7 @@ impl<'a> Entry<'a> {
     /// Returns the message, followed by those of these details that the finding has:
     ///
     /// ```text
-    /// MESSAGE: DIFFERENCE (in the key) (REASON FOR ACCEPTING IT)
+    /// MESSAGE: DIFFERENCE (in the key) (refused as NAME) (REASON FOR ACCEPTING IT)
     /// ```
     pub(super) fn sentence(&self) -> String {
         let mut sentence = self.message.to_owned();
@@ -218,6 +219,9 @@ impl<'a> Entry<'a> {
         }
         if let Some(component) = finding.component {
             sentence = format!("{sentence} (in the {component})");
+        }
+        if let Some(refusal) = refusal(finding) {
+            sentence = format!("{sentence} ({refusal})");
         }
         if let Some(reason) = finding.accepted() {
             sentence = format!("{sentence} ({reason})");
@@ -470,6 +474,9 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
         details.push(Detail::new("accepted", reason.to_string()));
     }
     details.extend(impact::describe(finding, outcome.profile));
+    if let Some(refusal) = refusal(finding) {
+        details.push(Detail::new("registry", refusal));
+    }
 
     if let Some(versions) = list_older_versions(finding) {
         details.push(Detail::new("also affects", versions));
@@ -489,6 +496,17 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
         details.push(Detail::new("component", component.to_string()));
     }
     details
+}
+
+/// Returns a registry's names for a finding: `refused as MESSAGE_REMOVED`.
+fn refusal(finding: &Finding) -> Option<String> {
+    if finding.registry_reasons.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "refused as {}",
+        wording::join_with_and(&finding.registry_reasons)
+    ))
 }
 
 /// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,

@@ -110,7 +110,9 @@ fn describe_level(levels: Levels, profile: Profile) -> String {
         (Levels::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
         }
-        (Levels::Json, Profile::Wire | Profile::Standard) => ", but an error behind an HTTP route",
+        (Levels::Json, Profile::Wire | Profile::Standard | Profile::Confluent) => {
+            ", but an error behind an HTTP route"
+        }
         (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
         _ => "",
     };

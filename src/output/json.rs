@@ -60,6 +60,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         checker: broker.checker.to_string(),
 
         verdict: outcome.verdict().name(),
+        registry_accepts: outcome.registry_accepts,
         reused_version: outcome.reused_version,
         refused_consumer: outcome.refused_consumer.as_ref().map(|rejection| &rejection.broker_line),
         compared_with: &outcome.compared_with,
@@ -119,6 +120,7 @@ fn finding(finding: &Finding) -> impl Serialize {
         undecided: finding.status == Status::Undecided,
         element: &finding.element,
         changes: array(&finding.changes, change),
+        registry_reasons: &finding.registry_reasons,
         message: &finding.description.message,
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),

@@ -42,7 +42,7 @@ pub use claim::{
     Reading, Renames,
 };
 pub use comparison::Compared;
-pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress};
+pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress, oneof_membership, type_texts};
 #[cfg(test)]
 pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
 pub use exclusions::Exclusions;

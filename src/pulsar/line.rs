@@ -42,7 +42,6 @@ pub fn for_claim<S>(claim: &Claim<S>, context: LineContext) -> Option<String> {
             context.strategy?
         )),
         LineForm::Verbatim(line) => Some(line.clone()),
-        LineForm::Unlogged => None,
     }
 }
 

@@ -31,7 +31,7 @@ pub struct Settings {
     /// What fails the check. By default `standard`, and `pulsar` for topics.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
-    /// Which readers must understand which writers. By default `FULL`, or the strategy of a live registry.
+    /// Which readers must understand which writers. By default the strategy of a live registry, `BACKWARD` in the profile `confluent`, and otherwise `FULL`.
     #[serde(deserialize_with = "enum_value")]
     pub strategy: Option<Strategy>,
     /// The levels of single rules.
@@ -168,7 +168,8 @@ pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
         let Some(spelling) = value.to_possible_value() else {
             continue;
         };
-        if wording::is_same_name(spelling.get_name(), name) {
+        let mut names = spelling.get_name_and_aliases();
+        if names.any(|known| wording::is_same_name(known, name)) {
             return Ok(value.clone());
         }
         if !spelling.is_hide_set() {

@@ -50,7 +50,7 @@ impl Problem {
 }
 
 /// Returns the claim that a schema was not compared completely, in one direction or at all.
-pub(super) fn limit_exceeded(schema: &AvroSchema, direction: Option<Direction>) -> Claim<AvroSite> {
+pub fn limit_exceeded(schema: &AvroSchema, direction: Option<Direction>) -> Claim<AvroSite> {
     let element = shorten(schema.describe(schema.root));
     let mut claim = AvroCause::LimitExceeded.claim(element, Vec::new(), OldNew::default());
     claim.direction = direction;

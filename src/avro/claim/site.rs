@@ -13,12 +13,32 @@ use crate::protobuf::rules::{
 pub struct AvroSite {
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
-    cause: AvroCause,
+    words: AvroWords,
+}
+
+/// Where the words for a claim come from.
+#[derive(Clone, Debug)]
+enum AvroWords {
+    /// The rule for this cause has them.
+    OfRule(AvroCause),
+    /// Whoever made the claim gave them.
+    Given(Box<Description>),
 }
 
 impl AvroSite {
+    /// Makes the site of a claim that is already put into words.
+    pub fn described(offsets: OldNew<Option<usize>>, description: Description) -> Self {
+        let words = AvroWords::Given(Box::new(description));
+        Self { offsets, words }
+    }
+
     /// Puts the claim that has this site into words.
     pub fn describe<S>(&self, claim: &Claim<S>) -> Description {
+        let cause = match &self.words {
+            AvroWords::OfRule(cause) => cause,
+            AvroWords::Given(description) => return (**description).clone(),
+        };
+
         let element = &claim.element;
         let describe_change = |describe: fn(&str, &Change) -> Description| {
             let first = claim.changes.first();
@@ -27,7 +47,7 @@ impl AvroSite {
                 .unwrap_or_default()
         };
 
-        match &self.cause {
+        match cause {
             AvroCause::Reading(problem) => (rule_for(problem.kind).describe)(problem),
             AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
             AvroCause::Displaced { taker } => {
@@ -57,8 +77,8 @@ impl AvroSite {
     }
 
     fn problem_kind(&self) -> Option<ProblemKind> {
-        match &self.cause {
-            AvroCause::Reading(problem) => Some(problem.kind),
+        match &self.words {
+            AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem.kind),
             _ => None,
         }
     }
@@ -100,7 +120,7 @@ impl AvroCause {
         let rule = self.rule();
         let site = AvroSite {
             offsets,
-            cause: self,
+            words: AvroWords::OfRule(self),
         };
         Claim::new(rule, element, changes, site)
     }

@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::read::MAX_DEPTH;
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, TypeId};
+use crate::avro::stack::MAX_DEPTH;
 
 /// How often the alias of a type may be added to the table. This limits the time for types that
 /// have many aliases and are used very often.

@@ -14,11 +14,8 @@ use super::resolution::{
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::equality::TypeRelation;
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, TypeId};
+use crate::avro::stack::MAX_DEPTH;
 use crate::model::WriterReader;
-
-/// The limit for nested types, including those that are used by name. Avro itself overflows its
-/// stack at a similar depth.
-pub(super) const MAX_DEPTH: usize = 4_000;
 
 /// Limits the time and memory for unions of thousands of records, where all pairs are compared.
 const MAX_STEPS: usize = 4_000_000;

@@ -34,7 +34,7 @@ impl AvroReading {
     /// Finds everything that a reader does not get as it was written (sections 4 to 6 of the
     /// contract). `direction` says which of the two versions reads.
     ///
-    /// This needs a stack that is large enough for [`read::MAX_DEPTH`].
+    /// This needs a [large stack](crate::avro::stack).
     pub(in crate::avro) fn new(
         versions: OldNew<&AvroSchema>,
         direction: Direction,

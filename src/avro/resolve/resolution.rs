@@ -255,13 +255,3 @@ impl Fault {
         }
     }
 }
-
-impl<'a> WriterReader<&'a AvroSchema> {
-    /// Looks up a type in each of the schemas.
-    pub(super) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
-        WriterReader {
-            writer: &self.writer.types[ids.writer],
-            reader: &self.reader.types[ids.reader],
-        }
-    }
-}

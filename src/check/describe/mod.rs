@@ -127,6 +127,7 @@ impl<'a> Describer<'a> {
             component: main.pair.component,
             description: Description { help, ..words },
             changes: group.changes(),
+            registry_reasons: group.registry_reasons(),
             footprint,
             fix: fix.map(Box::new),
             location,

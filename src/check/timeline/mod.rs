@@ -29,7 +29,7 @@ pub struct Timeline<'a> {
     pub history: &'a History,
     /// The subject's profile, or the default for these inputs.
     pub profile: Profile,
-    /// The subject's strategy, or that of the registry, or the default.
+    /// The subject's strategy, or that of the registry, or that of the profile.
     pub strategy: Strategy,
     /// The root message that the user named.
     pub root: Option<&'a str>,
@@ -87,7 +87,7 @@ impl<'a> Timeline<'a> {
         let is_topic = topic::is_implied(subject, history, root);
         let profile = match (subject.profile, subject.inputs.live()) {
             (Some(profile), _) => profile,
-            (None, Some(Locator::Subject(_))) => Profile::Standard,
+            (None, Some(Locator::Subject(_))) => Profile::Confluent,
             (None, _) if is_topic => Profile::Pulsar,
             (None, _) => Profile::Standard,
         };
@@ -108,11 +108,12 @@ impl<'a> Timeline<'a> {
             inputs.iter().map(TimelineSchema::as_read).collect()
         };
 
+        let strategy = subject.strategy.or(history.strategy);
         let mut timeline = Self {
             subject,
             history,
             profile,
-            strategy: subject.strategy.or(history.strategy).unwrap_or_default(),
+            strategy: strategy.unwrap_or(profile.default_strategy()),
             root,
             schemas,
             packages: PackageHistory::default(),

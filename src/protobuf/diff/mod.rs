@@ -25,7 +25,7 @@ pub use edit::{Edit, Site, SitedChange};
 pub use fields::field_changes;
 pub use memory::{BranchPrecedent, Earlier, FormerMember, Memory, Occasion};
 pub use types::oneof_membership;
-pub use values::{default_texts, enum_default_texts, enum_type};
+pub use values::{default_texts, enum_default_texts, enum_type, type_texts};
 
 use super::matching::{Matching, Member, Members};
 use super::schema::{ElementId, MessageId, Pool, Target};

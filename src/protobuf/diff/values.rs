@@ -12,7 +12,7 @@ const MAX_SEARCHED_VALUES: usize = 1_000;
 
 /// Returns the types of two fields as they are written in their files. If that is the same text,
 /// their kinds and full names tell them apart: `enum shop.Status` and `message shop.Status`.
-pub(super) fn type_texts(
+pub fn type_texts(
     pools: OldNew<&Pool>,
     ids: OldNew<ElementId>,
     fields: OldNew<&Field>,

@@ -2,7 +2,7 @@
 //! it to users.
 
 use super::always_incompatible;
-use crate::model::{BrokerFacts, Description, LineForm, OldNew, Rule, StatedClaim, rule};
+use crate::model::{Description, OldNew, Rule, rule};
 use crate::pulsar::SchemaType;
 use crate::pulsar::key_value::KeyValue;
 
@@ -104,30 +104,6 @@ impl RejectionReason {
             }
         }
     }
-}
-
-/// Reports that a registry with Confluent's interface refuses a schema for a `subject`.
-///
-/// `reasons` is what that registry said, which may be nothing.
-pub fn subject_refusal(subject: &str, reasons: &str) -> StatedClaim {
-    let reasons = if reasons.is_empty() {
-        "it gives no reason; removed fields and messages are common ones"
-    } else {
-        reasons
-    };
-
-    let description = Description::new(
-        format!("the registry would refuse this schema for `{subject}`: {reasons}"),
-        "undo what the registry objects to, change the subject's compatibility level, or use a \
-         new subject",
-    );
-    let mut claim = StatedClaim::stated(&RULE, subject, description);
-    // The profile `pulsar` only fails for what is rejected.
-    claim.rejection = Some(Box::new(BrokerFacts {
-        form: LineForm::Unlogged,
-        ..BrokerFacts::default()
-    }));
-    claim
 }
 
 /// Returns the names of the types of a key and a value, or `nothing` twice if there are none.

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::avro::AvroDocument;
-use crate::model::{ErrorKind, InputError, Origin, Version};
+use crate::confluent;
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::schema::Pool;
 use crate::pulsar::StoredSchema;
@@ -181,6 +182,21 @@ impl Input {
             collection: None,
             ..self.clone()
         }
+    }
+
+    /// Whether a registry with Confluent's interface takes it for the same schema as another one.
+    pub fn is_same_schema(&self, other: &Self) -> bool {
+        let inputs = OldNew {
+            old: self,
+            new: other,
+        };
+        if let Some(files) = inputs.map(Self::files).both() {
+            return confluent::protobuf::are_same(files.map(AsRef::as_ref));
+        }
+        let schemas = inputs.map(|input| input.avro_document()?.schema().ok());
+        schemas
+            .both()
+            .is_some_and(|schemas| confluent::avro::are_same(schemas.map(AsRef::as_ref)))
     }
 
     /// Whether it is one type with all that this reaches, so that nobody has to choose a root.

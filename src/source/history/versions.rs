@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use super::decisions::Decisions;
 use super::input::Input;
+use crate::confluent::LiveVerdict;
 use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Unseen};
 use crate::protobuf::Earlier;
 use crate::source::tree::SnapshotId;
@@ -39,8 +40,9 @@ pub struct History {
     pub changes: Vec<StatedClaim>,
     /// The strategy of a live registry, if it was asked for one.
     pub strategy: Option<Strategy>,
-    /// A live registry's refusal of the proposed schema.
-    pub refusal: Option<StatedClaim>,
+    /// What a live registry with Confluent's interface says about the proposed schema, if it was
+    /// asked.
+    pub verdict: Option<LiveVerdict>,
     /// What git remembers from other commits about the types that have new members.
     pub memory: Vec<Earlier>,
     /// The repository of the latest version from git.
@@ -87,7 +89,7 @@ impl History {
         self.repository = newer.repository.or(self.repository.take());
         self.base = newer.base;
         self.strategy = newer.strategy.or(self.strategy);
-        self.refusal = newer.refusal.or(self.refusal.take());
+        self.verdict = newer.verdict.or(self.verdict.take());
         self.may_be_first |= newer.may_be_first;
     }
 

@@ -50,7 +50,7 @@ pub(super) enum ResponseSchema {
 }
 
 /// Says where the text of an imported file is registered: under which subject and version.
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 pub(super) struct Reference {
     /// The import path.
     pub(super) name: String,

@@ -1,7 +1,8 @@
 //! Asks registries with Confluent's interface for subjects, their versions and their strategies.
 //!
-//! The rules of these registries are not imitated. Instead, the registry itself is asked whether it
-//! would accept a proposed schema.
+//! `question` then asks the registry whether it would take a proposed schema.
+
+mod question;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,17 +11,15 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use foldhash::HashSet;
 use serde::Deserialize;
-use serde_json::json;
 use serde_json::value::RawValue;
 
+use self::question::NoVerdict;
 use super::history;
 use super::history::BuiltInFile;
 use super::response::{Reference, Response, parse_confluent_text};
-use crate::avro::AvroNames;
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
 use crate::protobuf::rules::not_compared;
-use crate::pulsar::rules::registry_rejects;
-use crate::source::history::{Content, History, Input};
+use crate::source::history::{History, Input};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::{ImportResolver, LoadContext};
 use crate::source::request::is_name;
@@ -39,12 +38,6 @@ const PAGE_SIZE: usize = 1_000;
 /// The `error_code` for a subject that does not exist. Any other 404 means that the address is
 /// wrong.
 const SUBJECT_NOT_FOUND: u64 = 40_401;
-
-/// The HTTP status with which a registry answers a request that the credentials do not allow.
-const FORBIDDEN: u16 = 403;
-
-/// The HTTP status with which a registry answers if it cannot parse a schema.
-const UNPARSABLE_SCHEMA: u16 = 422;
 
 /// The registry has its own copy of the files in these directories. A schema can import them
 /// without listing them as references.
@@ -90,14 +83,6 @@ struct ConfigAnswer {
     compatibility_level: Option<String>,
 }
 
-/// The registry's answer to the question whether it accepts a schema.
-#[derive(Deserialize)]
-#[serde(expecting = "an object with a verdict")]
-struct CompatibilityAnswer {
-    is_compatible: bool,
-    messages: Option<Vec<String>>,
-}
-
 /// Some versions of a subject, and all that they reference.
 #[derive(Default)]
 struct FetchedVersions {
@@ -105,18 +90,6 @@ struct FetchedVersions {
     responses: Vec<Response>,
     /// One finding for each schema in another language, which cannot be compared.
     unsupported: Vec<StatedClaim>,
-}
-
-/// What the registry says about a proposed schema.
-enum RegistryVerdict {
-    Accepted,
-    Refused {
-        reasons: String,
-    },
-    /// The registry could not be asked, or did not judge the schema.
-    Unknown {
-        why: &'static str,
-    },
 }
 
 impl ConfluentSubject<'_> {
@@ -132,8 +105,8 @@ impl ConfluentSubject<'_> {
     ) -> Result<History> {
         let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
 
-        let mut numbers = self.fetch_version_numbers().map_err(to_error)?;
-        let Some(&latest_number) = numbers.last() else {
+        let all_numbers = self.fetch_version_numbers().map_err(to_error)?;
+        let Some(&latest_number) = all_numbers.last() else {
             return Ok(self.history_of_unknown_subject());
         };
 
@@ -143,12 +116,14 @@ impl ConfluentSubject<'_> {
         };
         let strategy = chosen_strategy.or(registry_strategy);
         let compares_with_all = strategy.is_some_and(Strategy::is_transitive);
-        if proposed.is_some() && !compares_with_all {
-            numbers = BTreeSet::from([latest_number]);
-        }
+        let numbers = if proposed.is_some() && !compares_with_all {
+            BTreeSet::from([latest_number])
+        } else {
+            all_numbers.clone()
+        };
 
-        let fetched = self.fetch_with_references(&numbers)?;
-        let versions = self.select_versions(&fetched.responses, &numbers);
+        let fetched = self.fetch_with_references(self.name, &numbers)?;
+        let versions = select_versions(&fetched.responses, self.name, &numbers);
         let mut history = self.read_versions(&versions, &fetched.responses, proposed)?;
         history.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
@@ -162,8 +137,13 @@ impl ConfluentSubject<'_> {
             && proposed.content.is_ok()
             && let Some(latest) = versions.last()
         {
-            let verdict = self.ask_for_verdict(proposed, latest).map_err(to_error)?;
-            self.record_verdict(verdict, &mut history);
+            match self.ask(proposed, latest, &all_numbers) {
+                Ok(verdict) => history.verdict = Some(verdict),
+                Err(NoVerdict::Failed(error)) => return Err(error),
+                Err(NoVerdict::NotAsked(why)) => history.notices.push(format!(
+                    "the registry was not asked whether it accepts the schema: {why}"
+                )),
+            }
         }
         Ok(history)
     }
@@ -200,10 +180,6 @@ impl ConfluentSubject<'_> {
             failure.with_help_if_denied("name the subject's strategy with `--strategy`")
         })?;
 
-        // All other levels have the same names as Pulsar's strategies.
-        if level == "NONE" {
-            return Ok(Strategy::AlwaysCompatible);
-        }
         let ignore_case = false;
         Strategy::from_str(&level, ignore_case).map_err(|_| {
             let why = format!("`{level}` is not a strategy");
@@ -222,15 +198,19 @@ impl ConfluentSubject<'_> {
         Ok(of_registry.compatibility_level.unwrap_or_default())
     }
 
-    /// Fetches the versions with these numbers, and then all that they reference, directly or
+    /// Fetches the versions of a subject with these numbers, and then all that they reference, directly or
     /// indirectly. Each is fetched once, so cycles end. References that do not exist are left out.
     ///
     /// Fails if the schemas are too many, or too large together.
-    fn fetch_with_references(&self, numbers: &BTreeSet<u64>) -> Result<FetchedVersions> {
+    fn fetch_with_references(
+        &self,
+        subject: &str,
+        numbers: &BTreeSet<u64>,
+    ) -> Result<FetchedVersions> {
         let mut queue = Vec::new();
         for &number in numbers {
             queue.push(SubjectVersion {
-                subject: self.name.to_owned(),
+                subject: subject.to_owned(),
                 number: Some(number),
             });
         }
@@ -306,25 +286,6 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Returns the responses that belong to this subject and have one of the `numbers`. This leaves
-    /// out the responses that were only fetched as references.
-    fn select_versions<'r>(
-        &self,
-        responses: &'r [Response],
-        numbers: &BTreeSet<u64>,
-    ) -> Vec<&'r Response> {
-        let mut versions = Vec::new();
-        for response in responses {
-            if response.subject.as_deref() == Some(self.name)
-                && let Some(number) = response.version
-                && numbers.contains(&number)
-            {
-                versions.push(response);
-            }
-        }
-        versions
-    }
-
     /// Reads the schemas of `versions`, whose references are among the `responses`. The imports
     /// that the registry has built in are taken from the `proposed` schema.
     fn read_versions(
@@ -337,86 +298,6 @@ impl ConfluentSubject<'_> {
         let resolver = ImportResolver::new(self.context, &FileTree::Disk, working_directory)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();
         history::of_subject(versions, responses, &built_in, self.origin, &resolver)
-    }
-
-    /// Asks the registry whether it would accept the `proposed` schema.
-    ///
-    /// For each import, the request needs a reference: the subject and version under which the
-    /// imported file is registered. A schema on disk has no references, so those of the `latest`
-    /// registered version are sent. That only works if both versions have the same imports.
-    fn ask_for_verdict(
-        &self,
-        proposed: &Input,
-        latest: &Response,
-    ) -> Result<RegistryVerdict, RequestFailure> {
-        let Some(upload) = SchemaUpload::from_input(proposed) else {
-            let why = "it needs one `.proto` or `.avsc` file";
-            return Ok(RegistryVerdict::Unknown { why });
-        };
-        if !upload.imports_match(&latest.references) {
-            let why = "its imports differ from the references of the latest version";
-            return Ok(RegistryVerdict::Unknown { why });
-        }
-
-        let request = json!({
-            "schemaType": upload.language,
-            "schema": String::from_utf8_lossy(&upload.text),
-            "references": latest.references,
-        });
-        match self.post_compatibility(&request) {
-            Ok(answer) if answer.is_compatible => Ok(RegistryVerdict::Accepted),
-            Ok(answer) => {
-                let messages = answer.messages.unwrap_or_default();
-                let reasons = self.server.quote(&messages.join("; "));
-                Ok(RegistryVerdict::Refused { reasons })
-            }
-            Err(failure) => match failure.status {
-                Some(FORBIDDEN) => Ok(RegistryVerdict::Unknown {
-                    why: "the credentials do not allow that",
-                }),
-                Some(UNPARSABLE_SCHEMA) if latest.references.is_empty() => {
-                    Ok(RegistryVerdict::Refused {
-                        reasons: failure.why,
-                    })
-                }
-                // The schema may be valid, and merely need newer versions of the imported files.
-                Some(UNPARSABLE_SCHEMA) => Ok(RegistryVerdict::Unknown {
-                    why: "it cannot parse it with the old references",
-                }),
-                _ => Err(failure),
-            },
-        }
-    }
-
-    /// Sends a compatibility request for this subject, which changes nothing in the registry.
-    fn post_compatibility(
-        &self,
-        request: &serde_json::Value,
-    ) -> Result<CompatibilityAnswer, RequestFailure> {
-        let versions = format!("/compatibility/subjects/{}/versions", encode(self.name));
-
-        let path = format!("{versions}?verbose=true");
-        let answer = self.server.post(&path, request);
-        if let Some(answer) = answer.none_if_status(&[404, 405])? {
-            return Ok(answer);
-        }
-
-        // The Apicurio registry lacks the path above, but has this one.
-        let path = format!("{versions}/latest?verbose=true");
-        self.server.post(&path, request)
-    }
-
-    /// Adds a refusal to the history, or a notice if the verdict is unknown.
-    fn record_verdict(&self, verdict: RegistryVerdict, history: &mut History) {
-        match verdict {
-            RegistryVerdict::Accepted => {}
-            RegistryVerdict::Refused { reasons } => {
-                history.refusal = Some(registry_rejects::subject_refusal(self.name, &reasons));
-            }
-            RegistryVerdict::Unknown { why } => history.notices.push(format!(
-                "the registry was not asked whether it accepts the schema: {why}"
-            )),
-        }
     }
 }
 
@@ -440,6 +321,25 @@ pub(super) fn matching_subjects(
         }
     }
     Err(server.unexpected("/subjects", "the list does not end"))
+}
+
+/// Returns the responses that belong to a subject and have one of the `numbers`. This leaves out
+/// the responses that were only fetched as references.
+fn select_versions<'r>(
+    responses: &'r [Response],
+    subject: &str,
+    numbers: &BTreeSet<u64>,
+) -> Vec<&'r Response> {
+    let mut versions = Vec::new();
+    for response in responses {
+        if response.subject.as_deref() == Some(subject)
+            && let Some(number) = response.version
+            && numbers.contains(&number)
+        {
+            versions.push(response);
+        }
+    }
+    versions
 }
 
 /// Fetches one version of a subject.
@@ -542,60 +442,4 @@ fn is_built_in(import: &str) -> bool {
     BUILT_IN_PREFIXES
         .iter()
         .any(|prefix| import.starts_with(prefix))
-}
-
-/// What a client would upload to register a schema.
-struct SchemaUpload {
-    /// The `schemaType`.
-    language: &'static str,
-    text: Vec<u8>,
-    /// The files that it imports, or the Avro types that it uses without defining them.
-    imports: Vec<String>,
-}
-
-impl SchemaUpload {
-    /// Returns the upload for a proposed schema, or `None` unless that is one `.proto` or `.avsc`
-    /// file with its imports.
-    fn from_input(proposed: &Input) -> Option<Self> {
-        let avro_text = match &proposed.content {
-            Ok(Content::Avro(document)) => Some(document.json_text()),
-            Ok(Content::Stored(schema)) => schema.avro_texts().first().copied().map(Into::into),
-            _ => None,
-        };
-        if let Some(text) = &avro_text {
-            return Some(Self {
-                language: "AVRO",
-                text: text.to_vec(),
-                imports: AvroNames::parse(text)?.missing,
-            });
-        }
-
-        let files = proposed.files()?;
-        let [only_file] = files.top_files()[..] else {
-            return None;
-        };
-        let file = &files.pool()[only_file];
-        let imports = file.imports.iter().map(|import| import.written.to_string());
-        Some(Self {
-            language: "PROTOBUF",
-            text: files.text(&file.name)?.into_owned(),
-            imports: imports.collect(),
-        })
-    }
-
-    /// Whether there is a reference for each import, and an import for each reference. Imports that
-    /// the registry has built in may have a reference, but need none.
-    fn imports_match(&self, references: &[Reference]) -> bool {
-        let provided: BTreeSet<&str> = references
-            .iter()
-            .map(|reference| reference.name.as_str())
-            .collect();
-        let needed: BTreeSet<&str> = self
-            .imports
-            .iter()
-            .map(String::as_str)
-            .filter(|import| !is_built_in(import) || provided.contains(import))
-            .collect();
-        needed == provided
-    }
 }

@@ -1,0 +1,106 @@
+//! Turns the reasons of a live registry into claims, each as close to the edit as possible.
+//!
+//! 1. If our copy of the rules refuses the same, its claim is taken. It knows most about the edit.
+//! 2. Otherwise, the path in the reason leads to a declaration.
+//! 3. What is left is about the whole subject.
+
+use super::super::pair::{AnyClaim, AnySite, Pair};
+use super::super::select::Question;
+use super::super::timeline::Timeline;
+use super::rules::{self, ProtobufSubjects};
+use crate::confluent::{self, LiveReason, LiveRefusal};
+use crate::model::{Level, OldNew};
+
+/// Returns the claims for a refusal. `compared` are the results of our own comparisons.
+pub(super) fn refusals(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    refusal: &LiveRefusal,
+    compared: &[Pair],
+) -> Vec<Pair> {
+    let proposed = question.proposed;
+    let latest = question.existing.clone().next_back();
+    let subjects =
+        latest.and_then(|old| ProtobufSubjects::new(timeline, OldNew { old, new: proposed }));
+    let reasons: Vec<PlacedReason<'_>> = refusal
+        .reasons
+        .iter()
+        .map(|reason| PlacedReason::new(reason, subjects.as_ref()))
+        .collect();
+
+    let mut pairs = rules::refusals(timeline, question);
+    for pair in &mut pairs {
+        pair.claims
+            .retain(|claim| reasons.iter().any(|reason| reason.confirms(claim)));
+    }
+
+    let mut at_paths = Vec::new();
+    let mut others = Vec::new();
+    for placed in reasons {
+        let mut confirmed = pairs.iter().flat_map(|pair| &pair.claims);
+        if confirmed.any(|claim| placed.confirms(claim)) {
+            continue;
+        }
+        match placed.at_path {
+            Some(claim) => at_paths.push(claim),
+            None => others.push(placed.reason),
+        }
+    }
+    pairs.push(Pair {
+        existing: latest,
+        proposed,
+        claims: at_paths,
+        ..Pair::default()
+    });
+
+    // A reason without a name is too vague to tell it from an error that is reported anyway.
+    let is_explained =
+        has_error(timeline, compared) || pairs.iter().any(|pair| !pair.claims.is_empty());
+    if !is_explained || others.iter().any(|reason| reason.name.is_some()) {
+        pairs.push(Pair::stated(
+            None,
+            proposed,
+            refusal.claim_about_subject(&others),
+        ));
+    }
+    pairs
+}
+
+/// A reason, and the declaration that it names.
+struct PlacedReason<'r> {
+    reason: &'r LiveReason,
+    /// The claim about that declaration, if there is one.
+    at_path: Option<AnyClaim>,
+}
+
+impl<'r> PlacedReason<'r> {
+    fn new(reason: &'r LiveReason, subjects: Option<&ProtobufSubjects>) -> Self {
+        let at_path = subjects.and_then(|subjects| {
+            confluent::protobuf::claim_at_path(reason, subjects.pools(), *subjects.files.first()?)
+        });
+        Self {
+            reason,
+            at_path: at_path.map(|claim| claim.map_site(AnySite::Protobuf)),
+        }
+    }
+
+    /// Whether it says the same as a claim of our rules.
+    fn confirms(&self, claim: &AnyClaim) -> bool {
+        let has_name = claim
+            .refusal
+            .as_ref()
+            .is_some_and(|refusal| refusal.name == self.reason.name);
+        has_name
+            && self
+                .at_path
+                .as_ref()
+                .is_none_or(|named| named.element == claim.element)
+    }
+}
+
+fn has_error(timeline: &Timeline<'_>, pairs: &[Pair]) -> bool {
+    pairs.iter().any(|pair| {
+        let mut decided = pair.claims.iter().filter(|claim| !claim.is_undecided);
+        decided.any(|claim| pair.level(timeline, claim) == Level::Error)
+    })
+}

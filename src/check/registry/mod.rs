@@ -1,0 +1,164 @@
+//! Whether the registry takes a proposed schema.
+//!
+//! Pulsar's is imitated while the versions are compared. For those with Confluent's interface, a
+//! `live` one has the last word, because each has other rules. If none was asked, the profile
+//! `confluent` applies the `rules` of Confluent's own.
+
+mod rules;
+mod live;
+
+use foldhash::HashSet;
+
+use super::pair::{AnyClaim, Pair};
+use super::select::Question;
+use super::timeline::Timeline;
+use crate::confluent::LiveVerdict;
+use crate::model::{Change, InputError, Profile};
+
+/// What a registry does with a proposed schema, from best to worst.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RegistryAnswer {
+    /// It takes the schema.
+    #[default]
+    Accepts,
+    /// It would refuse the schema, but does not check it, because that equals the version with
+    /// this name.
+    HasAlready(String),
+    /// There is no registry, or its rules could not be applied.
+    Unknown,
+    /// It refuses the schema.
+    Refuses,
+}
+
+impl RegistryAnswer {
+    /// Returns whether the registry takes the schema, if that is known in spite of the `errors`.
+    pub fn accepts(&self, errors: &[InputError]) -> Option<bool> {
+        match self {
+            Self::Refuses => Some(false),
+            Self::Accepts | Self::HasAlready(_) if errors.is_empty() => Some(true),
+            _ => None,
+        }
+    }
+
+    /// Says why a schema is taken, if users would not expect that.
+    pub fn notice(&self) -> Option<String> {
+        let Self::HasAlready(version) = self else {
+            return None;
+        };
+        Some(format!(
+            "the registry takes the schema without a check, because it equals {version}"
+        ))
+    }
+
+    /// Sums up the claims of a registry's rules.
+    fn from_claims(pairs: &[Pair]) -> Self {
+        let mut answer = Self::Accepts;
+        for claim in pairs.iter().flat_map(|pair| &pair.claims) {
+            if claim.refusal.is_some() || claim.rejection.is_some() {
+                return Self::Refuses;
+            }
+            if claim.is_undecided {
+                answer = Self::Unknown;
+            }
+        }
+        answer
+    }
+}
+
+/// Returns the answer to a question, and the claims about what is refused, as far as they are not
+/// among the results of the comparisons, which are `compared`.
+pub fn ask(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    compared: &[Pair],
+) -> (RegistryAnswer, Vec<Pair>) {
+    match (&timeline.history.verdict, timeline.profile) {
+        (Some(LiveVerdict::Accepted), _) => (RegistryAnswer::Accepts, Vec::new()),
+        (Some(LiveVerdict::Registered(number)), _) => (
+            RegistryAnswer::HasAlready(format!("version {number}")),
+            Vec::new(),
+        ),
+        (Some(LiveVerdict::Refused(refusal)), _) => (
+            RegistryAnswer::Refuses,
+            live::refusals(timeline, question, refusal, compared),
+        ),
+        (None, Profile::Confluent) => ask_confluent(timeline, question),
+        (None, Profile::Pulsar) => (RegistryAnswer::from_claims(compared), Vec::new()),
+        (None, _) => (RegistryAnswer::Unknown, Vec::new()),
+    }
+}
+
+fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswer, Vec<Pair>) {
+    let refusals = rules::refusals(timeline, question);
+    let answer = RegistryAnswer::from_claims(&refusals);
+    if answer != RegistryAnswer::Refuses {
+        return (answer, refusals);
+    }
+
+    let versions = &timeline.history.versions;
+    let mut existing = versions[question.existing.clone()].iter();
+    match existing.rfind(|input| input.is_same_schema(&versions[question.proposed])) {
+        Some(same) => (RegistryAnswer::HasAlready(same.version.name()), Vec::new()),
+        None => (answer, refusals),
+    }
+}
+
+/// Asks about each version of an audit in its turn.
+#[derive(Default)]
+pub struct AuditedRegistry {
+    /// The worst answer so far.
+    pub answer: RegistryAnswer,
+    /// What the previous version was refused for.
+    previous: HashSet<RefusalKey>,
+}
+
+/// What tells whether the refusals of two versions are the same.
+#[derive(PartialEq, Eq, Hash)]
+struct RefusalKey {
+    existing: Option<usize>,
+    element: String,
+    changes: Vec<Change>,
+}
+
+impl RefusalKey {
+    fn new(existing: Option<usize>, claim: &AnyClaim) -> Self {
+        Self {
+            existing,
+            element: claim.element.clone(),
+            changes: claim.changes.clone(),
+        }
+    }
+}
+
+impl AuditedRegistry {
+    /// Returns the claims about what the next version is refused for, and the previous one was not.
+    pub fn new_refusals(
+        &mut self,
+        timeline: &Timeline<'_>,
+        question: &Question,
+        compared: &[Pair],
+    ) -> Vec<Pair> {
+        // The versions of a live subject are those that its registry took.
+        if timeline.profile == Profile::Confluent && timeline.subject.inputs.live().is_some() {
+            return Vec::new();
+        }
+
+        let (answer, mut pairs) = ask(timeline, question, compared);
+        if answer > self.answer {
+            self.answer = answer;
+        }
+
+        let previous = std::mem::take(&mut self.previous);
+        for pair in &mut pairs {
+            let existing = pair.existing;
+            self.previous.extend(
+                pair.claims
+                    .iter()
+                    .map(|claim| RefusalKey::new(existing, claim)),
+            );
+            pair.claims
+                .retain(|claim| !previous.contains(&RefusalKey::new(existing, claim)));
+        }
+        pairs
+    }
+}
