@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 use regex_lite::Regex;
 
-use super::words::describe_live;
+use super::words::{INVALID_SCHEMA, describe_live};
 use crate::model::{Change, Property, StatedClaim};
 use crate::pulsar::rules::registry_rejects;
 use crate::wording;
@@ -106,6 +106,15 @@ impl LiveReason {
             .unique()
             .take(MAX_REASONS)
             .collect()
+    }
+
+    /// Makes the reason of a registry that cannot parse the schema, and says `why`.
+    pub fn invalid_schema(why: String) -> Self {
+        Self {
+            name: Some(INVALID_SCHEMA.to_owned()),
+            path: None,
+            sentence: why,
+        }
     }
 
     fn parse(message: &str) -> Self {

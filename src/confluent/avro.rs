@@ -1,7 +1,7 @@
 //! What the registry refuses in Avro: an invalid schema, and whatever Avro's own check of a reader
 //! and a writer finds. Logical types mean nothing to either.
 
-use super::words::{describe_edit, describe_invalid};
+use super::words::{INVALID_SCHEMA, describe_edit, describe_invalid};
 use crate::avro::{
     self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, Incompatibility, IncompatibilityKind,
     InvalidPart, InvalidPartKind,
@@ -64,11 +64,14 @@ fn claim_invalid(part: InvalidPart) -> Claim<AvroSite> {
 
     let site = AvroSite::described(OldNew::only_new(offset), describe_invalid(&why, help));
     let changes = vec![Change::added(property, value)];
-    Claim::new(&registry_rejects::RULE, element, changes, site).refused_as(None)
+    let mut claim = Claim::new(&registry_rejects::RULE, element, changes, site);
+    // That is also the concern of our own rules for a default that a reader cannot use.
+    claim.concern = Concern::Identity;
+    claim.refused_as(Some(INVALID_SCHEMA))
 }
 
 fn claim_incompatible(incompatibility: Incompatibility) -> Claim<AvroSite> {
-    let name = incompatibility.name();
+    let name = incompatibility.name().unwrap_or(INVALID_SCHEMA);
     let site = AvroSite::described(incompatibility.offsets, describe(&incompatibility));
     let Incompatibility {
         kind,
@@ -84,7 +87,7 @@ fn claim_incompatible(incompatibility: Incompatibility) -> Claim<AvroSite> {
         | IncompatibilityKind::Size => Concern::Property(Property::Type),
         _ => Concern::Identity,
     };
-    claim.refused_as(name)
+    claim.refused_as(Some(name))
 }
 
 fn describe(incompatibility: &Incompatibility) -> Description {

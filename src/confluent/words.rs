@@ -2,6 +2,9 @@
 
 use crate::model::Description;
 
+/// The name that we give to the registry's error 42201, "Invalid schema".
+pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
+
 /// Describes an `edit` that the registry refuses.
 pub(super) fn describe_edit(edit: &str, help: &str) -> Description {
     Description::new(format!("{edit}, which the registry refuses"), help)

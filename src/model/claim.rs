@@ -126,8 +126,7 @@ impl<S> Claim<S> {
 /// Why a registry with Confluent's interface refuses a change.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RegistryRefusal {
-    /// The registry's name for it, such as `MESSAGE_REMOVED`. An invalid schema has none, and some
-    /// registries never give one.
+    /// The registry's name for it, such as `MESSAGE_REMOVED`. Some registries give none.
     pub name: Option<String>,
 }
 

@@ -206,7 +206,7 @@ impl<'a> Entry<'a> {
     /// Returns the message, followed by those of these details that the finding has:
     ///
     /// ```text
-    /// MESSAGE: DIFFERENCE (in the key) (refused as NAME) (REASON FOR ACCEPTING IT)
+    /// MESSAGE: DIFFERENCE (in the key) (registry: NAME) (REASON FOR ACCEPTING IT)
     /// ```
     pub(super) fn sentence(&self) -> String {
         let mut sentence = self.message.to_owned();
@@ -220,8 +220,8 @@ impl<'a> Entry<'a> {
         if let Some(component) = finding.component {
             sentence = format!("{sentence} (in the {component})");
         }
-        if let Some(refusal) = refusal(finding) {
-            sentence = format!("{sentence} ({refusal})");
+        if let Some(reasons) = registry_reasons(finding) {
+            sentence = format!("{sentence} (registry: {reasons})");
         }
         if let Some(reason) = finding.accepted() {
             sentence = format!("{sentence} ({reason})");
@@ -474,8 +474,8 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
         details.push(Detail::new("accepted", reason.to_string()));
     }
     details.extend(impact::describe(finding, outcome.profile));
-    if let Some(refusal) = refusal(finding) {
-        details.push(Detail::new("registry", refusal));
+    if let Some(reasons) = registry_reasons(finding) {
+        details.push(Detail::new("registry", format!("refused as {reasons}")));
     }
 
     if let Some(versions) = list_older_versions(finding) {
@@ -498,15 +498,12 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
     details
 }
 
-/// Returns a registry's names for a finding: `refused as MESSAGE_REMOVED`.
-fn refusal(finding: &Finding) -> Option<String> {
+/// Lists a registry's names for what it refuses. Returns `None` if there are none.
+fn registry_reasons(finding: &Finding) -> Option<String> {
     if finding.registry_reasons.is_empty() {
         return None;
     }
-    Some(format!(
-        "refused as {}",
-        wording::join_with_and(&finding.registry_reasons)
-    ))
+    Some(wording::join_with_and(&finding.registry_reasons))
 }
 
 /// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,

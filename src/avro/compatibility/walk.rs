@@ -286,10 +286,15 @@ fn are_same_kind(types: WriterReader<&AvroType>) -> bool {
 
 /// Whether two types have the same short name or none, or the reader has an alias for the writer.
 fn have_same_name(WriterReader { writer, reader }: WriterReader<&AvroType>) -> bool {
-    writer.short_name() == reader.short_name()
-        || writer
-            .full_name()
-            .is_some_and(|name| reader.has_alias(name))
+    let Some(names) = (WriterReader { writer, reader })
+        .map(AvroType::full_name)
+        .both()
+    else {
+        return true;
+    };
+    // An alias such as `.Order` gets the reader's namespace when the registry prints the schema.
+    let can_be_alias = names.writer.contains('.') || !names.reader.contains('.');
+    writer.short_name() == reader.short_name() || (can_be_alias && reader.has_alias(names.writer))
 }
 
 /// Returns the indices of the `written` fields that have the name or an alias of a reader's field.

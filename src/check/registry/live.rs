@@ -86,15 +86,14 @@ impl<'r> PlacedReason<'r> {
 
     /// Whether it says the same as a claim of our rules.
     fn confirms(&self, claim: &AnyClaim) -> bool {
-        let has_name = claim
+        let name = claim
             .refusal
             .as_ref()
-            .is_some_and(|refusal| refusal.name == self.reason.name);
-        has_name
-            && self
-                .at_path
-                .as_ref()
-                .is_none_or(|named| named.element == claim.element)
+            .and_then(|refusal| refusal.name.as_ref());
+        let at_path = self.at_path.as_ref();
+        name.is_some()
+            && name == self.reason.name.as_ref()
+            && at_path.is_none_or(|named| named.element == claim.element)
     }
 }
 

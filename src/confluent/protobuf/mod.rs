@@ -14,7 +14,7 @@ pub use path::claim_at_path;
 use scopes::MessageScopes;
 use walk::RegistryWalk;
 
-use super::words::describe_invalid;
+use super::words::{INVALID_SCHEMA, describe_invalid};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::protobuf::descriptor::features::EDITION_2023;
 use crate::protobuf::schema::{ElementId, FileId, Pool};
@@ -68,7 +68,7 @@ pub fn invalid_files(proposed: &FileSet, latest: Option<&FileSet>) -> Vec<Protob
                 "write the file in proto3 or proto2",
             )
         });
-        claims.push(claim.refused_as(None));
+        claims.push(claim.refused_as(Some(INVALID_SCHEMA)));
     }
     claims
 }

@@ -69,8 +69,8 @@ impl RefusalReason {
             .label_values(values),
             (Self::RequiredFieldAdded, Backward) | (Self::RequiredFieldRemoved, Forward) => {
                 describe_edit(
-                    &format!("there is a new required field `{element}`"),
-                    "make it optional",
+                    &format!("`{element}` is a required field now"),
+                    "do not make it required",
                 )
             }
             (Self::RequiredFieldRemoved, Backward) | (Self::RequiredFieldAdded, Forward) => {

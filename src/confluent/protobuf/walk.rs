@@ -111,21 +111,25 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the fields that are in no oneof. Any other field counts as missing here.
+    /// Compares the fields that are in no oneof. The type of one that enters or leaves a oneof is
+    /// not compared.
     fn compare_plain_fields(&mut self, ids: WriterReader<MessageId>) {
         let messages = self.pools.get(ids);
 
         for field in plain_fields(messages.writer) {
-            match plain_field(messages.reader, field.number) {
-                Some(_) => self.compare_fields(ids, field.number),
+            match visible_field(messages.reader, field.number) {
+                Some(kept) if is_plain(messages.reader, kept) => {
+                    self.compare_fields(ids, field.number)
+                }
                 None if field.is_required => {
                     self.refuse_number(RefusalReason::RequiredFieldRemoved, ids, field.number);
                 }
-                None => {}
+                _ => {}
             }
         }
         for field in plain_fields(messages.reader) {
-            if field.is_required && plain_field(messages.writer, field.number).is_none() {
+            let written = messages.writer.field(field.number);
+            if field.is_required && !written.is_some_and(|old| is_plain(messages.writer, old)) {
                 self.refuse_number(RefusalReason::RequiredFieldAdded, ids, field.number);
             }
         }
@@ -325,8 +329,7 @@ fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<Refus
     let mut plain_before = 0;
     let mut in_oneof_before = 0;
     for number in messages.reader.numbers_in(oneof) {
-        match messages.writer.field(number) {
-            Some(field) if field.kind == Kind::Group => {}
+        match visible_field(messages.writer, number) {
             Some(field) if real_oneof(messages.writer, field).is_some() => in_oneof_before += 1,
             Some(_) => plain_before += 1,
             None => {}
@@ -349,10 +352,11 @@ fn plain_fields(message: &Message) -> impl Iterator<Item = &Field> {
         .filter(|field| is_plain(message, field))
 }
 
-fn plain_field(message: &Message, number: i32) -> Option<&Field> {
+/// Returns the field with a number, unless it is a group.
+fn visible_field(message: &Message, number: i32) -> Option<&Field> {
     message
         .field(number)
-        .filter(|field| is_plain(message, field))
+        .filter(|field| field.kind != Kind::Group)
 }
 
 fn is_plain(message: &Message, field: &Field) -> bool {

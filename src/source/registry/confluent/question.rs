@@ -68,16 +68,19 @@ impl ConfluentSubject<'_> {
     ) -> Result<LiveVerdict, NoVerdict> {
         let upload = self.prepare_upload(proposed, latest)?;
 
-        let messages = match self.post_compatibility(&upload) {
+        let reasons = match self.post_compatibility(&upload) {
             Ok(answer) if answer.is_compatible => return Ok(LiveVerdict::Accepted),
             Ok(answer) => {
                 // It also says no to a schema that it has, although uploading that succeeds.
                 if let Some(number) = self.find_version(proposed, numbers)? {
                     return Ok(LiveVerdict::Registered(number));
                 }
-                answer.messages.unwrap_or_default()
+                let messages = answer.messages.iter().flatten();
+                LiveReason::parse_all(messages.map(|message| self.server.quote(message)))
             }
-            Err(failure) if failure.status == Some(UNPARSABLE_SCHEMA) => vec![failure.why],
+            Err(failure) if failure.status == Some(UNPARSABLE_SCHEMA) => {
+                vec![LiveReason::invalid_schema(failure.why)]
+            }
             Err(failure) if failure.status == Some(FORBIDDEN) => {
                 return Err(NoVerdict::NotAsked(
                     "the credentials do not allow that".to_owned(),
@@ -86,11 +89,10 @@ impl ConfluentSubject<'_> {
             Err(failure) => return Err(failure.into_input_error(self.origin).into()),
         };
 
-        let messages = messages.iter().map(|message| self.server.quote(message));
         Ok(LiveVerdict::Refused(LiveRefusal {
             subject: self.name.to_owned(),
             schema: upload.schema,
-            reasons: LiveReason::parse_all(messages),
+            reasons,
         }))
     }
 
