@@ -4,6 +4,7 @@
 
 mod cli;
 mod config;
+mod confluent;
 mod dependencies;
 mod descriptor_sets;
 mod determinism;

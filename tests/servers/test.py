@@ -183,6 +183,8 @@ class Pulsar(Case):
 
 
 class Apicurio(Case):
+    LATER_MONEY = "int64 units = 1; string currency = 2;"
+
     @classmethod
     def setUpClass(cls):
         registry = cls.registry = cls.enterClassContext(servers.apicurio())
@@ -192,22 +194,25 @@ class Apicurio(Case):
         references = [{"name": "money.proto", "subject": "shop/money.proto", "version": 1}]
         for fields in ["int32 code = 2; string note = 3;", "string code = 2; string note = 3;"]:
             upload("bills", schemaType="PROTOBUF", schema=cls.bill(fields)["bill.proto"], references=references)
+        upload("shop%2Fmoney.proto", schemaType="PROTOBUF", schema=cls.bill("", money=cls.LATER_MONEY)["money.proto"])
+        for fields in ["string text = 1;", "string text = 1; string author = 2;"]:
+            upload("notes", schemaType="PROTOBUF", schema=proto(f"message Note {{ {fields} }}"))
         upload("users", schema=record("int"))
-        for subject in ["bills", "users"]:
+        for subject in ["bills", "notes", "users"]:
             registry.call("PUT", f"/config/{subject}", {"compatibility": "BACKWARD"})
 
     @staticmethod
-    def bill(fields, units="int64"):
+    def bill(fields, money="int64 units = 1;"):
         return {
             "bill.proto": proto(f"message Bill {{ Money total = 1; {fields} }}", 'import "money.proto";\n'),
-            "money.proto": proto(f"message Money {{ {units} units = 1; }}"),
+            "money.proto": proto(f"message Money {{ {money} }}"),
         }
 
     def test_check(self):
         fields = "string code = 2; string note = 3;"
         self.check(self.bill(fields + " bool paid = 4;"), "confluent:bills", 0, '"strategy": "BACKWARD"')
         self.check(self.bill(fields), "confluent:bills", 1, "shop.Bill.code", "--strategy", "BACKWARD_TRANSITIVE")
-        self.check(self.bill(fields, units="string"), "confluent:bills", 1, "shop.Money.units")
+        self.check(self.bill(fields, money="string units = 1;"), "confluent:bills", 1, "shop.Money.units")
         self.check(self.bill("string code = 2;"), "confluent:bills", 1, "REGISTRY_REJECTS")
         self.check(self.bill(fields), "confluent:bils", 3, "did you mean `bills`")
         self.check({"user.avsc": record("long")}, "confluent:users", 0, '"verdict": "compatible"')
@@ -215,10 +220,34 @@ class Apicurio(Case):
         self.check(self.bill(fields), "confluent:bills", 2, "SCHEMA_REGISTRY_URL", "--registry", self.registry.url + "/wrong")
         self.assertEqual(json.loads(self.registry.call("GET", "/subjects/bills/versions")), [1, 2])
 
+    def test_imports_must_match(self):
+        fields = "string code = 2; string note = 3;"
+        unregistered = self.bill(fields, money="int64 units = 1; bool exact = 3;")
+        self.check(unregistered, "confluent:bills", 0, "does not have this version of `money.proto`")
+        # The registry is asked with the second version of the import, and objects to the removal.
+        registered = self.bill("string code = 2;", money=self.LATER_MONEY)
+        self.check(registered, "confluent:bills", 1, '"registry_accepts": false')
+
+    def test_return_to_a_version(self):
+        self.check({"note.proto": proto("message Note { string text = 1; }")}, "confluent:notes", 0, "equals v1")
+        self.check({"note.proto": proto("message Note { string text = 1; bool new = 3; }")}, "confluent:notes", 1, "REGISTRY_REJECTS")
+
+    def test_accepting_one_refusal(self):
+        with tempfile.TemporaryDirectory() as folder:
+            def run(fields, *arguments):
+                for name, text in self.bill(fields).items():
+                    pathlib.Path(folder, name).write_text(text)
+                command = [PROTOWARD, *arguments, "bill.proto", "--against", "confluent:bills"]
+                return subprocess.run(command, cwd=folder, env=self.env, capture_output=True).returncode
+
+            self.assertEqual(run("string code = 2;", "accept", "--reason", "agreed"), 0)
+            self.assertEqual(run("string code = 2;", "check"), 0)
+            self.assertEqual(run("", "check"), 1)
+
     def test_audit(self):
         code, report = self.run_program("audit", "confluent:*")
         verdicts = {subject["name"]: subject["verdict"] for subject in report["subjects"]}
-        self.assertEqual((code, verdicts), (1, {"bills": "incompatible", "shop/money.proto": "compatible", "users": "compatible"}))
+        self.assertEqual((code, verdicts), (1, {"bills": "incompatible", "shop/money.proto": "compatible", "notes": "compatible", "users": "compatible"}))
 
 
 if __name__ == "__main__":

@@ -74,10 +74,9 @@ pub fn ask(
 ) -> (RegistryAnswer, Vec<Pair>) {
     match (&timeline.history.verdict, timeline.profile) {
         (Some(LiveVerdict::Accepted), _) => (RegistryAnswer::Accepts, Vec::new()),
-        (Some(LiveVerdict::Registered(number)), _) => (
-            RegistryAnswer::HasAlready(format!("version {number}")),
-            Vec::new(),
-        ),
+        (Some(LiveVerdict::Registered(number)), _) => {
+            (RegistryAnswer::HasAlready(format!("v{number}")), Vec::new())
+        }
         (Some(LiveVerdict::Refused(refusal)), _) => (
             RegistryAnswer::Refuses,
             live::refusals(timeline, question, refusal, compared),

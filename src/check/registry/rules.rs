@@ -56,7 +56,7 @@ fn invalid_parts(timeline: &Timeline<'_>, question: &Question) -> Vec<AnyClaim> 
         .last()
         .and_then(|latest| latest.files());
     let claims = confluent::protobuf::invalid_files(proposed, latest.map(AsRef::as_ref));
-    with_site(claims, AnySite::Protobuf)
+    claims.into_iter().map(AnyClaim::from).collect()
 }
 
 /// Returns what is refused between two versions, in both directions.

@@ -15,10 +15,10 @@ use scopes::MessageScopes;
 use walk::RegistryWalk;
 
 use super::words::{INVALID_SCHEMA, describe_invalid};
-use crate::model::{Change, Direction, OldNew, Property, WriterReader};
+use crate::model::{Change, Direction, OldNew, Property, StatedClaim, WriterReader};
 use crate::protobuf::descriptor::features::EDITION_2023;
 use crate::protobuf::schema::{ElementId, FileId, Pool};
-use crate::protobuf::{Diff, FileSet, Matching, PackageHistory, ProtobufClaim, Site};
+use crate::protobuf::{Diff, FileSet, Matching, PackageHistory, ProtobufClaim};
 use crate::pulsar::rules::registry_rejects;
 
 /// Returns what the registry refuses in each direction, if each pair of files is two versions of
@@ -39,7 +39,7 @@ pub fn refusals(pools: OldNew<&Pool>, subjects: &[OldNew<FileId>]) -> Vec<Protob
 
 /// Returns a claim for each of the proposed files that the registry cannot parse, because it is
 /// written in Editions. Nobody is about to register a file that is the same in the `latest` version.
-pub fn invalid_files(proposed: &FileSet, latest: Option<&FileSet>) -> Vec<ProtobufClaim> {
+pub fn invalid_files(proposed: &FileSet, latest: Option<&FileSet>) -> Vec<StatedClaim> {
     let pool = &**proposed.pool();
     let editions = proposed
         .own_files()
@@ -53,22 +53,16 @@ pub fn invalid_files(proposed: &FileSet, latest: Option<&FileSet>) -> Vec<Protob
             continue;
         }
 
-        let site = Site {
-            declarations: OldNew::only_new(ElementId::File(id)),
-            ..Site::default()
-        };
-        let pools = OldNew {
-            old: pool,
-            new: pool,
-        };
-        let changes = vec![Change::added(Property::Syntax, &pool[id].dialect)];
-        let claim = ProtobufClaim::about(&registry_rejects::RULE, pools, site, changes, |_| {
-            describe_invalid(
-                "it does not know Editions",
-                "write the file in proto3 or proto2",
-            )
-        });
-        claims.push(claim.refused_as(Some(INVALID_SCHEMA)));
+        let description = describe_invalid(
+            "it does not know Editions",
+            "write the file in proto3 or proto2",
+        );
+        let mut claim = StatedClaim::stated(&registry_rejects::RULE, &*pool[id].name, description);
+        claim
+            .changes
+            .push(Change::added(Property::Syntax, &pool[id].dialect));
+        let location = proposed.locate(ElementId::File(id));
+        claims.push(claim.located(location).refused_as(Some(INVALID_SCHEMA)));
     }
     claims
 }

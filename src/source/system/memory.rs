@@ -15,7 +15,8 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 pub struct MemoryFiles(Arc<BTreeMap<PathBuf, Vec<u8>>>);
 
 impl MemoryFiles {
-    pub(crate) fn new(files: impl IntoIterator<Item = (PathBuf, Vec<u8>)>) -> Self {
+    /// Collects files from their paths and contents.
+    pub fn new(files: impl IntoIterator<Item = (PathBuf, Vec<u8>)>) -> Self {
         Self(Arc::new(files.into_iter().collect()))
     }
 

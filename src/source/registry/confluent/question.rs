@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::super::response::{Reference, Response};
 use super::{ConfluentSubject, inherit_context, is_built_in, select_versions};
+use crate::avro::AvroDocument;
 use crate::confluent::{self, LiveReason, LiveRefusal, LiveVerdict};
 use crate::model::{InputError, OldNew, Result};
 use crate::protobuf::FileSet;
@@ -111,10 +112,10 @@ impl ConfluentSubject<'_> {
         latest: &Response,
     ) -> Result<SchemaUpload, NoVerdict> {
         // An Avro schema can contain all types that it uses, so it needs no references.
-        if let Some(document) = proposed.avro_document() {
+        if let Some(Ok(schema)) = proposed.avro_document().map(AvroDocument::schema) {
             return Ok(SchemaUpload {
                 schema_type: "AVRO",
-                schema: String::from_utf8_lossy(&document.json_text()).into_owned(),
+                schema: schema.to_json(),
                 references: Vec::new(),
             });
         }
