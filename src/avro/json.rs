@@ -82,6 +82,16 @@ impl JsonValue {
         }
     }
 
+    /// Returns whether it is `null`, `[]` or `{}`.
+    pub(super) fn is_nothing(&self) -> bool {
+        match self {
+            Self::Null => true,
+            Self::Array(items) => items.is_empty(),
+            Self::Object(members) => members.is_empty(),
+            _ => false,
+        }
+    }
+
     /// Returns whether two values are the same number in different forms, as 1 and 1.0 are.
     pub(super) fn is_same_number(&self, other: &Self) -> bool {
         match (self, other) {

@@ -13,7 +13,7 @@ use super::reference::compare::compare_sets;
 use super::render;
 use super::schemas::can_read;
 use crate::cli::edit::apply;
-use crate::model::{Direction, Levels, OldNew, Property};
+use crate::model::{Direction, Levels, OldNew, Origin, Property};
 use crate::output::{self, Format, Style};
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::objection;
@@ -29,13 +29,14 @@ use crate::{
 pub(crate) type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub(crate) const TARGETS: [Target; 13] = [
+pub(crate) const TARGETS: [Target; 14] = [
     ("native", native),
     ("descriptor_set", descriptor_set),
     ("proto", source),
     ("registry", registry),
     ("key_value", key_value),
     ("avro", avro_schemas),
+    ("avro_idl", avro_idl),
     ("config", settings),
     ("differential", differential),
     ("routes", |bytes| _ = options::routes(bytes)),
@@ -116,6 +117,33 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
         }
     }
     history(bytes, Some(InputType::Avro));
+}
+
+/// Two versions of an IDL file, and a third file that they can import, with zero bytes between them.
+pub(crate) fn avro_idl(bytes: &[u8]) {
+    let mut texts = bytes.splitn(3, |byte| *byte == 0);
+    let old = texts.next().unwrap_or_default();
+    let new = texts.next().unwrap_or(old);
+    let imported = texts.next().unwrap_or_default();
+
+    let file = avro::AvroFile::in_form(avro::AvroForm::Idl, Origin::Stdin, new.to_vec());
+    let document = avro::AvroDocument::new(file, Vec::new());
+    match document.schema() {
+        Ok(schema) => {
+            let json = document.json_text();
+            let written = avro::AvroSchema::parse_all(&[&json]);
+            // Inside of a namespace, JSON cannot refer to every type that has none.
+            if let Ok(written) = written {
+                assert_eq!(written.name(), schema.name(), "{bytes:?}");
+            }
+            let json = serde_json::from_slice::<serde::de::IgnoredAny>(&json);
+            assert!(json.is_ok(), "{bytes:?}");
+        }
+        Err(error) => assert!(document.locate(error.offset).is_some(), "{bytes:?}"),
+    }
+
+    let version = |name, text| Source::directory(name, [("a.avdl", text), ("b.avdl", imported)]);
+    write_all(&check(&Subject::new(version("new", new), [version("old", old)])));
 }
 
 /// Two descriptor sets, which `can_read` and the reference compare.

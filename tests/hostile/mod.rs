@@ -1,6 +1,7 @@
 //! Hostile inputs. Each has a correct result or one clear error, in a short time and with limited
 //! memory.
 
+mod avro_idl;
 mod git;
 mod many;
 mod nesting;

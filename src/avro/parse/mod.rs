@@ -45,6 +45,7 @@ impl AvroSchema {
     pub(super) fn parse_texts(texts: &[AvroText<'_>]) -> Result<Self, ParseError> {
         let schema = parser::parse_unlinked(texts)?.link()?;
         schema.check_unions()?;
+        schema.check_defaults_in_idl(texts)?;
         Ok(schema)
     }
 
@@ -71,13 +72,38 @@ impl AvroSchema {
 
     /// Fails if the default value of a field is not strictly of the field's type.
     pub fn check_defaults(&self) -> Result<(), ParseError> {
+        self.check_some_defaults(|_| true)
+    }
+
+    /// Fails if IDL has a default value of another type, as its compiler does since Avro 1.9.
+    ///
+    /// Older files often have `null` or empty brackets for "nothing", whatever the type is. These
+    /// are read, and count as no default.
+    fn check_defaults_in_idl(&self, texts: &[AvroText<'_>]) -> Result<(), ParseError> {
+        if texts.iter().all(|text| text.form != AvroForm::Idl) {
+            return Ok(());
+        }
+        let mut ends = Vec::new();
+        let mut end = 0;
+        for text in texts {
+            end += text.bytes.len() + "\n".len();
+            ends.push(end);
+        }
+
+        self.check_some_defaults(|default| {
+            let text = texts.get(ends.partition_point(|&end| end <= default.offset));
+            text.is_some_and(|text| text.form == AvroForm::Idl) && !default.value.is_nothing()
+        })
+    }
+
+    fn check_some_defaults(&self, is_checked: impl Fn(&JsonNode) -> bool) -> Result<(), ParseError> {
         let mut checker = DefaultChecker::new(self, DefaultCriterion::Strict);
         for avro_type in &self.types {
             for field in avro_type.kind.fields() {
                 let Some(default) = &field.default else {
                     continue;
                 };
-                if !checker.is_valid(default, field.type_id) {
+                if is_checked(default) && !checker.is_valid(default, field.type_id) {
                     let message = format!(
                         "the default value of `{}` is not a valid {}",
                         wording::cut(&field.name),

@@ -144,6 +144,11 @@ fn avro_schemas() {
 }
 
 #[test]
+fn avro_idl() {
+    fuzz("avro_idl", Shape::Text, 2000);
+}
+
+#[test]
 fn settings() {
     fuzz("config", Shape::Text, 1000);
 }
