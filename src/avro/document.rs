@@ -3,7 +3,6 @@
 //! An [`AvroSchema`] only knows offsets. Findings and errors need files and lines, so an
 //! [`AvroDocument`] keeps the texts next to their parsed form.
 
-use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use itertools::Itertools;
@@ -125,18 +124,6 @@ impl AvroDocument {
         };
         let names = schema.types.iter().filter_map(AvroType::full_name);
         names.unique().collect()
-    }
-
-    /// Returns the JSON that a client would send to a registry: the main text if that is the schema,
-    /// and otherwise a text that needs no other.
-    pub fn json_text(&self) -> Cow<'_, [u8]> {
-        let main = self.main();
-        match self.schema() {
-            Ok(schema) if self.is_extracted || main.form.is_collection() => {
-                Cow::Owned(schema.to_json().into_bytes())
-            }
-            _ => Cow::Borrowed(&main.text),
-        }
     }
 
     /// Parses the schema, without checking the default values of its fields. The result is kept

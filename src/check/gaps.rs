@@ -51,7 +51,8 @@ impl<'a> Gaps<'a> {
             gaps.add_unseen(unseen);
         }
 
-        if timeline.root.is_some() && timeline.history.versions.iter().all(Input::names_root) {
+        let has_own_root = |input: &Input| input.names_root() && !input.is_avro_collection();
+        if timeline.root.is_some() && timeline.history.versions.iter().all(has_own_root) {
             gaps.fail(
                 ErrorKind::Usage,
                 "every input specifies its own root message",

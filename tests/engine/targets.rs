@@ -130,7 +130,7 @@ pub(crate) fn avro_idl(bytes: &[u8]) {
     let document = avro::AvroDocument::new(file, Vec::new());
     match document.schema() {
         Ok(schema) => {
-            let json = document.json_text();
+            let json = schema.to_json().into_bytes();
             let written = avro::AvroSchema::parse_all(&[&json]);
             // Inside of a namespace, JSON cannot refer to every type that has none.
             if let Ok(written) = written {
@@ -143,7 +143,10 @@ pub(crate) fn avro_idl(bytes: &[u8]) {
     }
 
     let version = |name, text| Source::directory(name, [("a.avdl", text), ("b.avdl", imported)]);
-    write_all(&check(&Subject::new(version("new", new), [version("old", old)])));
+    write_all(&check(&Subject::new(
+        version("new", new),
+        [version("old", old)],
+    )));
 }
 
 /// Two descriptor sets, which `can_read` and the reference compare.

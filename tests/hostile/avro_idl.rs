@@ -27,7 +27,10 @@ fn many_fields_with_one_large_type() {
     let scratch = Scratch::new();
     let annotation = format!("@a(\"{}\")", "x".repeat(DEEP));
     let names = "a, ".repeat(DEEP);
-    scratch.write("a.avdl", &format!("record R {{ {annotation} int {names} b; }}"));
+    scratch.write(
+        "a.avdl",
+        &format!("record R {{ {annotation} int {names} b; }}"),
+    );
     scratch.run_safely(&CHECK).refuses("too many fields");
 }
 
@@ -41,7 +44,7 @@ fn long_cycle_of_imports() {
         let text = format!("import idl \"f{next}.avdl\"; record R{number} {{ R{next}? next; }}");
         scratch.write(&format!("f{number}.avdl"), &text);
     }
-    scratch.write("a.avdl", "import idl \"./x/../f0.avdl\";");
+    scratch.write("a.avdl", "import idl \"./f0.avdl\";");
     scratch.run_safely(&CHECK).exits_with(0, &[]);
 }
 

@@ -96,7 +96,10 @@ impl AvroSchema {
         })
     }
 
-    fn check_some_defaults(&self, is_checked: impl Fn(&JsonNode) -> bool) -> Result<(), ParseError> {
+    fn check_some_defaults(
+        &self,
+        is_checked: impl Fn(&JsonNode) -> bool,
+    ) -> Result<(), ParseError> {
         let mut checker = DefaultChecker::new(self, DefaultCriterion::Strict);
         for avro_type in &self.types {
             for field in avro_type.kind.fields() {

@@ -35,9 +35,6 @@ const TYPE_KEYS: [&str; 10] = [
     "values",
 ];
 
-/// The namespace outside of all records.
-const NO_NAMESPACE: &str = "";
-
 /// The largest size of a fixed type, which is that of the largest array in Java.
 const MAX_FIXED_SIZE: u32 = 2_147_483_639;
 

@@ -166,15 +166,26 @@ impl Input {
     /// which is unreadable if that is not clear. Any other input stays as it is.
     #[must_use]
     pub fn with_avro_root_like(&self, other: Option<&Self>) -> Self {
-        let Some(document) = self
-            .avro_document()
-            .filter(|document| document.is_collection())
-        else {
-            return self.clone();
-        };
         let name = other.and_then(|other| other.roots().pop());
-        let content = match document.with_root_like(name.as_deref(), &self.version.origin) {
-            Ok(chosen) => Ok(Content::Avro(Arc::new(chosen))),
+        self.with_avro_root(|collection, origin| collection.with_root_like(name.as_deref(), origin))
+    }
+
+    /// Does the same for the type that the user has named as the `root`.
+    #[must_use]
+    pub fn with_named_avro_root(&self, root: &str) -> Self {
+        self.with_avro_root(|collection, origin| collection.with_named_root(root, origin))
+    }
+
+    fn with_avro_root(
+        &self,
+        choose: impl FnOnce(&AvroDocument, &Origin) -> Result<AvroDocument, InputError>,
+    ) -> Self {
+        let chosen = match self.avro_document() {
+            Some(document) if document.is_collection() => choose(document, &self.version.origin),
+            _ => return self.clone(),
+        };
+        let content = match chosen {
+            Ok(document) => Ok(Content::Avro(Arc::new(document))),
             Err(error) => Err(error.into()),
         };
         Self {

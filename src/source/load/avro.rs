@@ -118,6 +118,9 @@ pub fn split(
     }
     if avro_root::is_one_schema(&history, context.inputs) {
         avro_root::choose(&mut history);
+        if !has_directories {
+            return Ok(vec![history]);
+        }
     }
 
     // The types of a proposed file with errors must not count as removed.
@@ -169,6 +172,9 @@ pub fn split(
     }
     if histories.is_empty() || has_more_than_avro(&history, interest) {
         histories.insert(0, history);
+    } else {
+        histories[0].notices.extend(history.notices);
+        histories[0].unseen.extend(history.unseen);
     }
     Ok(histories)
 }

@@ -19,6 +19,11 @@ pub(super) fn choose(history: &mut History) {
     let latest_other = others.rfind(|input| !input.is_avro_collection());
     let other = latest_other.cloned();
 
+    // The version that cannot be read may be the one that names the type. Its error is enough.
+    if other.is_none() && history.versions.iter().any(|input| input.content.is_err()) {
+        return;
+    }
+
     for input in &mut history.versions {
         *input = input.with_avro_root_like(other.as_ref());
     }

@@ -316,11 +316,16 @@ impl CheckLoader<'_> {
         chosen: Option<&OldNew<ChosenFiles>>,
     ) -> BothSides {
         let proposed = proposed::read_one(self.context, source, chosen.map(|files| &files.new));
+        // A live registry is asked about the type that is compared.
+        let asked_about = match self.roots {
+            [root] => &proposed.with_named_avro_root(root),
+            _ => &proposed,
+        };
         let reader = ExistingReader {
             context: self.context,
             strategy: self.strategy,
             proposed: Some(source),
-            proposed_input: Some(&proposed),
+            proposed_input: Some(asked_about),
             chosen: chosen.map(|files| &files.old),
         };
         let existing = reader.read(&self.plan.against);
