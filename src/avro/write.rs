@@ -104,7 +104,7 @@ fn opening(avro_type: &AvroType) -> String {
     json += &member("namespace", quoted(namespace_of(&name.full)));
     if !name.aliases.is_empty() {
         let aliases = name.aliases.iter().map(|alias| absolute_name(alias));
-        json += &member("aliases", serde_json::Value::from_iter(aliases));
+        json += &member("aliases", aliases.collect::<serde_json::Value>());
     }
     json
 }

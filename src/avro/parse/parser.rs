@@ -72,13 +72,17 @@ pub(super) fn parse_unlinked(texts: &[AvroText<'_>]) -> Result<UnlinkedSchema, P
 
 /// Reads the syntax of a text that begins at the offset `start`.
 fn read(text: AvroText<'_>, start: usize) -> Result<WrittenFile, ParseError> {
-    let characters = str::from_utf8(text.bytes)
-        .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
     match text.form {
-        AvroForm::Schema => Ok(WrittenFile::of_schema(json::parse(characters, start)?)),
-        AvroForm::Protocol => WrittenFile::of_protocol(json::parse(characters, start)?),
-        AvroForm::Idl => idl::parse(characters, start),
+        AvroForm::Schema => Ok(WrittenFile::of_schema(read_json(text.bytes, start)?)),
+        AvroForm::Protocol => WrittenFile::of_protocol(read_json(text.bytes, start)?),
+        AvroForm::Idl => idl::parse(text.bytes, start),
     }
+}
+
+fn read_json(bytes: &[u8], start: usize) -> Result<JsonNode, ParseError> {
+    let text = str::from_utf8(bytes)
+        .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
+    json::parse(text, start)
 }
 
 /// What remains of a text once its types are in the schema.

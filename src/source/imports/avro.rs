@@ -67,11 +67,14 @@ pub fn conceal_in_imports(schema: &IndexedPath, error: InputError) -> Result<Inp
     let Some(location) = &error.location else {
         return Ok(error);
     };
-    for file in schema.index.with_imports(&schema.path) {
-        let (tree, path) = schema.index.locate(file);
-        if tree.editable(&path) == location.file && tree.is_confidential(&path, InputType::Avro)? {
-            return Ok(conceal(&location.file));
-        }
+    let index = &schema.index;
+    let mut files = index
+        .with_imports(&schema.path)
+        .map(|file| index.locate(file));
+    if let Some((tree, path)) = files.find(|(tree, path)| tree.editable(path) == location.file)
+        && tree.is_confidential(&path, InputType::Avro)?
+    {
+        return Ok(conceal(&location.file));
     }
     Ok(error)
 }

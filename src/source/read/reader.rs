@@ -300,8 +300,8 @@ pub fn indexed_avro_file(
     let origin = tree.origin(&path);
     let version = Arc::new(Version { origin, number });
 
-    let content = indexed_avro_content(context, file, &version);
-    Input::new(version, content)
+    let schema = indexed_avro_content(context, file, &version);
+    Input::new(version, schema)
 }
 
 /// Parses a file of an index, with the files that it needs.

@@ -30,7 +30,8 @@ impl<'a> IdlPreamble<'a> {
 /// Parses a file, and stops at its first mistake.
 ///
 /// All offsets, including that of an error, count as if the text began at the offset `start`.
-pub(in crate::avro::parse) fn parse(text: &str, start: usize) -> Result<WrittenFile, ParseError> {
+pub(in crate::avro::parse) fn parse(bytes: &[u8], start: usize) -> Result<WrittenFile, ParseError> {
+    let text = &decode(bytes);
     let tokens = &mut IdlTokens::new(text, start)?;
     if tokens.next.kind == IdlTokenKind::End {
         return Err(tokens.unexpected("a protocol or a named type"));
@@ -46,6 +47,17 @@ pub(in crate::avro::parse) fn parse(text: &str, start: usize) -> Result<WrittenF
     } else {
         schema_file(tokens)
     }
+}
+
+/// Turns bytes into a text with the same offsets. Avro's compiler does not mind a comment in another
+/// encoding, so each byte that is not UTF-8 becomes a character that is only allowed where any is.
+fn decode(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|_| '#'));
+    }
+    text
 }
 
 /// Parses `protocol Name { … }`.

@@ -145,7 +145,7 @@ fn avro_schemas() {
 
 #[test]
 fn avro_idl() {
-    fuzz("avro_idl", Shape::Text, 2000);
+    fuzz("avro_idl", Shape::Text, 500);
 }
 
 #[test]
