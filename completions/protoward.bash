@@ -106,7 +106,7 @@ _protoward() {
                     return 0
                     ;;
                 --profile)
-                    COMPREPLY=($(compgen -W "wire standard json api pulsar" -- "${cur}"))
+                    COMPREPLY=($(compgen -W "wire standard json api pulsar confluent" -- "${cur}"))
                     return 0
                     ;;
                 --strategy)
@@ -235,7 +235,7 @@ _protoward() {
             fi
             case "${prev}" in
                 --profile)
-                    COMPREPLY=($(compgen -W "wire standard json api pulsar" -- "${cur}"))
+                    COMPREPLY=($(compgen -W "wire standard json api pulsar confluent" -- "${cur}"))
                     return 0
                     ;;
                 --strategy)
@@ -360,7 +360,7 @@ _protoward() {
                     return 0
                     ;;
                 --profile)
-                    COMPREPLY=($(compgen -W "wire standard json api pulsar" -- "${cur}"))
+                    COMPREPLY=($(compgen -W "wire standard json api pulsar confluent" -- "${cur}"))
                     return 0
                     ;;
                 --strategy)

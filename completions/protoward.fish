@@ -36,11 +36,12 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print 
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
-pulsar\t'Exactly what Pulsar\'s broker rejects'"
+pulsar\t'Exactly what Pulsar\'s broker rejects'
+confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'Required compatibility, such as FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message and the types it uses' -r
@@ -50,7 +51,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a JSON text'"
+avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -d 'The address of a live registry' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
@@ -84,11 +85,12 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-up
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended. Reviewers see it' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
-pulsar\t'Exactly what Pulsar\'s broker rejects'"
+pulsar\t'Exactly what Pulsar\'s broker rejects'
+confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'Required compatibility, such as FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message and the types it uses' -r
@@ -98,7 +100,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-typ
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a JSON text'"
+avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l registry -d 'The address of a live registry' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
@@ -130,11 +132,12 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verb
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
-pulsar\t'Exactly what Pulsar\'s broker rejects'"
+pulsar\t'Exactly what Pulsar\'s broker rejects'
+confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'Required compatibility, such as FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message and the types it uses' -r
@@ -144,7 +147,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a JSON text'"
+avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l registry -d 'The address of a live registry' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
@@ -169,7 +172,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-ty
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a JSON text'"
+avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l registry -d 'The address of a live registry' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F

@@ -26,7 +26,7 @@ use crate::model::{
 };
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::{self, BranchChanges, Extent, History, Loaded};
+use crate::source::{self, BranchChanges, History, Loaded};
 
 /// How many findings one version can have. More would not be useful, and hostile input could fill
 /// the memory.
@@ -42,13 +42,7 @@ pub fn check(subject: &Subject) -> Report {
 
 /// Does the same as [`check`], and also reports what the branch has changed outside of all subjects.
 pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Report {
-    let loaded = source::load(
-        &subject.inputs,
-        extent(subject),
-        &subject.roots,
-        subject.strategy,
-        branch,
-    );
+    let loaded = source::load(&subject.inputs, subject.demand(), branch);
     report(subject, loaded, Mode::Check)
 }
 
@@ -57,20 +51,12 @@ pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Repo
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
-    let loaded = source::load_history(&subject.inputs, &subject.roots, subject.strategy);
+    let loaded = source::load_history(&subject.inputs, subject.demand());
     let sources = subject.inputs.against.iter();
     Report {
         sources: sources.map(ToString::to_string).collect(),
         ..report(subject, loaded, Mode::Audit)
     }
-}
-
-/// Returns how much of its inputs a check has to read.
-fn extent(subject: &Subject) -> Extent {
-    if subject.has_root() {
-        return Extent::Roots;
-    }
-    Extent::Files
 }
 
 /// Makes a report with an outcome for each history and root message.

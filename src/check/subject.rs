@@ -3,7 +3,7 @@
 //! The command line and the settings both end up as subjects, so later steps know neither of them.
 
 use crate::model::{Broker, Exception, Level, Profile, Rule, Strategy};
-use crate::source::{Inputs, Source};
+use crate::source::{Demand, Extent, Inputs, Source, UnionFiles};
 
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
@@ -58,6 +58,23 @@ impl Subject {
     /// Whether the user asks about root messages, whatever the inputs are.
     pub(crate) fn has_root(&self) -> bool {
         !self.roots.is_empty() || self.broker.is_some()
+    }
+
+    /// Returns what it needs from its inputs.
+    pub(super) fn demand(&self) -> Demand<'_> {
+        Demand {
+            extent: if self.has_root() {
+                Extent::Roots
+            } else {
+                Extent::Files
+            },
+            roots: &self.roots,
+            strategy: self.strategy,
+            unions: match self.profile {
+                Some(Profile::Confluent) => UnionFiles::AreSchemas,
+                _ => UnionFiles::AreLists,
+            },
+        }
     }
 
     /// Returns the root of each outcome. If the user names none, there is one outcome without.

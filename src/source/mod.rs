@@ -42,10 +42,10 @@ pub use branch::{
 };
 pub use history::{BranchChanges, Content, History, Input};
 pub use http::Registries;
-pub use load::{Extent, Loaded, load, load_all, load_history};
+pub use load::{Loaded, load, load_all, load_history};
 pub use read::decision::text as decision_text;
 pub use registry::expand;
-pub use request::{InputType, Inputs, Locator, Source};
+pub use request::{Demand, Extent, InputType, Inputs, Locator, Source, UnionFiles};
 pub use system::{
     Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
     path_from_directory, relative_to_here, repository_top, with_slashes,

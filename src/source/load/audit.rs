@@ -6,19 +6,19 @@ use std::sync::Arc;
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use super::{avro, decisions};
-use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
+use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
 use crate::source::plan::avro::AvroInterest;
 use crate::source::read::proposed;
-use crate::source::request::{Inputs, Source};
+use crate::source::request::{Demand, Inputs, Source};
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
-/// repository. Without a `strategy`, a live registry is asked for its own. `roots` are the types
-/// that the user named.
-pub fn load_history(inputs: &Inputs, roots: &[String], strategy: Option<Strategy>) -> Loaded {
-    let context = LoadContext::new(inputs);
-    let mut history = ExistingReader::without_proposed(&context, strategy).read(&inputs.against);
+/// repository.
+pub fn load_history(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
+    let context = LoadContext::for_demand(inputs, demand);
+    let mut history =
+        ExistingReader::without_proposed(&context, demand.strategy).read(&inputs.against);
 
     // A topic without a schema is no mistake, and its audit says so.
     if let [only @ Source::Registry(_)] = &inputs.against[..]
@@ -40,7 +40,7 @@ pub fn load_history(inputs: &Inputs, roots: &[String], strategy: Option<Strategy
     }
 
     let histories = refuse_several_topics(&history.versions)
-        .and_then(|()| avro::split(&context, history, AvroInterest::History, roots));
+        .and_then(|()| avro::split(&context, history, AvroInterest::History, demand.roots));
     match histories {
         Ok(histories) => loaded.histories = histories,
         Err(error) => loaded.errors.push(error),

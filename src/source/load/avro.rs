@@ -323,7 +323,7 @@ impl<'a> AvroLoader<'a> {
 
     fn load(mut self) -> Result<AvroHistories> {
         let last = self.versions.len() - 1;
-        let units = avro::list_units(self.contents, self.context.inputs);
+        let units = avro::list_units(self.contents, self.context.inputs, self.context.unions);
         let plan = avro::plan(
             &units,
             last,

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use super::{avro, decisions, memory};
-use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Strategy, Unseen};
+use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Unseen};
 use crate::parallel;
 use crate::protobuf::FileSet;
 use crate::source::history::{BranchChanges, History, Input};
@@ -15,7 +15,7 @@ use crate::source::imports::LoadContext;
 use crate::source::plan::avro::AvroInterest;
 use crate::source::plan::{FollowedPath, Plan, Proposal, affected};
 use crate::source::read::{ChosenFiles, proposed};
-use crate::source::request::{Inputs, Revision, Source};
+use crate::source::request::{Demand, Extent, Inputs, Revision, Source};
 use crate::source::tree::{Snapshot, SnapshotId, TrackedPath};
 
 /// From this size on, it pays to read a file and its existing versions at the same time.
@@ -24,25 +24,9 @@ const LARGE_FILE_BYTES: u64 = 100_000;
 /// The same for the files of a directory. It is more, because a second thread has to list them again.
 const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
-/// What a check compares. That decides which files have to be read.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Extent {
-    /// Only root messages, with everything that they reach.
-    Roots,
-    /// All declarations that a change can affect. A deleted schema counts as one without files.
-    Files,
-}
-
-/// Loads the schemas of a check. Without a `strategy`, a live registry is asked for its own.
-/// `roots` are the types that the user named.
-pub fn load(
-    inputs: &Inputs,
-    extent: Extent,
-    roots: &[String],
-    strategy: Option<Strategy>,
-    branch: &BranchChanges,
-) -> Loaded {
-    let context = LoadContext::new(inputs);
+/// Loads the schemas of a check.
+pub fn load(inputs: &Inputs, demand: Demand<'_>, branch: &BranchChanges) -> Loaded {
+    let context = LoadContext::for_demand(inputs, demand);
     let plan = match Plan::new(&context) {
         Ok(plan) => plan,
         Err(error) => {
@@ -56,9 +40,7 @@ pub fn load(
     let mut loader = CheckLoader {
         context: &context,
         plan: &plan,
-        extent,
-        roots,
-        strategy,
+        demand,
         shared_existing: None,
         base: None,
         claims: Vec::new(),
@@ -78,9 +60,7 @@ pub fn load(
 struct CheckLoader<'a> {
     context: &'a LoadContext<'a>,
     plan: &'a Plan,
-    extent: Extent,
-    roots: &'a [String],
-    strategy: Option<Strategy>,
+    demand: Demand<'a>,
     /// The existing versions, if they are the same for all proposed schemas and were read.
     shared_existing: Option<History>,
     /// The latest commit that any proposed schema was compared with.
@@ -104,8 +84,12 @@ impl CheckLoader<'_> {
         match self.plan.proposal(self.context, source)? {
             Proposal::Schema => {
                 if let Some(history) = self.history_of(source)? {
-                    let histories =
-                        avro::split(self.context, history, AvroInterest::Changes, self.roots)?;
+                    let histories = avro::split(
+                        self.context,
+                        history,
+                        AvroInterest::Changes,
+                        self.demand.roots,
+                    )?;
                     self.loaded.histories.extend(histories);
                 }
                 Ok(())
@@ -113,7 +97,7 @@ impl CheckLoader<'_> {
             Proposal::MixedDirectory(followed) => {
                 let history = self.history_of(source)?;
                 self.loaded.histories.extend(history);
-                match self.extent {
+                match self.demand.extent {
                     // The root message is in one of the sources.
                     Extent::Roots => Ok(()),
                     Extent::Files => self.add_avro_types(&followed, AvroInterest::Changes),
@@ -189,7 +173,7 @@ impl CheckLoader<'_> {
         if let Some(help) = tracked.help_if_moved_away(revision)? {
             return Ok(Input::new(proposed.version, Err(error.help(help).into())));
         }
-        match self.extent {
+        match self.demand.extent {
             Extent::Roots => Ok(proposed),
             Extent::Files => Ok(proposed.emptied()),
         }
@@ -281,7 +265,7 @@ impl CheckLoader<'_> {
         }
 
         let is_shared = self.plan.shares_existing_versions();
-        let affected = match self.extent {
+        let affected = match self.demand.extent {
             Extent::Files if !is_shared => {
                 affected::choose(self.context, source, &self.plan.against)
             }
@@ -317,13 +301,13 @@ impl CheckLoader<'_> {
     ) -> BothSides {
         let proposed = proposed::read_one(self.context, source, chosen.map(|files| &files.new));
         // A live registry is asked about the type that is compared.
-        let asked_about = match self.roots {
+        let asked_about = match self.demand.roots {
             [root] => &proposed.with_named_avro_root(root),
             _ => &proposed,
         };
         let reader = ExistingReader {
             context: self.context,
-            strategy: self.strategy,
+            strategy: self.demand.strategy,
             proposed: Some(source),
             proposed_input: Some(asked_about),
             chosen: chosen.map(|files| &files.old),
@@ -338,7 +322,7 @@ impl CheckLoader<'_> {
         chosen: Option<&OldNew<ChosenFiles>>,
     ) -> BothSides {
         let inputs = self.context.inputs;
-        let strategy = self.strategy;
+        let strategy = self.demand.strategy;
         let against = &self.plan.against;
 
         let read_existing = || {
@@ -389,7 +373,7 @@ impl CheckLoader<'_> {
     /// else a new one without any. An Avro schema will not do, because its summary is about itself.
     fn general_history(&mut self) -> &mut History {
         let histories = &mut self.loaded.histories;
-        let is_general = |history: &History| match self.extent {
+        let is_general = |history: &History| match self.demand.extent {
             Extent::Roots => true,
             Extent::Files => !history.versions.last().is_some_and(Input::names_root),
         };

@@ -25,5 +25,5 @@ mod check;
 mod audit;
 
 pub use audit::{load_all, load_history};
-pub use check::{Extent, load};
+pub use check::load;
 pub use loaded::Loaded;

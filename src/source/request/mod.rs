@@ -5,8 +5,10 @@ mod buf_input;
 mod argument;
 mod input_type;
 mod inputs;
+mod demand;
 
 pub use argument::{GitPath, Revision, Source};
+pub use demand::{Demand, Extent, UnionFiles};
 pub use input_type::InputType;
 pub use inputs::Inputs;
 pub use locator::{Locator, Topic, is_name};

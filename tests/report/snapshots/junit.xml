@@ -82,7 +82,9 @@ help: keep `invoice` as it was, and add a new field; or make sure that readers t
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3
-help: add `reserved 6; reserved &quot;old&quot;;`</system-out>
+help: add `reserved 6; reserved &quot;old&quot;;`
+
+note: this assumes a broker with PIP-246, which is not on by default: without it, only the names of root messages are compared</system-out>
   </testsuite>
   <testsuite name="broken" tests="1" failures="0" errors="1" skipped="0">
     <testcase name="invalid-schema: broken.proto" classname="broken" file="broken.proto">

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::folders::VersionFolder;
 use crate::avro::{AvroOutline, AvroShape};
 use crate::source::imports::AvroIndex;
-use crate::source::request::Inputs;
+use crate::source::request::{Inputs, UnionFiles};
 use crate::source::system::with_slashes;
 use crate::wording::simple_name;
 
@@ -129,9 +129,12 @@ pub struct PairedFile<'a> {
 
 impl PairedFile<'_> {
     /// Whether it is more than a list of types.
-    fn is_one_schema(&self) -> bool {
-        let is_named_schema = self.is_named_by_user && !self.outline.form.is_collection();
-        is_named_schema || !self.outline.is_named
+    fn is_one_schema(&self, unions: UnionFiles) -> bool {
+        if !self.outline.is_named {
+            return true;
+        }
+        let is_meant_as_schema = self.is_named_by_user || unions == UnionFiles::AreSchemas;
+        is_meant_as_schema && !self.outline.form.is_collection()
     }
 }
 
@@ -195,14 +198,18 @@ impl AvroScope {
 }
 
 /// Lists the units of all versions, ordered by version and then by path.
-pub fn list<'a>(versions: &'a [AvroContents], inputs: &Inputs) -> Vec<AvroUnit<'a>> {
+pub fn list<'a>(
+    versions: &'a [AvroContents],
+    inputs: &Inputs,
+    unions: UnionFiles,
+) -> Vec<AvroUnit<'a>> {
     let mut files_by_version = Vec::new();
     for contents in versions {
         files_by_version.push(contents.paired_files(inputs));
     }
     let all_files = files_by_version.iter().flatten();
     let whole_paths: HashSet<&Path> = all_files
-        .filter(|file| file.is_one_schema())
+        .filter(|file| file.is_one_schema(unions))
         .map(|file| file.path)
         .collect();
 
