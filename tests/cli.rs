@@ -112,10 +112,10 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
                 .wait_with_output()
                 .expect("the program ends");
             assert_eq!(ended.status.code(), Some(code), "{format}");
+            let stderr = String::from_utf8_lossy(&ended.stderr);
             assert!(
-                ended.stderr.is_empty(),
-                "{}",
-                String::from_utf8_lossy(&ended.stderr)
+                stderr.lines().all(|line| line.starts_with("note: ")),
+                "{stderr}"
             );
         }
     }

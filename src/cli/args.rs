@@ -324,7 +324,7 @@ pub struct InspectArgs {
 /// The options of all commands that compare.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
-    /// What fails: wire, standard, json, api, pulsar or confluent.
+    /// What fails, such as wire, api or confluent.
     ///
     /// wire: a value is lost, misread or refused, or a call fails. standard: also what a
     /// conservative rule rejects, such as int32 to int64 with BACKWARD. json: also a changed name

@@ -3,8 +3,7 @@
 
 use super::words::{INVALID_SCHEMA, describe_edit, describe_invalid};
 use crate::avro::{
-    self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, Incompatibility, IncompatibilityKind,
-    InvalidPart, InvalidPartKind,
+    self, AvroSchema, AvroSite, Incompatibility, IncompatibilityKind, InvalidPart, InvalidPartKind,
 };
 use crate::model::{Change, Claim, Concern, Description, Direction, OldNew, Property};
 use crate::pulsar::rules::registry_rejects;
@@ -35,11 +34,7 @@ pub fn refusals(schemas: OldNew<&AvroSchema>) -> Vec<Claim<AvroSite>> {
 
 /// Whether the registry takes two schemas for the same one.
 pub fn are_same(schemas: OldNew<&AvroSchema>) -> bool {
-    let request = AvroRequest {
-        directions: &[],
-        encoding: AvroEncoding::Binary,
-    };
-    avro::compare(schemas, &request).is_empty()
+    schemas.old.to_json() == schemas.new.to_json()
 }
 
 fn claim_invalid(part: InvalidPart) -> Claim<AvroSite> {

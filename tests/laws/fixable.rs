@@ -17,7 +17,7 @@ const MAX_OTHER_EDITS: usize = 2;
 fn random_fixes_remove_what_was_called_fixable() {
     let mut promises: BTreeMap<String, usize> = BTreeMap::new();
     let mut unpromised_count = 0;
-    repeat(100, |random| {
+    repeat(140, |random| {
         let syntaxes = [(); 2].map(|()| *random.pick(Syntax::VARIANTS));
         let schema = Schema::generate(&syntaxes, random);
         let edited = with_removals(&schema, random);

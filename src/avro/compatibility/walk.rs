@@ -191,22 +191,24 @@ impl CompatibilityWalk<'_> {
     fn compare_definitions(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         let kinds = types.map(|avro_type| &avro_type.kind);
-        let at = |site| MismatchPlace { types: ids, site };
+        let flaw = |kind, site| MismatchPlace { types: ids, site }.flaw(kind);
         self.steps += kinds.writer.member_names().count() + kinds.reader.member_names().count();
 
         let mut flaws = Vec::new();
         if !have_same_name(types) {
-            flaws.push(at(MismatchSite::Name).flaw(IncompatibilityKind::Name));
+            flaws.push(flaw(IncompatibilityKind::Name, MismatchSite::Name));
         }
         if kinds.writer.fixed_size() != kinds.reader.fixed_size() {
-            flaws.push(at(MismatchSite::Size).flaw(IncompatibilityKind::Size));
+            flaws.push(flaw(IncompatibilityKind::Size, MismatchSite::Size));
         }
         if kinds.reader.default_symbol().is_none() {
             let known: HashSet<&str> = kinds.reader.member_names().collect();
             let symbols = kinds.writer.symbols().iter();
             for index in symbols.positions(|symbol| !known.contains(&**symbol)) {
-                flaws
-                    .push(at(MismatchSite::Symbol(index)).flaw(IncompatibilityKind::MissingSymbol));
+                flaws.push(flaw(
+                    IncompatibilityKind::MissingSymbol,
+                    MismatchSite::Symbol(index),
+                ));
             }
         }
         flaws.extend(self.compare_fields(ids)?);

@@ -33,6 +33,8 @@ pub struct AvroOutline {
     pub names: AvroNames,
     /// Whether its top level only defines named types: one, or a union of them.
     pub is_named: bool,
+    /// Whether its top level is a union, even of only one type.
+    pub is_union: bool,
     /// Its top level. In a collection, the digest also differs if the imports do.
     pub whole: AvroShape,
     /// All named types that it defines, including nested ones, by their full names.
@@ -94,6 +96,7 @@ impl AvroOutline {
             header: header.map(Box::new),
             names,
             is_named,
+            is_union: root.kind.is_union(),
             whole: whole.finish(),
             types,
         }
@@ -102,6 +105,13 @@ impl AvroOutline {
     /// Stands for a text that cannot be read. It may have changed, so it is like no other.
     pub fn unreadable(form: AvroForm) -> Self {
         Self::without_names(form, RandomState::new().hash_one(()))
+    }
+
+    /// Whether it is IDL with a `schema` statement.
+    pub fn has_schema_statement(&self) -> bool {
+        self.header
+            .as_ref()
+            .is_some_and(|header| header.names_schema())
     }
 
     /// Whether the text stands for this named type, and no other.
@@ -116,6 +126,7 @@ impl AvroOutline {
             header: None,
             names: AvroNames::default(),
             is_named: false,
+            is_union: false,
             whole: AvroShape {
                 digest,
                 uses: Vec::new(),

@@ -7,7 +7,7 @@
 use super::super::pair::{AnyClaim, AnySite, Pair};
 use super::super::select::Question;
 use super::super::timeline::Timeline;
-use super::rules::{self, ProtobufSubjects};
+use super::rules::{self, KnownSubjects, ProtobufSubjects};
 use crate::confluent::{self, LiveReason, LiveRefusal};
 use crate::model::{Level, OldNew};
 
@@ -22,30 +22,11 @@ pub(super) fn refusals(
     let latest = question.existing.clone().next_back();
     let subjects =
         latest.and_then(|old| ProtobufSubjects::new(timeline, OldNew { old, new: proposed }));
-    let reasons: Vec<PlacedReason<'_>> = refusal
-        .reasons
-        .iter()
-        .map(|reason| PlacedReason::new(reason, subjects.as_ref()))
-        .collect();
+    let place = |reason| PlacedReason::new(reason, subjects.as_ref());
+    let reasons: Vec<PlacedReason<'_>> = refusal.reasons.iter().map(place).collect();
 
-    let mut pairs = rules::refusals(timeline, question);
-    for pair in &mut pairs {
-        pair.claims
-            .retain(|claim| reasons.iter().any(|reason| reason.confirms(claim)));
-    }
-
-    let mut at_paths = Vec::new();
-    let mut others = Vec::new();
-    for placed in reasons {
-        let mut confirmed = pairs.iter().flat_map(|pair| &pair.claims);
-        if confirmed.any(|claim| placed.confirms(claim)) {
-            continue;
-        }
-        match placed.at_path {
-            Some(claim) => at_paths.push(claim),
-            None => others.push(placed.reason),
-        }
-    }
+    let mut pairs = confirmed_refusals(timeline, question, &reasons);
+    let (at_paths, unplaced) = split_unconfirmed(reasons, &pairs);
     pairs.push(Pair {
         existing: latest,
         proposed,
@@ -56,14 +37,46 @@ pub(super) fn refusals(
     // A reason without a name is too vague to tell it from an error that is reported anyway.
     let is_explained =
         has_error(timeline, compared) || pairs.iter().any(|pair| !pair.claims.is_empty());
-    if !is_explained || others.iter().any(|reason| reason.name.is_some()) {
-        pairs.push(Pair::stated(
-            None,
-            proposed,
-            refusal.claim_about_subject(&others),
-        ));
+    if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
+        let claim = refusal.claim_about_subject(&unplaced);
+        pairs.push(Pair::stated(None, proposed, claim));
     }
     pairs
+}
+
+/// Returns what both our copy of the rules and the registry refuse.
+fn confirmed_refusals(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    reasons: &[PlacedReason<'_>],
+) -> Vec<Pair> {
+    let mut pairs = rules::refusals(timeline, question, &KnownSubjects::default());
+    for pair in &mut pairs {
+        pair.claims
+            .retain(|claim| reasons.iter().any(|reason| reason.confirms(claim)));
+    }
+    pairs
+}
+
+/// Takes the reasons that are not among the `confirmed` refusals. Returns the claims of those that
+/// name a declaration, and the others.
+fn split_unconfirmed<'r>(
+    reasons: Vec<PlacedReason<'r>>,
+    confirmed: &[Pair],
+) -> (Vec<AnyClaim>, Vec<&'r LiveReason>) {
+    let mut at_paths = Vec::new();
+    let mut unplaced = Vec::new();
+    for placed in reasons {
+        let mut claims = confirmed.iter().flat_map(|pair| &pair.claims);
+        if claims.any(|claim| placed.confirms(claim)) {
+            continue;
+        }
+        match placed.at_path {
+            Some(claim) => at_paths.push(claim),
+            None => unplaced.push(placed.reason),
+        }
+    }
+    (at_paths, unplaced)
 }
 
 /// A reason, and the declaration that it names.

@@ -9,11 +9,12 @@ mod live;
 
 use foldhash::HashSet;
 
+use self::rules::KnownSubjects;
 use super::pair::{AnyClaim, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::confluent::LiveVerdict;
-use crate::model::{Change, InputError, Profile};
+use crate::model::{Change, InputError, Origin, Profile};
 
 /// What a registry does with a proposed schema, from best to worst.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,18 +89,23 @@ pub fn ask(
 }
 
 fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswer, Vec<Pair>) {
-    let refusals = rules::refusals(timeline, question);
+    // Most edits are taken anyway, which is quicker to find out than what is known.
+    let refusals = rules::refusals(timeline, question, &KnownSubjects::default());
     let answer = RegistryAnswer::from_claims(&refusals);
     if answer != RegistryAnswer::Refuses {
         return (answer, refusals);
     }
 
-    let versions = &timeline.history.versions;
-    let mut existing = versions[question.existing.clone()].iter();
-    match existing.rfind(|input| input.is_same_schema(&versions[question.proposed])) {
-        Some(same) => (RegistryAnswer::HasAlready(same.version.name()), Vec::new()),
-        None => (answer, refusals),
-    }
+    let known = KnownSubjects::find(timeline, question);
+    let refusals = rules::refusals(timeline, question, &known);
+    let answer = match (RegistryAnswer::from_claims(&refusals), known.since) {
+        // Nobody is surprised if a file is taken that has not changed.
+        (RegistryAnswer::Accepts, Some(index)) if index + 1 < question.proposed => {
+            RegistryAnswer::HasAlready(timeline.version(index).name())
+        }
+        (answer, _) => answer,
+    };
+    (answer, refusals)
 }
 
 /// Asks about each version of an audit in its turn.
@@ -138,7 +144,11 @@ impl AuditedRegistry {
         compared: &[Pair],
     ) -> Vec<Pair> {
         // The versions of a live subject are those that its registry took.
-        if timeline.profile == Profile::Confluent && timeline.subject.inputs.live().is_some() {
+        let is_live = matches!(
+            timeline.version(question.proposed).origin,
+            Origin::Registry(_)
+        );
+        if is_live && timeline.profile == Profile::Confluent {
             return Vec::new();
         }
 

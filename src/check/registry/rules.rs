@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use foldhash::HashSet;
+use itertools::Itertools;
+
 use super::super::language;
 use super::super::pair::{AnyClaim, AnySite, Pair};
 use super::super::select::Question;
@@ -11,13 +14,76 @@ use crate::model::{Claim, OldNew};
 use crate::protobuf::Matching;
 use crate::protobuf::schema::{FileId, Pool};
 
-/// Returns what the registry refuses: one pair for each existing version, and one for what keeps
-/// it from parsing the proposed version.
-pub(super) fn refusals(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
+/// The subjects of a proposed version that equal an existing version. The registry takes these
+/// without a check.
+#[derive(Default)]
+pub(super) struct KnownSubjects {
+    /// The Protobuf files.
+    files: HashSet<FileId>,
+    /// Whether the version is an Avro schema, and that is known.
+    has_avro_schema: bool,
+    /// The index of the oldest version that it takes to know them all.
+    pub(super) since: Option<usize>,
+}
+
+impl KnownSubjects {
+    pub(super) fn find(timeline: &Timeline<'_>, question: &Question) -> Self {
+        let Some(proposed) = timeline.avro(question.proposed, None) else {
+            return Self::find_files(timeline, question);
+        };
+        let since = question.existing.clone().rfind(|&index| {
+            timeline.avro(index, None).is_some_and(|existing| {
+                confluent::avro::are_same(OldNew {
+                    old: &existing.schema,
+                    new: &proposed.schema,
+                })
+            })
+        });
+        Self {
+            has_avro_schema: since.is_some(),
+            since,
+            ..Self::default()
+        }
+    }
+
+    fn find_files(timeline: &Timeline<'_>, question: &Question) -> Self {
+        let digests_of = |index: usize| {
+            let files = timeline.history.versions[index].files();
+            files
+                .into_iter()
+                .flat_map(|files| confluent::protobuf::source_digests(files))
+        };
+        let proposed = digests_of(question.proposed);
+        let mut unknown = proposed.map(|(id, digest)| (digest, id)).into_group_map();
+
+        let mut known = Self::default();
+        for index in question.existing.clone().rev() {
+            for (_, digest) in digests_of(index) {
+                if let Some(files) = unknown.remove(&digest) {
+                    known.files.extend(files);
+                    known.since = Some(index);
+                }
+            }
+        }
+        known
+    }
+}
+
+/// Returns what the registry refuses in the subjects that are not `known`: one pair for each
+/// existing version, and one for what keeps it from parsing the proposed version.
+pub(super) fn refusals(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    known: &KnownSubjects,
+) -> Vec<Pair> {
+    if known.has_avro_schema {
+        return Vec::new();
+    }
+
     let proposed = question.proposed;
     let mut pairs = vec![Pair {
         proposed,
-        claims: invalid_parts(timeline, question),
+        claims: invalid_parts(timeline, proposed, known),
         ..Pair::default()
     }];
 
@@ -26,7 +92,7 @@ pub(super) fn refusals(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair
             old: existing,
             new: proposed,
         };
-        let (claims, opposite) = refusals_between(timeline, indices)
+        let (claims, opposite) = refusals_between(timeline, indices, known)
             .into_iter()
             .partition(|claim| claim.counts_for_any(question.strategy.directions()));
         pairs.push(Pair {
@@ -40,32 +106,38 @@ pub(super) fn refusals(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair
     pairs
 }
 
-fn invalid_parts(timeline: &Timeline<'_>, question: &Question) -> Vec<AnyClaim> {
-    if let Some(proposed) = timeline.avro(question.proposed, None) {
+fn invalid_parts(timeline: &Timeline<'_>, proposed: usize, known: &KnownSubjects) -> Vec<AnyClaim> {
+    if let Some(version) = timeline.avro(proposed, None) {
         return with_site(
-            confluent::avro::invalid_parts(&proposed.schema),
+            confluent::avro::invalid_parts(&version.schema),
             AnySite::Avro,
         );
     }
-
-    let versions = &timeline.history.versions;
-    let Some(proposed) = versions[question.proposed].files() else {
+    let Some(files) = timeline.history.versions[proposed].files() else {
         return Vec::new();
     };
-    let latest = versions[question.existing.clone()]
-        .last()
-        .and_then(|latest| latest.files());
-    let claims = confluent::protobuf::invalid_files(proposed, latest.map(AsRef::as_ref));
+
+    let uploaded = files
+        .own_files()
+        .iter()
+        .copied()
+        .filter(|id| !known.files.contains(id));
+    let claims = confluent::protobuf::invalid_files(files, uploaded);
     claims.into_iter().map(AnyClaim::from).collect()
 }
 
 /// Returns what is refused between two versions, in both directions.
-fn refusals_between(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Vec<AnyClaim> {
+fn refusals_between(
+    timeline: &Timeline<'_>,
+    indices: OldNew<usize>,
+    known: &KnownSubjects,
+) -> Vec<AnyClaim> {
     if let Some(versions) = indices.map(|index| timeline.avro(index, None)).both() {
         let schemas = versions.as_ref().map(|version| &*version.schema);
         return with_site(confluent::avro::refusals(schemas), AnySite::Avro);
     }
-    if let Some(subjects) = ProtobufSubjects::new(timeline, indices) {
+    if let Some(mut subjects) = ProtobufSubjects::new(timeline, indices) {
+        subjects.files.retain(|ids| !known.files.contains(&ids.new));
         let claims = confluent::protobuf::refusals(subjects.pools(), &subjects.files);
         return with_site(claims, AnySite::Protobuf);
     }

@@ -104,9 +104,7 @@ impl<'a> RegistryWalk<'a> {
     }
 
     fn compare_later(&mut self, ids: WriterReader<MessageId>) {
-        // The registry has one copy of the well-known types for all versions.
-        let is_built_in = self.pools.reader[self.pools.reader[ids.reader].file].is_well_known();
-        if !is_built_in && !self.pools.has_incomplete(ids) && self.seen.insert(ids) {
+        if !self.pools.has_incomplete(ids) && self.seen.insert(ids) {
             self.pending.push(ids);
         }
     }
@@ -119,7 +117,7 @@ impl<'a> RegistryWalk<'a> {
         for field in plain_fields(messages.writer) {
             match visible_field(messages.reader, field.number) {
                 Some(kept) if is_plain(messages.reader, kept) => {
-                    self.compare_fields(ids, field.number)
+                    self.compare_fields(ids, field.number);
                 }
                 None if field.is_required => {
                     self.refuse_number(RefusalReason::RequiredFieldRemoved, ids, field.number);
@@ -222,7 +220,11 @@ impl<'a> RegistryWalk<'a> {
                 if names.writer != names.reader {
                     return Some(RefusalReason::FieldNamedTypeChanged);
                 }
-                self.compare_later(ids);
+                // The registry has one copy of the well-known types for all versions.
+                let file = &self.pools.reader[self.pools.reader[reader].file];
+                if !file.is_well_known() {
+                    self.compare_later(ids);
+                }
                 None
             }
             (RegistryType::Map(writer), RegistryType::Map(reader)) => {
@@ -345,7 +347,7 @@ fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<Refus
 }
 
 /// Returns the fields that are neither groups nor in a oneof.
-fn plain_fields(message: &Message) -> impl Iterator<Item = &Field> {
+pub(super) fn plain_fields(message: &Message) -> impl Iterator<Item = &Field> {
     message
         .fields
         .iter()

@@ -63,3 +63,11 @@ pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
     parser.mode = ParseMode::Generated;
     parser.parse_file(name)
 }
+
+/// Returns the tokens of a source, without its comments and white space.
+pub fn tokens(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let mut lexer = lexer::Lexer::new(text);
+    std::iter::repeat_with(move || lexer.next_token())
+        .take_while(|token| token.kind != lexer::TokenKind::End)
+        .map(|token| &text[token.span.range()])
+}

@@ -195,7 +195,7 @@ impl Input {
         }
     }
 
-    /// Whether a registry with Confluent's interface takes it for the same schema as another one.
+    /// Whether a live registry with Confluent's interface takes it for the same schema as another one.
     pub fn is_same_schema(&self, other: &Self) -> bool {
         let inputs = OldNew {
             old: self,

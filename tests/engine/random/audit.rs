@@ -128,8 +128,11 @@ fn assert_same_findings(history: &Subject, audited: &Report, index: usize, check
         let proposed = finding.newest().proposed.as_ref();
         proposed.is_some_and(|version| version.name() == name)
     };
-    let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
-    let theirs: BTreeSet<_> = checked.findings().map(key).collect();
+    // A file in Editions is refused in each version, but an audit only says so for the first one.
+    let is_about_edit = |finding: &&Finding| finding.registry_reasons != ["INVALID_SCHEMA"];
+    let of_version = audited.findings().filter(is_of_version);
+    let ours: BTreeSet<_> = of_version.filter(is_about_edit).map(key).collect();
+    let theirs: BTreeSet<_> = checked.findings().filter(is_about_edit).map(key).collect();
     if index == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
         assert_eq!(ours, theirs, "{name}");
         return;
@@ -161,9 +164,11 @@ fn broken_elements(report: &Report) -> BTreeSet<String> {
 #[test]
 fn each_cell_of_an_audit_is_the_check_of_two_versions() {
     repeat(150, |random| {
-        // In `api`, an edit can fail a check although every reader understands every writer.
+        // In these profiles, an edit can fail a check although every reader understands every writer.
         let mut history = random_history(random);
-        history.profile = history.profile.filter(|profile| *profile != Profile::Api);
+        history.profile = history
+            .profile
+            .filter(|profile| !matches!(profile, Profile::Api | Profile::Confluent));
         let report = audit(&history);
         let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
         for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {

@@ -119,7 +119,7 @@ impl<'a> AvroPairing<'a> {
         self.drop_paired();
     }
 
-    /// Pairs each new type of a collection with an old one whose name is among its aliases.
+    /// Pairs each new type with an old one whose name is among its aliases.
     fn pair_by_alias(&mut self) {
         self.drop_paired();
         let old_units = self.left.old.iter().copied().filter_map(top_level);
@@ -129,9 +129,6 @@ impl<'a> AvroPairing<'a> {
             let Some(definition) = new.definition else {
                 continue;
             };
-            if !definition.index.is_collection(definition.file) {
-                continue;
-            }
             for alias in &definition.shape.aliases {
                 if let Some(&old) = old_by_name.get(&Some(&**alias)) {
                     self.add_unless_successor(OldNew { old, new });

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::folders::VersionFolder;
@@ -207,11 +207,7 @@ pub fn list<'a>(
     for contents in versions {
         files_by_version.push(contents.paired_files(inputs));
     }
-    let all_files = files_by_version.iter().flatten();
-    let whole_paths: HashSet<&Path> = all_files
-        .filter(|file| file.is_one_schema(unions))
-        .map(|file| file.path)
-        .collect();
+    let whole_paths = whole_paths(&files_by_version, unions);
 
     let mut units = Vec::new();
     for (version, files) in files_by_version.iter().enumerate() {
@@ -231,6 +227,31 @@ pub fn list<'a>(
     units
 }
 
+/// Returns the files whose top level is compared as one schema, and not just type by type. That is
+/// so if it is one in any version, or if their `schema` statement names another type than before.
+fn whole_paths<'a>(
+    files_by_version: &[Vec<PairedFile<'a>>],
+    unions: UnionFiles,
+) -> HashSet<&'a Path> {
+    let mut whole = HashSet::default();
+    let mut stated_types = HashMap::default();
+    for file in files_by_version.iter().flatten() {
+        if file.is_one_schema(unions) {
+            whole.insert(file.path);
+        }
+        if file.outline.has_schema_statement() {
+            let types = &file.outline.whole.uses;
+            if stated_types
+                .insert(file.path, types)
+                .is_some_and(|before| before != types)
+            {
+                whole.insert(file.path);
+            }
+        }
+    }
+    whole
+}
+
 fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> {
     AvroUnit {
         id,
@@ -245,9 +266,7 @@ fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> 
     }
 }
 
-/// Adds the units of a file. `whole_paths` are the files whose union is a schema, and not just a
-/// list of types: the user has named them, or they have errors or a member such as `null` in some
-/// version.
+/// Adds the units of a file.
 fn add_file<'a>(
     units: &mut Vec<AvroUnit<'a>>,
     version: usize,
@@ -272,8 +291,7 @@ fn add_file<'a>(
         is_checked: file.is_checked,
     };
 
-    let is_collection = outline.form.is_collection();
-    let is_list = is_collection || outline.names.defined.len() > 1;
+    let is_list = outline.form.is_collection() || outline.is_union;
     let is_whole = !outline.is_named || (is_list && whole_paths.contains(file.path));
     if is_whole {
         units.push(unit(units.len(), None, &outline.whole));
@@ -281,7 +299,7 @@ fn add_file<'a>(
 
     // With `schema array<Order>;`, the types stand beside the schema, and not inside of it.
     let mut top_level: HashSet<&String> = HashSet::default();
-    if !is_whole || (is_collection && !outline.is_named) {
+    if !is_whole || outline.has_schema_statement() {
         top_level.extend(&outline.names.defined);
     }
 
