@@ -38,7 +38,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         }
         'protoward;check' {
             [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: files, git:REF, pulsar:TOPIC, …')
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails: wire, standard, json, api, pulsar or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails, such as wire, api or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'Required compatibility, such as FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message and the types it uses')
@@ -72,7 +72,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         'protoward;accept' {
             [CompletionResult]::new('--reason', '--reason', [CompletionResultType]::ParameterName, 'Why the breaks are intended. Reviewers see it')
             [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: files, git:REF, pulsar:TOPIC, …')
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails: wire, standard, json, api, pulsar or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails, such as wire, api or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'Required compatibility, such as FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message and the types it uses')
@@ -104,7 +104,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             break
         }
         'protoward;audit' {
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails: wire, standard, json, api, pulsar or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails, such as wire, api or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'Required compatibility, such as FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message and the types it uses')

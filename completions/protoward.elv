@@ -34,7 +34,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         }
         &'protoward;check'= {
             cand --against 'Earlier versions: files, git:REF, pulsar:TOPIC, …'
-            cand --profile 'What fails: wire, standard, json, api, pulsar or confluent'
+            cand --profile 'What fails, such as wire, api or confluent'
             cand --strategy 'Required compatibility, such as FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message and the types it uses'
@@ -67,7 +67,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         &'protoward;accept'= {
             cand --reason 'Why the breaks are intended. Reviewers see it'
             cand --against 'Earlier versions: files, git:REF, pulsar:TOPIC, …'
-            cand --profile 'What fails: wire, standard, json, api, pulsar or confluent'
+            cand --profile 'What fails, such as wire, api or confluent'
             cand --strategy 'Required compatibility, such as FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message and the types it uses'
@@ -98,7 +98,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand --help 'Print help (see more with ''--help'')'
         }
         &'protoward;audit'= {
-            cand --profile 'What fails: wire, standard, json, api, pulsar or confluent'
+            cand --profile 'What fails, such as wire, api or confluent'
             cand --strategy 'Required compatibility, such as FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message and the types it uses'

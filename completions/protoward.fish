@@ -36,7 +36,7 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print 
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
@@ -85,7 +85,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-up
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended. Reviewers see it' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
@@ -132,7 +132,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verb
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails: wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
