@@ -2,9 +2,9 @@
 //!
 //! Two messages or enums are versions of each other if:
 //!
-//! - they have the same full name (`names`);
+//! - they have the same full name (`trees/names`);
 //! - they have the same simple name, and also the same file, or a package most of which was renamed
-//!   (`moves`);
+//!   (`trees/moves`);
 //! - they have the same simple name, and a field or method uses first one and then the other
 //!   (`uses`);
 //! - one took the place of the other in a field, and kept most of its members (`uses`).
@@ -12,34 +12,25 @@
 //! Their members are then compared as if nothing had moved. Anything else is removed and added. If
 //! a field uses such a type instead of another, the two are compared by their structure.
 //!
-//! Start at [`Matching::of_files`], in `trees`. `members` pairs the fields or values of two types.
+//! Start at [`Matching::of_files`] in `trees`, or at [`Matching::of_roots`] in `roots`. `members`
+//! pairs what is inside two types.
 
-mod candidate;
-mod names;
-mod prefixes;
 mod places;
 mod members;
-mod oneofs;
-mod moves;
 mod pairs;
 mod uses;
-mod services;
-mod files;
-mod leftovers;
+mod scopes;
 mod trees;
 mod roots;
-mod scopes;
 
 use std::sync::{Arc, OnceLock};
 
 use foldhash::HashSet;
 
-pub use members::{Member, Members};
-pub use oneofs::oneof_pairs;
+pub use members::{Member, Members, oneof_pairs, without_name_of};
 use pairs::TypePairs;
 pub use places::Coverage;
 use places::Places;
-pub use prefixes::without_name_of;
 pub use roots::former_root;
 use scopes::omissible_scopes;
 

@@ -10,6 +10,13 @@
 //! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
 //! it.
 
+// A rule only uses those above it. These come first, because others share their words.
+pub mod field_removed;
+pub mod field_renamed;
+pub mod json_name_changed;
+pub mod message_removed;
+pub mod option_changed;
+
 pub mod added;
 pub mod cardinality_changed;
 pub mod comparison_limit_exceeded;
@@ -23,16 +30,12 @@ pub mod enum_value_renamed;
 pub mod enum_value_renumbered;
 pub mod field_behavior_changed;
 pub mod field_number_changed;
-pub mod field_removed;
-pub mod field_renamed;
 pub mod generated_code_changed;
 pub mod http_route_changed;
 pub mod http_route_shadowed;
 pub mod json_enum_value_renamed;
 pub mod json_form_changed;
-pub mod json_name_changed;
 pub mod map_changed;
-pub mod message_removed;
 pub mod method_removed;
 pub mod method_streaming_changed;
 pub mod name_reused;
@@ -40,7 +43,6 @@ pub mod not_compared;
 pub mod not_reserved;
 pub mod number_reused;
 pub mod oneof_conflict;
-pub mod option_changed;
 pub mod package_renamed;
 pub mod presence_changed;
 pub mod required_field_not_guaranteed;

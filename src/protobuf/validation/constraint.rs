@@ -5,7 +5,7 @@ use super::budget::Budget;
 use super::family::Family;
 use super::mask::MaskCheck;
 use super::number::{Number, NumberCheck};
-use super::text::{self, TextCheck};
+use super::text::TextCheck;
 
 /// A rule for a field, or for its items, keys or values.
 #[derive(Clone, Debug)]
@@ -91,7 +91,7 @@ impl SizeLimit {
     }
 }
 
-/// A value to try rules with. Strings are not among them, because [`text`] searches for those.
+/// A value to try rules with. Strings are not among them, because those are searched for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sample {
     /// The field is not set.
@@ -154,7 +154,7 @@ impl Constraint {
             (Check::Number(check), _) if is_zero => check.allows(Number::At(0)),
             (Check::Mask(check), _) if is_zero => check.allows(&[]).into(),
             (Check::Size(_, limit), _) if is_zero => limit.allows(0).into(),
-            (Check::Text(check), _) if is_zero => text::allows_empty(check, budget),
+            (Check::Text(check), _) if is_zero => check.allows_empty(budget),
 
             (Check::Number(check), Sample::Number(number)) => check.allows(*number),
             (Check::Mask(check), Sample::Mask(paths)) => check.allows(paths).into(),

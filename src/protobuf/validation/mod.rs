@@ -5,8 +5,9 @@
 //! that the old ones certainly accept and the new ones certainly refuse, and only *not tighter* if
 //! there certainly is none. Everything else, such as a changed CEL expression, is undecided.
 //!
-//! Start at [`Validator`]. `read`, `typed` and `message` turn options into `constraint`s. `field`
-//! compares those by trying `samples`, or for strings by the search in `text`.
+//! Start at [`Validator`]. `read` turns options into `constraint`s, each of which has a check of a
+//! `number`, a `mask`, a `text` or a size. `compare` looks for a value that tells two versions of
+//! them apart.
 
 mod answer;
 mod budget;
@@ -14,13 +15,10 @@ mod family;
 mod number;
 mod mask;
 mod domain;
-mod constraint;
 mod text;
-mod typed;
+mod constraint;
 mod read;
-mod message;
-mod samples;
-mod field;
+mod compare;
 mod validator;
 #[cfg(test)]
 mod tests;

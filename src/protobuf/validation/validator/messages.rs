@@ -9,9 +9,9 @@ use crate::model::{OldNew, to_u32};
 use crate::protobuf::schema::{Field, Message, MessageId, Oneof};
 use crate::protobuf::validation::answer::{Answer, Inclusion};
 use crate::protobuf::validation::budget::Undecidable;
+use crate::protobuf::validation::compare::Naming;
 use crate::protobuf::validation::family::{Family, MESSAGE_RULES};
-use crate::protobuf::validation::field::Naming;
-use crate::protobuf::validation::message::FieldGroup;
+use crate::protobuf::validation::read::FieldGroup;
 use crate::protobuf::validation::{Proof, Strictness};
 
 impl<'p> Validator<'p> {

@@ -9,11 +9,9 @@ use foldhash::{HashMap, HashSet};
 
 use super::answer::Inclusion;
 use super::budget::{Budget, Undecidable};
+use super::compare::{Naming, OldValues, refuses_unset};
 use super::constraint::{Check, Constraint, Exemption};
-use super::field::{Naming, OldValues, refuses_unset};
-use super::message::MessageRules;
-use super::read::{FieldRules, presence_check};
-use super::typed::defined_values;
+use super::read::{FieldRules, MessageRules, defined_values};
 use super::{Proof, Strictness, has_rules};
 use crate::model::OldNew;
 use crate::protobuf::schema::{ElementId, Field, Message, MessageId, Pool, Target};
@@ -84,7 +82,7 @@ impl ValidatedField<'_> {
 
         budget.spend(self.message.groups_of(self.field.number).len())?;
         if self.field.must_be_set() || self.message.demands(self.field).is_some() {
-            let check = presence_check(whole);
+            let check = whole.presence_check();
             whole.constraints.push(Constraint::implicit(check, always));
         }
         if self.message.may_constrain(self.field) {

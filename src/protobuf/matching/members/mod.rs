@@ -1,16 +1,18 @@
 //! The fields of messages and the values of enums, which are added, removed and renamed alike.
 //!
-//! The members of two versions of a type are paired by name, then by what the name means, and then
-//! by number.
+//! [`Members`] are those of one version. `pairing` pairs those of two versions, and `prefixes`
+//! helps it with enum values. `oneofs` pairs the oneofs of two messages.
+
+mod prefixes;
+mod pairing;
+mod oneofs;
 
 use std::cell::OnceCell;
-use std::hash::Hash;
 
-use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
+use foldhash::HashMap;
 
-use super::places::Places;
-use super::prefixes::Prefixes;
+pub use self::oneofs::oneof_pairs;
+pub use self::prefixes::without_name_of;
 use crate::model::{OldNew, to_u32};
 use crate::protobuf::schema::{
     Aspect, ElementId, EnumValue, Field, File, Kind, MAX_FIELD_NUMBER, Pool, Reserved, Target,
@@ -35,10 +37,8 @@ impl<'p> Member<'p> {
     /// Returns the field or enum value with this id, or `None` for any other element.
     pub fn of(pool: &'p Pool, id: ElementId) -> Option<Self> {
         if let ElementId::EnumValue(enumeration, index) = id {
-            return Some(Self::of_value(
-                id,
-                &pool[enumeration].values[index as usize],
-            ));
+            let value = &pool[enumeration].values[index as usize];
+            return Some(Self::of_value(id, value));
         }
         Some(Self::of_field(id, pool.field(id)?))
     }
@@ -244,185 +244,4 @@ impl Members<'_> {
         }
         statements
     }
-}
-
-impl<'p> OldNew<Members<'p>> {
-    /// Whether more than half of the old members still have their names, or names that mean the
-    /// same. A type without members loses none.
-    pub(super) fn keeps_most(&self) -> bool {
-        let names = self.as_ref().map(|members| names_of(members.iter()));
-        let kept_count = if self.old.is_enum() {
-            let prefixes = self.as_ref().zip(names.as_ref());
-            let prefixes =
-                prefixes.map(|(owner, names)| Prefixes::new(owner.owner_name(), &[names]));
-            let new_meanings: HashSet<String> = names
-                .new
-                .iter()
-                .flat_map(|name| prefixes.new.meanings(name))
-                .collect();
-
-            let is_kept = |name: &&&str| {
-                let meanings = prefixes.old.meanings(name);
-                meanings
-                    .iter()
-                    .any(|meaning| new_meanings.contains(meaning))
-            };
-            names.old.iter().filter(is_kept).count()
-        } else {
-            let is_kept = |name: &&&str| self.new.named(name).is_some();
-            names.old.iter().filter(is_kept).count()
-        };
-        names.old.is_empty() || 2 * kept_count > names.old.len()
-    }
-
-    /// Whether two fields only share their name: the old one keeps its number and type under a new
-    /// name, while a field with a new number takes its old name.
-    ///
-    /// ```proto
-    /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
-    /// ```
-    pub fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
-        if namesakes.old.field.is_none() || self.old.numbered(namesakes.new.number).is_some() {
-            return false;
-        }
-        let Some(renamed) = self.new.numbered(namesakes.old.number) else {
-            return false;
-        };
-
-        let has_new_name = self.old.named(renamed.name).is_none();
-        has_new_name
-            && renamed.simple_type(self.new.pool) == namesakes.old.simple_type(self.old.pool)
-    }
-
-    /// Returns each member with its other version, if it has one.
-    pub(super) fn pairs(
-        &self,
-        places: &Places<'_>,
-    ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
-        // Most edits only append members, so nothing has to be looked up.
-        let in_place = self.old.iter().zip(self.new.iter());
-        let in_place_count = in_place
-            .take_while(|(old, new)| old.number == new.number && old.name == new.name)
-            .count();
-
-        let mut pairing = MemberPairing {
-            versions: self,
-            unpaired: self
-                .as_ref()
-                .map(|members| members.iter().skip(in_place_count).collect()),
-            pairs: Vec::new(),
-        };
-        if !pairing.unpaired.old.is_empty() && !pairing.unpaired.new.is_empty() {
-            pairing.pair_by_name();
-            pairing.pair_by_meaning();
-            pairing.pair_by_number(places);
-        }
-
-        let in_place = (0..in_place_count).map(|index| {
-            let versions = self.as_ref();
-            versions.map(|members| Some(members.get(index)))
-        });
-        in_place.chain(pairing.finish())
-    }
-}
-
-/// Pairs the members that did not keep their place.
-struct MemberPairing<'m, 'p> {
-    versions: &'m OldNew<Members<'p>>,
-    unpaired: OldNew<Vec<Member<'p>>>,
-    pairs: Vec<OldNew<Member<'p>>>,
-}
-
-impl<'p> MemberPairing<'_, 'p> {
-    fn pair_by_name(&mut self) {
-        let versions = self.versions;
-        self.pair(
-            |old| vec![old.name],
-            |new| vec![new.name],
-            |pair| !versions.passes_name_on(pair),
-        );
-    }
-
-    /// Pairs enum values whose names differ in a prefix or in case. Those that also kept their
-    /// number come first.
-    fn pair_by_meaning(&mut self) {
-        if !self.versions.new.is_enum() {
-            return;
-        }
-        let sides = self.versions.as_ref().zip(self.unpaired.as_ref());
-        let OldNew { old, new } = sides.map(|(members, unpaired)| {
-            let all_names = names_of(members.iter());
-            let unpaired_names = names_of(unpaired.iter().copied());
-            Prefixes::new(members.owner_name(), &[&all_names, &unpaired_names])
-        });
-
-        let with_number = |prefixes: &Prefixes<'_>, value: Member<'_>| {
-            let meanings = prefixes.meanings(value.name).into_iter();
-            meanings.map(|meaning| (meaning, value.number)).collect()
-        };
-        self.pair(
-            |value| with_number(&old, value),
-            |value| with_number(&new, value),
-            |_| true,
-        );
-        self.pair(
-            |value| old.meanings(value.name),
-            |value| new.meanings(value.name),
-            |_| true,
-        );
-    }
-
-    fn pair_by_number(&mut self, places: &Places<'_>) {
-        self.pair(
-            |old| vec![old.number],
-            |new| vec![new.number],
-            |pair| !places.are_unrelated_extensions(pair.map(|member| member.id)),
-        );
-    }
-
-    /// Pairs each old member with the first new one that has one of its keys, if `is_plausible`
-    /// agrees.
-    fn pair<K: Eq + Hash>(
-        &mut self,
-        old_keys: impl Fn(Member<'p>) -> Vec<K>,
-        new_keys: impl Fn(Member<'p>) -> Vec<K>,
-        is_plausible: impl Fn(OldNew<Member<'p>>) -> bool,
-    ) {
-        let OldNew {
-            old: old_members,
-            new: new_members,
-        } = std::mem::take(&mut self.unpaired);
-
-        let mut index_by_key = HashMap::default();
-        for (index, new) in new_members.iter().enumerate() {
-            for key in new_keys(*new) {
-                index_by_key.entry(key).or_insert(index);
-            }
-        }
-
-        let mut available: Vec<Option<Member<'p>>> = new_members.into_iter().map(Some).collect();
-        for old in old_members {
-            let counterpart = old_keys(old).iter().find_map(|key| {
-                let index = *index_by_key.get(key)?;
-                available[index].take_if(|new| is_plausible(OldNew { old, new: *new }))
-            });
-            match counterpart {
-                Some(new) => self.pairs.push(OldNew { old, new }),
-                None => self.unpaired.old.push(old),
-            }
-        }
-        self.unpaired.new = available.into_iter().flatten().collect();
-    }
-
-    /// Returns the pairs, then the removed members, and then the added ones.
-    fn finish(self) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'p> {
-        let paired = self.pairs.into_iter().map(|pair| pair.map(Some));
-        let removed = self.unpaired.old.into_iter().map(OldNew::only_old);
-        let added = self.unpaired.new.into_iter().map(OldNew::only_new);
-        paired.chain(removed).chain(added)
-    }
-}
-
-fn names_of<'p>(members: impl Iterator<Item = Member<'p>>) -> Vec<&'p str> {
-    members.map(|member| member.name).collect_vec()
 }

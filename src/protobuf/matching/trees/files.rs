@@ -3,9 +3,9 @@
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::places::Places;
 use crate::model::OldNew;
 use crate::protobuf::FileSet;
+use crate::protobuf::matching::places::Places;
 use crate::protobuf::schema::{ElementId, FileId, Pool};
 
 /// How many files with the same last part of their name are tried for a file without declarations.

@@ -6,10 +6,9 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use strum::VariantArray;
 
-use super::family::{Family, MESSAGE_RULES};
-use super::read::cel_source;
 use crate::protobuf::options::OptionValue;
 use crate::protobuf::schema::{Field, Message, Oneof};
+use crate::protobuf::validation::family::{Family, MESSAGE_RULES};
 
 /// The rules of a message, apart from those of its fields.
 pub struct MessageRules<'p> {
@@ -225,4 +224,14 @@ fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Opti
         required_by: is_required.then_some(MESSAGE_RULES),
         is_malformed: false,
     })
+}
+
+/// Returns the expression of a `cel` or `cel_expression` rule. Its id and message refuse nothing.
+pub(super) fn cel_source(rule: &OptionValue) -> Option<&OptionValue> {
+    let source = match rule {
+        OptionValue::Message(_) => rule.get("expression"),
+        _ => rule,
+    };
+    source.text()?;
+    Some(source)
 }

@@ -1,4 +1,15 @@
 //! Matches everything that two sets of files declare, from the strongest evidence to the weakest.
+//!
+//! Start at [`Matching::of_files`], which lists the steps. Types and services are `candidate`s.
+//! They are paired by their full `names`, by their uses, and as `moves` or renamed `services`. Then
+//! the `files` are paired, and the `leftovers` count as removed or added.
+
+mod candidate;
+mod names;
+mod moves;
+mod services;
+mod files;
+mod leftovers;
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -6,14 +17,14 @@ use std::sync::OnceLock;
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use self::candidate::{Candidate, SearchBudget};
+use self::files::match_files;
+use self::leftovers::Leftovers;
+use self::moves::MoveSearch;
+use self::names::NameMatches;
+use self::services::MethodMatches;
 use super::Matching;
-use super::candidate::{Candidate, SearchBudget};
-use super::files::match_files;
-use super::leftovers::Leftovers;
-use super::moves::MoveSearch;
-use super::names::NameMatches;
 use super::places::Places;
-use super::services::{self, MethodMatches};
 use super::uses::UseSearch;
 use crate::model::OldNew;
 use crate::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target};

@@ -1,18 +1,15 @@
 //! Turns the options of a field into [`Constraint`]s.
-//!
-//! Nothing here fails. What cannot be read becomes [`Check::Malformed`], so that it is still
-//! noticed if it changes.
 
 use itertools::Itertools;
 use strum::VariantArray;
 
-use super::constraint::{Check, Constraint, Exemption, WrittenRule};
-use super::domain::{Domain, ValidatedType};
-use super::family::Family;
-use super::message::MessageRules;
+use super::message::{MessageRules, cel_source};
 use super::typed::typed_checks;
 use crate::protobuf::options::OptionValue;
 use crate::protobuf::schema::{DefaultValue, Field, Pool, Target};
+use crate::protobuf::validation::constraint::{Check, Constraint, Exemption, WrittenRule};
+use crate::protobuf::validation::domain::{Domain, ValidatedType};
+use crate::protobuf::validation::family::Family;
 
 /// How many rules of one family are compared for one value. More count as one malformed rule.
 const MAX_RULES: usize = 50;
@@ -39,6 +36,17 @@ pub struct ValueRules {
     pub has_presence: bool,
     /// The rules of both families.
     pub constraints: Vec<Constraint>,
+}
+
+impl ValueRules {
+    /// Returns the check that the value is populated.
+    pub fn presence_check(&self) -> Check {
+        if self.has_presence {
+            Check::IsSet
+        } else {
+            Check::IsNotZero
+        }
+    }
 }
 
 /// What rules can be for.
@@ -314,17 +322,8 @@ impl RuleReader<'_> {
         }
         Some(NamedCheck {
             text: rule_text("required", &[value]),
-            check: presence_check(rules),
+            check: rules.presence_check(),
         })
-    }
-}
-
-/// Returns the check that a field is populated.
-pub fn presence_check(rules: &ValueRules) -> Check {
-    if rules.has_presence {
-        Check::IsSet
-    } else {
-        Check::IsNotZero
     }
 }
 
@@ -377,13 +376,4 @@ fn expression(rule: &OptionValue) -> NamedCheck {
         Some(source) => opaque("cel", &[source]),
         None => malformed("cel", &[rule]),
     }
-}
-
-/// Returns the expression of a `cel` or `cel_expression` rule. Its id and message refuse nothing.
-pub fn cel_source(rule: &OptionValue) -> Option<&OptionValue> {
-    let source = match rule {
-        OptionValue::Message(_) => rule.get("expression"),
-        _ => rule,
-    };
-    source.text().is_some().then_some(source)
 }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::constraint::{Check, Measure, SizeLimit};
-use super::domain::{Domain, ValidatedType};
-use super::mask::MaskCheck;
-use super::number::{NumberCheck, Scale, UNLIMITED};
-use super::text::{TextCheck, TextFormat};
 use crate::protobuf::options::OptionValue;
 use crate::protobuf::schema::{Pool, Target};
+use crate::protobuf::validation::constraint::{Check, Measure, SizeLimit};
+use crate::protobuf::validation::domain::{Domain, ValidatedType};
+use crate::protobuf::validation::mask::MaskCheck;
+use crate::protobuf::validation::number::{NumberCheck, Scale, UNLIMITED};
+use crate::protobuf::validation::text::{TextCheck, TextFormat};
 
 /// The length of the longest path in a field mask that is compared.
 const MAX_PATH_LENGTH: usize = 1_000;

@@ -2,10 +2,10 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::Removal;
 use super::candidate::Candidate;
 use crate::model::{OldNew, to_u32};
 use crate::protobuf::FileSet;
+use crate::protobuf::matching::Removal;
 use crate::protobuf::schema::{ElementId, Pool, ServiceId};
 
 /// Returns the services that can be versions of each other.

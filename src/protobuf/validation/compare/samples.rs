@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use super::budget::{Budget, Undecidable};
-use super::constraint::{Check, Sample, SizeLimit};
-use super::domain::{Domain, ValidatedType};
-use super::mask;
-use super::number::{Number, NumberCheck, Scale};
 use crate::protobuf::schema::{Pool, Target};
+use crate::protobuf::validation::budget::{Budget, Undecidable};
+use crate::protobuf::validation::constraint::{Check, Sample, SizeLimit};
+use crate::protobuf::validation::domain::{Domain, ValidatedType};
+use crate::protobuf::validation::mask;
+use crate::protobuf::validation::number::{Number, NumberCheck, Scale};
 
 /// The size of the largest message. No list has more items.
 const MAX_ITEMS: u64 = 1 << 31;

@@ -2,10 +2,10 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::Removal;
 use super::files::FileMatches;
 use crate::model::{OldNew, to_u32};
 use crate::protobuf::FileSet;
+use crate::protobuf::matching::Removal;
 use crate::protobuf::schema::{Aspect, ElementId, FileId, MessageId, Pool};
 
 /// The declarations that only one version has.

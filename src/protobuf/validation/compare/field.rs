@@ -8,15 +8,16 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use super::answer::{Answer, Inclusion};
-use super::budget::{Budget, Undecidable};
-use super::constraint::{Check, Constraint, Sample};
-use super::domain::Domain;
-use super::number::Number;
-use super::read::{FieldPart, FieldRules, ValueRules};
-use super::{Proof, Strictness, samples, text};
+use super::{samples, strings};
 use crate::model::OldNew;
 use crate::protobuf::schema::Pool;
+use crate::protobuf::validation::answer::{Answer, Inclusion};
+use crate::protobuf::validation::budget::{Budget, Undecidable};
+use crate::protobuf::validation::constraint::{Check, Constraint, Sample};
+use crate::protobuf::validation::domain::Domain;
+use crate::protobuf::validation::number::Number;
+use crate::protobuf::validation::read::{FieldPart, FieldRules, ValueRules};
+use crate::protobuf::validation::{Proof, Strictness};
 
 /// The old rules of a field. They say which values old messages can have.
 pub struct OldValues<'a> {
@@ -161,7 +162,7 @@ impl<'a> OldValues<'a> {
             let compared = self.try_samples(old, domains.new, rule);
             return compared.unwrap_or(Inclusion::Unknown);
         }
-        match text::compare(domains.old, &old.constraints, &rule.check, self.budget) {
+        match strings::compare(domains.old, &old.constraints, &rule.check, self.budget) {
             Inclusion::Fails(url) if domains.old == Domain::Any => {
                 Inclusion::Fails(format!("the type {url}"))
             }
@@ -257,7 +258,7 @@ impl<'a> OldValues<'a> {
     fn allows_not_zero(&mut self, rules: &'a ValueRules) -> Answer {
         let domain = rules.value_type.domain;
         if domain.is_text() {
-            if text::has_values(domain, &rules.constraints, 1, self.budget) {
+            if strings::has_values(domain, &rules.constraints, 1, self.budget) {
                 return Answer::Yes;
             }
             return Answer::Unknown;
@@ -286,7 +287,7 @@ impl<'a> OldValues<'a> {
             0 => true,
             1 => self.allows_not_zero(part) == Answer::Yes,
             _ if domain.is_text() => {
-                text::has_values(domain, &part.constraints, others, self.budget)
+                strings::has_values(domain, &part.constraints, others, self.budget)
             }
             _ => self.count_numbers(part) >= i128::from(others),
         }

@@ -10,9 +10,9 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget};
-use super::members::Members;
-use super::places::Places;
 use crate::model::OldNew;
+use crate::protobuf::matching::members::Members;
+use crate::protobuf::matching::places::Places;
 use crate::protobuf::schema::{ElementId, Pool};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::wording::simple_name;
