@@ -1,9 +1,10 @@
 //! What a live registry says about a proposed schema.
 //!
-//! Its reasons are meant for logs. Each is a text that looks like JSON, but is none:
+//! Its reasons are meant for logs. Each is one line that looks like JSON, but is none:
 //!
 //! ```text
-//! {errorType:"ONEOF_FIELD_REMOVED", description:"The new schema is missing a oneof field at path '#/Order/pay/4' in the old schema"}
+//! {errorType:"ONEOF_FIELD_REMOVED", description:"The new schema is missing a oneof field at path
+//! '#/Order/pay/4' in the old schema"}
 //! ```
 //!
 //! Other registries with the same interface use other words, or none at all.
@@ -97,11 +98,7 @@ impl LiveReason {
     /// Parses the messages of a refusal, each of which has one line of a limited length.
     pub fn parse_all(messages: impl Iterator<Item = String>) -> Vec<Self> {
         messages
-            .filter(|message| {
-                !CONTEXT_STARTS
-                    .iter()
-                    .any(|start| message.starts_with(start))
-            })
+            .filter(|message| !is_context(message))
             .map(|message| Self::parse(&message))
             .unique()
             .take(MAX_REASONS)
@@ -124,6 +121,11 @@ impl LiveReason {
             sentence: find(SENTENCE.as_ref(), message).unwrap_or_else(|| message.to_owned()),
         }
     }
+}
+
+fn is_context(message: &str) -> bool {
+    let mut starts = CONTEXT_STARTS.iter();
+    starts.any(|start| message.starts_with(start))
 }
 
 /// Returns the first group of a pattern, if that matches.

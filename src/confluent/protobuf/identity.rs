@@ -5,6 +5,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use sha2::{Digest, Sha256};
 
+use super::fields::plain_fields;
 use crate::model::OldNew;
 use crate::protobuf::schema::{FileId, Pool};
 use crate::protobuf::{Diff, FileSet, Matching, PackageHistory, syntax};
@@ -35,12 +36,10 @@ pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
             hasher.update(token);
             hasher.update(b"\n");
         }
-        for import in pool[id]
-            .imports
-            .iter()
-            .filter_map(|import| by_name.get(&import.path))
-        {
-            hasher.update(import.0);
+        for import in &pool[id].imports {
+            if let Some(SourceDigest(imported)) = by_name.get(&import.path) {
+                hasher.update(imported);
+            }
         }
 
         let digest = SourceDigest(hasher.finalize().into());
@@ -66,29 +65,34 @@ pub fn are_same(files: OldNew<&FileSet>) -> bool {
         return false;
     }
 
-    matching.files.iter().all(|&ids| {
-        let orders = matching
-            .pools
-            .zip(ids)
-            .map(|(pool, id)| declaration_order(pool, id));
-        orders.old == orders.new
-    })
+    let pools = matching.pools;
+    matching
+        .files
+        .iter()
+        .all(|ids| declaration_order(pools.old, ids.old) == declaration_order(pools.new, ids.new))
 }
 
-/// Returns the names of the messages in a file, each with the numbers of its fields outside of
-/// oneofs, as they follow each other.
-fn declaration_order(pool: &Pool, file: FileId) -> Vec<(&str, Vec<i32>)> {
+/// The order of the fields of a message.
+#[derive(PartialEq)]
+struct FieldOrder<'p> {
+    message: &'p str,
+    /// The numbers of the fields outside of oneofs, as they follow each other.
+    numbers: Vec<i32>,
+}
+
+/// Returns the messages in a file, as they follow each other.
+fn declaration_order(pool: &Pool, file: FileId) -> Vec<FieldOrder<'_>> {
     let mut order = Vec::new();
     for message in pool.messages_of(file).map(|id| &pool[id]) {
         if message.map_entry {
             continue;
         }
-        let mut fields: Vec<_> = super::walk::plain_fields(message).collect();
+        let mut fields: Vec<_> = plain_fields(message).collect();
         fields.sort_by_key(|field| field.index);
-        order.push((
-            &*message.name,
-            fields.iter().map(|field| field.number).collect(),
-        ));
+        order.push(FieldOrder {
+            message: &message.name,
+            numbers: fields.iter().map(|field| field.number).collect(),
+        });
     }
     order
 }

@@ -1,12 +1,13 @@
 //! What the registry refuses in Protobuf.
 //!
-//! A subject is one file. `walk` compares two versions of it, with the help of `field_type`, and
-//! `reason` has the names and the words for what it finds. `path` finds the declarations that a
-//! live registry names, and `identity` tells whether it has a file already.
+//! A subject is one file. Start at `walk`, which compares two versions of it. `scopes` and `fields`
+//! show declarations as the registry sees them, and `reason` has the names and the words for what
+//! it finds. `path` finds the declarations that a live registry names, and `identity` tells whether
+//! it has a file already.
 
 mod reason;
 mod scopes;
-mod field_type;
+mod fields;
 mod walk;
 mod path;
 mod identity;
@@ -54,9 +55,9 @@ pub fn invalid_files(
             "write the file in proto3 or proto2",
         );
         let mut claim = StatedClaim::stated(&registry_rejects::RULE, &*pool[id].name, description);
-        claim
-            .changes
-            .push(Change::added(Property::Syntax, &pool[id].dialect));
+        let change = Change::added(Property::Syntax, &pool[id].dialect);
+        claim.changes.push(change);
+
         let location = proposed.locate(ElementId::File(id));
         claims.push(claim.located(location).refused_as(Some(INVALID_SCHEMA)));
     }

@@ -1,8 +1,8 @@
 //! Finds the declaration that a live registry names with a path such as `#/Order/pay/4`.
 
-use super::super::answer::LiveReason;
-use super::super::words::describe_live;
 use super::scopes::MessageScopes;
+use crate::confluent::answer::LiveReason;
+use crate::confluent::words::describe_live;
 use crate::model::{Change, OldNew, Property, to_u32};
 use crate::protobuf::schema::{Aspect, ElementId, FileId, Pool};
 use crate::protobuf::{ProtobufClaim, Site};
@@ -16,16 +16,15 @@ pub fn claim_at_path(
     files: OldNew<FileId>,
 ) -> Option<ProtobufClaim> {
     let path = reason.path.as_deref()?;
-    let ends = pools
-        .zip(files)
-        .map(|(pool, file)| follow(path, pool, file));
-    if ends.old.is_err() && ends.new.is_err() {
+    let sides = pools.zip(files);
+    let ends = sides.map(|(pool, file)| follow(path, pool, file));
+    let site = Site {
+        declarations: ends.map(|end| end.declaration),
+        containers: ends.map(|end| end.container),
+    };
+    if site.declarations.old.is_none() && site.declarations.new.is_none() {
         return None;
     }
-    let site = Site {
-        declarations: ends.map(Result::ok),
-        containers: ends.map(Result::err),
-    };
 
     // Which property the registry objects to is not known, so its name for the reason stands in.
     let property = Property::option(reason.name.as_deref().unwrap_or("refusal"));
@@ -44,18 +43,35 @@ pub fn claim_at_path(
     Some(claim.refused_as(reason.name.as_deref()))
 }
 
-/// Returns the declaration at the end of a path or, as an error, the last one on the way there.
-fn follow(path: &str, pool: &Pool, file: FileId) -> Result<ElementId, ElementId> {
+/// How far a path leads in one version.
+#[derive(Clone, Copy)]
+struct PathEnd {
+    /// The declaration at its end, if the version has that.
+    declaration: Option<ElementId>,
+    /// If not, the last one on the way there.
+    container: Option<ElementId>,
+}
+
+fn follow(path: &str, pool: &Pool, file: FileId) -> PathEnd {
     let scopes = MessageScopes::new(pool);
 
     let mut reached = ElementId::File(file);
     for step in path.split('/').filter(|step| !step.is_empty()) {
-        let nested = scopes.message_named(reached, step).map(ElementId::Message);
-        reached = nested
-            .or_else(|| member(pool, reached, step))
-            .ok_or(reached)?;
+        if let Some(nested) = scopes.message_named(reached, step) {
+            reached = ElementId::Message(nested);
+        } else if let Some(member) = member(pool, reached, step) {
+            reached = member;
+        } else {
+            return PathEnd {
+                declaration: None,
+                container: Some(reached),
+            };
+        }
     }
-    Ok(reached)
+    PathEnd {
+        declaration: Some(reached),
+        container: None,
+    }
 }
 
 /// Finds a field by its number, or a oneof by its name, in a message or a oneof.
@@ -74,19 +90,19 @@ fn member(pool: &Pool, owner: ElementId, step: &str) -> Option<ElementId> {
 
 /// Returns what a declaration is like, so that accepting one refusal does not accept another edit.
 fn summary(pool: &Pool, declaration: ElementId) -> String {
-    match declaration {
-        ElementId::Oneof(id, index) => {
-            let numbers: Vec<i32> = pool[id]
-                .numbers_in(&pool[id].oneofs[index as usize])
-                .collect();
-            format!("{numbers:?}")
-        }
-        _ => match pool.field(declaration) {
-            Some(field) if field.is_repeated && !field.is_map => {
-                format!("repeated {}", pool.type_name(pool.file(declaration), field))
-            }
-            Some(field) => pool.type_name(pool.file(declaration), field),
-            None => pool.full_name(declaration),
-        },
+    if let ElementId::Oneof(id, index) = declaration {
+        let oneof = &pool[id].oneofs[index as usize];
+        let numbers: Vec<i32> = pool[id].numbers_in(oneof).collect();
+        return format!("{numbers:?}");
+    }
+    let Some(field) = pool.field(declaration) else {
+        return pool.full_name(declaration);
+    };
+
+    let type_name = pool.type_name(pool.file(declaration), field);
+    if field.is_repeated && !field.is_map {
+        format!("repeated {type_name}")
+    } else {
+        type_name
     }
 }

@@ -1,6 +1,6 @@
 //! The edits of a `.proto` file that the registry refuses: its names for them, and our words.
 
-use super::super::words::describe_edit;
+use crate::confluent::words::describe_edit;
 use crate::model::{Change, Description, Direction, OldNew};
 
 /// Why the registry refuses an edit. Each variant is named as the registry does it.

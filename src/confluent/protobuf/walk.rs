@@ -5,13 +5,13 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::field_type::{RegistryType, ScalarFamily, name_in_package, written_label};
+use super::fields::{
+    RegistryType, is_plain, name_in_package, plain_fields, visible_field, written_label,
+};
 use super::reason::RefusalReason;
 use super::scopes::MessageScopes;
 use crate::model::{Change, Direction, OldNew, Property, WriterReader, to_u32};
-use crate::protobuf::schema::{
-    Aspect, ElementId, Field, FileId, Kind, Message, MessageId, Oneof, Pool,
-};
+use crate::protobuf::schema::{Aspect, ElementId, Field, FileId, Message, MessageId, Oneof, Pool};
 use crate::protobuf::{ProtobufClaim, Site, oneof_membership, type_texts};
 use crate::pulsar::rules::registry_rejects;
 
@@ -54,18 +54,7 @@ impl<'a> RegistryWalk<'a> {
             return;
         }
 
-        if files.writer.package != files.reader.package {
-            let packages = files.map(|file| &*file.package).versions(self.direction);
-            let site = Site::of(ids.map(ElementId::File).versions(self.direction));
-            let change = Change::new(Property::Package, packages);
-            // `PACKAGE_RENAMED` is about the new package, too, and not about each of its files.
-            let mut claim = self.claim(RefusalReason::PackageChanged, site, change);
-            if !packages.new.is_empty() {
-                claim = claim.named(packages.new.to_owned());
-            }
-            self.claims.push(claim);
-        }
-
+        self.compare_packages(ids);
         self.compare_scopes(ids.map(ElementId::File));
         while let Some(messages) = self.pending.pop()
             && self.claims.len() < MAX_REFUSALS
@@ -79,6 +68,23 @@ impl<'a> RegistryWalk<'a> {
     /// Returns a claim for each refusal.
     pub(super) fn finish(self) -> Vec<ProtobufClaim> {
         self.claims
+    }
+
+    fn compare_packages(&mut self, ids: WriterReader<FileId>) {
+        let files = self.pools.get(ids).versions(self.direction);
+        let packages = files.map(|file| &*file.package);
+        if packages.old == packages.new {
+            return;
+        }
+
+        let site = Site::of(ids.map(ElementId::File).versions(self.direction));
+        let change = Change::new(Property::Package, packages);
+        let mut claim = self.claim(RefusalReason::PackageChanged, site, change);
+        // `PACKAGE_RENAMED` is about the new package, too, and not about each of its files.
+        if !packages.new.is_empty() {
+            claim = claim.named(packages.new.to_owned());
+        }
+        self.claims.push(claim);
     }
 
     /// Pairs the messages that are declared in two files or messages.
@@ -136,11 +142,13 @@ impl<'a> RegistryWalk<'a> {
     /// Compares the oneofs of the reader. One that only the writer has is never looked at.
     fn compare_oneofs(&mut self, ids: WriterReader<MessageId>) {
         let messages = self.pools.get(ids);
-        let written: HashMap<&str, &Oneof> = real_oneofs(messages.writer)
+        let written: HashMap<&str, &Oneof> = messages
+            .writer
+            .declared_oneofs()
             .map(|(_, oneof)| (&*oneof.name, oneof))
             .collect();
 
-        for (index, oneof) in real_oneofs(messages.reader) {
+        for (index, oneof) in messages.reader.declared_oneofs() {
             let namesake = written.get(&*oneof.name).copied();
             if let Some(reason) = refused_move(messages, oneof) {
                 let oneofs = WriterReader {
@@ -150,16 +158,21 @@ impl<'a> RegistryWalk<'a> {
                 self.refuse_move(reason, ids, oneofs, index);
             }
 
-            for number in namesake
-                .iter()
-                .flat_map(|old| messages.writer.numbers_in(old))
-            {
-                let member = messages.reader.field(number);
-                if member.is_some_and(|member| member.oneof == Some(index)) {
-                    self.compare_fields(ids, number);
-                } else {
-                    self.refuse_number(RefusalReason::OneofFieldRemoved, ids, number);
-                }
+            if let Some(namesake) = namesake {
+                self.compare_oneof_members(ids, namesake, index);
+            }
+        }
+    }
+
+    /// Looks for the fields of a `written` oneof in the reader's oneof with this index.
+    fn compare_oneof_members(&mut self, ids: WriterReader<MessageId>, written: &Oneof, index: u32) {
+        let messages = self.pools.get(ids);
+        for number in messages.writer.numbers_in(written) {
+            let member = messages.reader.field(number);
+            if member.is_some_and(|member| member.oneof == Some(index)) {
+                self.compare_fields(ids, number);
+            } else {
+                self.refuse_number(RefusalReason::OneofFieldRemoved, ids, number);
             }
         }
     }
@@ -184,14 +197,12 @@ impl<'a> RegistryWalk<'a> {
             return;
         }
 
-        let is_numeric = matches!(
-            RegistryType::of(self.pools.reader, fields.reader),
-            RegistryType::Scalar(family) if family != ScalarFamily::Bytes
-        );
+        if !RegistryType::of(self.pools.reader, fields.reader).is_numeric() {
+            return;
+        }
         let sides = self.pools.zip(messages).zip(fields);
         let labels = sides.map(|((pool, message), field)| written_label(pool, message, field));
         if let Some(labels) = labels.both()
-            && is_numeric
             && labels.writer != labels.reader
         {
             let change = Change::new(Property::Label, labels.versions(self.direction));
@@ -200,8 +211,7 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Returns why one type cannot replace the other. Messages with the same name are compared
-    /// later, so that a refusal points at the edit inside them.
+    /// Returns why one type cannot replace the other.
     fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<RefusalReason> {
         let types = self
             .pools
@@ -209,23 +219,13 @@ impl<'a> RegistryWalk<'a> {
             .map(|(pool, field)| RegistryType::of(pool, field));
         match (types.writer, types.reader) {
             (RegistryType::Scalar(writer), RegistryType::Scalar(reader)) => {
-                (writer != reader).then_some(RefusalReason::FieldScalarKindChanged)
+                if writer == reader {
+                    return None;
+                }
+                Some(RefusalReason::FieldScalarKindChanged)
             }
             (RegistryType::Message(writer), RegistryType::Message(reader)) => {
-                let ids = WriterReader { writer, reader };
-                let names = self
-                    .pools
-                    .zip(ids)
-                    .map(|(pool, id)| name_in_package(pool, id));
-                if names.writer != names.reader {
-                    return Some(RefusalReason::FieldNamedTypeChanged);
-                }
-                // The registry has one copy of the well-known types for all versions.
-                let file = &self.pools.reader[self.pools.reader[reader].file];
-                if !file.is_well_known() {
-                    self.compare_later(ids);
-                }
-                None
+                self.compare_named_types(WriterReader { writer, reader })
             }
             (RegistryType::Map(writer), RegistryType::Map(reader)) => {
                 self.compare_entries(WriterReader { writer, reader })
@@ -234,15 +234,37 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the keys and the values of two maps.
+    /// Compares the names of two messages that a field uses. If these are the same, the messages
+    /// are compared later, so that a refusal points at the edit inside them.
+    fn compare_named_types(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
+        let WriterReader { writer, reader } = self.pools;
+        if name_in_package(writer, ids.writer) != name_in_package(reader, ids.reader) {
+            return Some(RefusalReason::FieldNamedTypeChanged);
+        }
+
+        // The registry has one copy of the well-known types for all versions.
+        let file = &reader[reader[ids.reader].file];
+        if !file.is_well_known() {
+            self.compare_later(ids);
+        }
+        None
+    }
+
+    /// Compares the keys and the values of two maps. If both are refused, the values count.
     fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
         let entries = self.pools.get(ids);
-        let parts = entries.writer.fields.iter().zip(&entries.reader.fields);
-        parts
+
+        let mut last_reason = None;
+        for (writer, reader) in entries.writer.fields.iter().zip(&entries.reader.fields) {
             // Entries that are written by hand may contain themselves.
-            .filter(|(writer, reader)| !writer.is_map && !reader.is_map)
-            .filter_map(|(writer, reader)| self.compare_types(WriterReader { writer, reader }))
-            .last()
+            if writer.is_map || reader.is_map {
+                continue;
+            }
+            if let Some(reason) = self.compare_types(WriterReader { writer, reader }) {
+                last_reason = Some(reason);
+            }
+        }
+        last_reason
     }
 
     /// Refuses that the field with a number came, went, or entered or left a oneof.
@@ -252,7 +274,10 @@ impl<'a> RegistryWalk<'a> {
         let change = match fields.both() {
             Some(fields) => {
                 let sides = messages.zip(fields);
-                let oneofs = sides.map(|(message, field)| Some(&real_oneof(message, field)?.name));
+                let oneofs = sides.map(|(message, field)| {
+                    let index = message.declared_oneof_of(field)?;
+                    Some(&message.oneofs[index as usize].name)
+                });
                 Change::optional(Property::Oneof, oneofs)
             }
             None => Change::optional(Property::Number, fields.map(|field| Some(field?.number))),
@@ -332,8 +357,8 @@ fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<Refus
     let mut in_oneof_before = 0;
     for number in messages.reader.numbers_in(oneof) {
         match visible_field(messages.writer, number) {
-            Some(field) if real_oneof(messages.writer, field).is_some() => in_oneof_before += 1,
-            Some(_) => plain_before += 1,
+            Some(field) if is_plain(messages.writer, field) => plain_before += 1,
+            Some(_) => in_oneof_before += 1,
             None => {}
         }
     }
@@ -344,35 +369,4 @@ fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<Refus
         1 => Some(RefusalReason::FieldMovedToExistingOneof),
         _ => Some(RefusalReason::MultipleFieldsMovedToOneof),
     }
-}
-
-/// Returns the fields that are neither groups nor in a oneof.
-pub(super) fn plain_fields(message: &Message) -> impl Iterator<Item = &Field> {
-    message
-        .fields
-        .iter()
-        .filter(|field| is_plain(message, field))
-}
-
-/// Returns the field with a number, unless it is a group.
-fn visible_field(message: &Message, number: i32) -> Option<&Field> {
-    message
-        .field(number)
-        .filter(|field| field.kind != Kind::Group)
-}
-
-fn is_plain(message: &Message, field: &Field) -> bool {
-    field.kind != Kind::Group && real_oneof(message, field).is_none()
-}
-
-/// Returns the oneofs that are written in the source, with their indices.
-fn real_oneofs(message: &Message) -> impl Iterator<Item = (u32, &Oneof)> {
-    (0..)
-        .zip(&message.oneofs)
-        .filter(|(_, oneof)| !oneof.synthetic)
-}
-
-fn real_oneof<'m>(message: &'m Message, field: &Field) -> Option<&'m Oneof> {
-    let oneof = &message.oneofs[field.oneof? as usize];
-    if oneof.synthetic { None } else { Some(oneof) }
 }

@@ -109,15 +109,11 @@ impl<'r> Claims<'r> {
     }
 
     fn note(&mut self, site: Site, change: &Change, treatment: Treatment) {
-        let OldNew { old, new } = &mut self.treatments;
-        for (treatments, declaration) in
-            [(old, site.declarations.old), (new, site.declarations.new)]
-        {
-            if let Some(declaration) = declaration {
-                let key = (declaration.whole(), change.property.clone());
-                let known = treatments.entry(key).or_insert(treatment);
-                *known = treatment.max(*known);
-            }
+        if let Some(old) = site.declarations.old {
+            raise_treatment(&mut self.treatments.old, old, change, treatment);
+        }
+        if let Some(new) = site.declarations.new {
+            raise_treatment(&mut self.treatments.new, new, change, treatment);
         }
     }
 
@@ -149,4 +145,16 @@ impl<'r> Claims<'r> {
     pub fn into_vec(self) -> Vec<ProtobufClaim> {
         self.wanted
     }
+}
+
+/// Notes how a change of a declaration was treated, unless another rule has gone further.
+fn raise_treatment(
+    treatments: &mut Treatments,
+    declaration: ElementId,
+    change: &Change,
+    treatment: Treatment,
+) {
+    let key = (declaration.whole(), change.property.clone());
+    let known = treatments.entry(key).or_insert(treatment);
+    *known = treatment.max(*known);
 }

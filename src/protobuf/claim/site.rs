@@ -7,8 +7,7 @@ use crate::model::{
 };
 use crate::protobuf::diff::{Diff, Edit, Site};
 use crate::protobuf::example::ProtobufEvidence;
-use crate::protobuf::schema::Pool;
-use crate::protobuf::schema::Reserved;
+use crate::protobuf::schema::{Pool, Reserved};
 
 /// What a rule says about a declaration of Protobuf.
 pub type ProtobufClaim = Claim<ProtobufSite>;

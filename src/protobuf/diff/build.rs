@@ -17,8 +17,8 @@ use crate::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
 /// How many types one thread compares at a time.
 const TYPES_PER_TASK: usize = 1_000;
 
-/// How many members of replaced types are compared. Each type can be in many pairs. Beyond that, the
-/// replacement is still reported, with what readers get.
+/// How many members of replaced types are compared. Each type can be in many pairs. Beyond that,
+/// the replacement is still reported, with what readers get.
 const MAX_SUBSTITUTED_MEMBERS: usize = 100_000;
 
 impl<'a> Diff<'a> {
@@ -54,13 +54,11 @@ fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Ve
         let mut diffs = Vec::new();
         for &ids in pairs {
             let declarations = ids.map(ElementId::from_target).both();
-            let identity = declarations.map(|pair| comparer.identity_changes(pair));
-            diffs.extend(type_diff(
-                matching,
-                comparer,
-                ids,
-                identity.unwrap_or_default(),
-            ));
+            let identity = match declarations {
+                Some(declarations) => comparer.identity_changes(declarations),
+                None => Vec::new(),
+            };
+            diffs.extend(type_diff(matching, comparer, ids, identity));
         }
         diffs
     });

@@ -160,23 +160,16 @@ impl FieldComparison<'_> {
         let has_choice =
             |field: &Field| !field.is_repeated && !field.is_required && !field.kind.is_message();
         if has_choice(self.fields.old) && has_choice(self.fields.new) {
-            let presence = |field: &Field| {
-                Some(if field.has_presence {
-                    "explicit"
-                } else {
-                    "implicit"
-                })
-            };
-            self.changes
-                .add(Property::Presence, self.fields.map(presence));
+            let values = self.fields.map(values::presence);
+            self.changes.add(Property::Presence, values.map(Some));
         }
     }
 
     /// In proto3, a message can be `optional`, although it has presence anyway.
     fn compare_optional_keyword(&mut self) {
         let OldNew { old, new } = self.fields;
-        let is_only_keyword = old.oneof.is_some() != new.oneof.is_some()
-            && (old.is_repeated, old.is_required) == (new.is_repeated, new.is_required);
+        let is_only_keyword =
+            old.oneof.is_some() != new.oneof.is_some() && values::label(old) == values::label(new);
         if !is_only_keyword {
             return;
         }
@@ -254,7 +247,7 @@ fn optional_keyword(pool: &Pool, id: ElementId) -> Option<&'static str> {
         return None;
     };
     let is_synthetic = pool[message].oneofs[index as usize].synthetic;
-    is_synthetic.then_some("optional")
+    if is_synthetic { Some("optional") } else { None }
 }
 
 /// Whether a field has the default that it would have without the option.

@@ -7,8 +7,8 @@
 //! These are no changes: comments, layout, the order of declarations, plain imports, and a value
 //! that only spells out what was implied.
 //!
-//! `fields`, `types` and `files` compare declarations. `build` applies them to a
-//! [`Matching`].
+//! Start at [`Diff::new`] in `build`. It applies `fields`, `types` and `files`, which compare
+//! declarations, to a [`Matching`]. `memory` adds what other versions say about new members.
 
 mod edit;
 mod changes;
@@ -126,9 +126,11 @@ impl<'a> Diff<'a> {
         types: &'d TypeDiff<'a>,
     ) -> impl Iterator<Item = (&'d Edit, Member<'a>)> {
         types.edits.iter().filter_map(|edit| {
-            let is_newcomer = edit.has(&Property::Number) || edit.has(&Property::Name);
+            if !edit.has(&Property::Number) && !edit.has(&Property::Name) {
+                return None;
+            }
             let member = self.members_of(edit).new?;
-            is_newcomer.then_some((edit, member))
+            Some((edit, member))
         })
     }
 

@@ -323,7 +323,10 @@ fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Cha
     let has_number = |member: Member<'_>| member.number == value.number;
     let are_kept = members.new.named(names.old).is_some_and(has_number)
         && members.old.named(names.new).is_some_and(has_number);
-    are_kept.then(|| Change::new(Property::JsonName, names))
+    if !are_kept {
+        return None;
+    }
+    Some(Change::new(Property::JsonName, names))
 }
 
 /// Returns the change if fields joined or left a oneof. Only those that both messages have count;

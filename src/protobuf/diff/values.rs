@@ -29,6 +29,15 @@ pub fn type_texts(
     })
 }
 
+/// Returns `explicit` or `implicit`.
+pub(super) fn presence(field: &Field) -> &'static str {
+    if field.has_presence {
+        "explicit"
+    } else {
+        "implicit"
+    }
+}
+
 pub(super) fn label(field: &Field) -> &'static str {
     match (field.is_repeated, field.is_required) {
         (false, false) => "optional",

@@ -41,7 +41,7 @@ impl Evidence for ProtobufEvidence {
 impl ProtobufEvidence {
     /// Writes a few simple messages with the writer's schema, and reads them with the reader's.
     /// Returns the first one that has exactly the `wanted` impact, or `None` if none has.
-    pub(crate) fn example_showing(&self, wanted: Impact) -> Option<Example> {
+    pub fn example_showing(&self, wanted: Impact) -> Option<Example> {
         if wanted == Impact::None {
             return None;
         }

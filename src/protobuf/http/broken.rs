@@ -29,7 +29,7 @@ pub struct BrokenRoutes {
 ///
 /// Routes name fields, so they can also break while the options stay as they are.
 pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option<BrokenRoutes> {
-    let declarations = declarations(pools, methods)?;
+    let declarations = pools.methods(methods)?;
     if !has_route(declarations.old) {
         return None;
     }
@@ -79,7 +79,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
 /// Whether only one version of a method has some binding that cannot be read. Nobody knows whom
 /// that affects.
 pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
-    let Some(declarations) = declarations(pools, methods) else {
+    let Some(declarations) = pools.methods(methods) else {
         return false;
     };
     let malformed = declarations.map(malformed_texts);
@@ -94,13 +94,6 @@ fn malformed_texts(method: &Method) -> HashSet<String> {
         }
     }
     texts
-}
-
-fn declarations(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option<OldNew<&Method>> {
-    Some(OldNew {
-        old: pools.old.method(methods.old)?,
-        new: pools.new.method(methods.new)?,
-    })
 }
 
 /// A route, with the fields that it names in its version of the schema.

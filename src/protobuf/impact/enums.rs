@@ -158,7 +158,9 @@ impl Impacts<'_> {
 fn required_enums(pool: &Pool) -> HashSet<EnumId> {
     let mut enums = HashSet::default();
     for field in pool.messages.iter().flat_map(|message| &message.fields) {
-        if let (true, Target::Enum(id)) = (field.is_required, field.target) {
+        if field.is_required
+            && let Target::Enum(id) = field.target
+        {
             enums.insert(id);
         }
     }

@@ -118,52 +118,63 @@ impl Impacts<'_> {
         self.spend(1 + writer.fields.len() + reader.fields.len() + reader.oneofs.len());
 
         let mut worst = Impact::None;
-        for oneof in &reader.oneofs {
-            if !oneof.synthetic && set_with_another(messages, oneof).is_some() {
+        for (_, oneof) in reader.declared_oneofs() {
+            if set_with_another(messages, oneof).is_some() {
                 worst = Impact::Lost;
             }
         }
 
-        let written_by_name: LazyCell<HashMap<&str, &Field>, _> = LazyCell::new(|| {
-            let fields = writer.fields.iter();
-            fields.map(|field| (&*field.name, field)).collect()
-        });
+        let written_by_name = LazyCell::new(|| fields_by_name(writer));
         for read in &reader.fields {
-            let with = |writer| WriterReader {
-                writer,
-                reader: read,
-            };
             let written = writer.field(read.number);
-
-            if written.is_none_or(|written| written.name != read.name)
-                && let Some(moved) = written_by_name.get(&*read.name)
-            {
-                worst = worst.max(self.of_moved_field(messages, with(*moved)));
+            let is_in_place = written.is_some_and(|written| written.name == read.name);
+            if !is_in_place && let Some(&moved) = written_by_name.get(&*read.name) {
+                let fields = WriterReader {
+                    writer: moved,
+                    reader: read,
+                };
+                worst = worst.max(self.of_moved_field(messages, fields));
             }
-            if read.must_be_set() && !written.is_some_and(|written| written.is_required) {
-                worst = Impact::Refused;
-            }
-            if let Some(fields) = written.map(with) {
-                let mut impact = self.of_encoding(fields);
-                if reader.map_entry {
-                    impact = in_map_entry(impact, fields);
-                }
-                worst = worst.max(impact);
-            }
+            worst = worst.max(self.of_same_number(written, read, reader));
         }
         worst
     }
+
+    /// Returns the outcome for a field of `reader_owner`, which gets the values of the `written`
+    /// field with its number, if there is one.
+    fn of_same_number(
+        &mut self,
+        written: Option<&Field>,
+        reader: &Field,
+        reader_owner: &Message,
+    ) -> Impact {
+        let mut impact = Impact::None;
+        if let Some(writer) = written {
+            let fields = WriterReader { writer, reader };
+            impact = self.of_encoding(fields);
+            if reader_owner.map_entry {
+                impact = in_map_entry(impact, fields);
+            }
+        }
+
+        let is_always_written = written.is_some_and(|written| written.is_required);
+        if reader.must_be_set() && !is_always_written {
+            return Impact::Refused;
+        }
+        impact
+    }
+}
+
+fn fields_by_name(message: &Message) -> HashMap<&str, &Field> {
+    let fields = message.fields.iter();
+    fields.map(|field| (&*field.name, field)).collect()
 }
 
 /// Returns the index of the writer's first field that can be set together with another member of
 /// the reader's `oneof`.
 pub fn set_with_another(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<u32> {
     let WriterReader { writer, reader } = messages;
-    let oneof_of = |index: usize| {
-        let oneof = writer.fields[index].oneof?;
-        let is_declared = !writer.oneofs[oneof as usize].synthetic;
-        is_declared.then_some(oneof)
-    };
+    let oneof_of = |index: usize| writer.declared_oneof_of(&writer.fields[index]);
 
     let numbers = reader.numbers_in(oneof);
     let mut written = numbers.filter_map(|number| writer.position(number));

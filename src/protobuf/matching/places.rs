@@ -38,13 +38,18 @@ impl<'p> Places<'p> {
                 .iter()
                 .all(|id| sets.new.pool()[*id].is_well_known());
 
+        let coverage = |files: &FileSet, id: FileId| {
+            if files.pool()[id].is_well_known() && !is_about_well_known {
+                Coverage::Nothing
+            } else if files.is_own(id) || is_in_project(files, id) {
+                Coverage::Everything
+            } else {
+                Coverage::Reading
+            }
+        };
         let coverages = sets.map(|files| {
-            let coverage = |id: FileId| match &files.pool()[id] {
-                file if file.is_well_known() && !is_about_well_known => Coverage::Nothing,
-                _ if files.is_own(id) || is_in_project(files, id) => Coverage::Everything,
-                _ => Coverage::Reading,
-            };
-            files.pool().file_ids().map(coverage).collect()
+            let ids = files.pool().file_ids();
+            ids.map(|id| coverage(files, id)).collect()
         });
         Self {
             pools: sets.map(|files| &**files.pool()),
@@ -86,10 +91,11 @@ impl<'p> Places<'p> {
         };
 
         // A single file may have any name.
-        match (sets.old.is_tree, sets.new.is_tree) {
-            (true, true) => {}
-            (false, false) => return sets.old.is_own(ids.old) == sets.new.is_own(ids.new),
-            _ => return true,
+        if sets.old.is_tree != sets.new.is_tree {
+            return true;
+        }
+        if !sets.new.is_tree {
+            return sets.old.is_own(ids.old) == sets.new.is_own(ids.new);
         }
 
         let OldNew { old, new } = self.pools.get(ids);

@@ -116,10 +116,11 @@ fn only_possible_root(
 ) -> Option<MessageId> {
     let has_same_name = |id: &MessageId| simple_name(&pools.old[*id].name) == simple_name(root);
     let namesakes = removed.iter().copied().filter(has_same_name).collect_vec();
-    match (&namesakes[..], removed) {
-        ([only], _) | ([], [only]) => return Some(*only),
-        ([], _) => {}
-        _ => return None,
+    if !namesakes.is_empty() {
+        return namesakes.into_iter().exactly_one().ok();
+    }
+    if let [only] = removed {
+        return Some(*only);
     }
 
     // No other message uses a root, and it keeps its field numbers.

@@ -64,6 +64,6 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldC
     };
     FieldClaims {
         claims,
-        types: goes_on.then_some(types),
+        types: if goes_on { Some(types) } else { None },
     }
 }

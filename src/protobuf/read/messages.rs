@@ -62,9 +62,8 @@ fn compare_members<'a>(
 
     for index in indices.clone() {
         if let Some(moved) = field_number_changed::moved(pair, index) {
-            found
-                .claims
-                .push(field_number_changed::claim(reading, pair, &moved));
+            let claim = field_number_changed::claim(reading, pair, &moved);
+            found.claims.push(claim);
         }
     }
     for index in indices.clone() {
@@ -72,16 +71,15 @@ fn compare_members<'a>(
         found.claims.extend(claim);
     }
     for index in pair.messages.reader.oneofs_by_member() {
-        found
-            .claims
-            .extend(oneof_conflict::check(reading, pair, index));
+        let claim = oneof_conflict::check(reading, pair, index);
+        found.claims.extend(claim);
     }
     for fields in indices.filter_map(|index| pair.by_number(index)) {
         let compared = compare_fields(reading, &fields);
         found.claims.extend(compared.claims);
-        found
-            .uses
-            .extend(compared.types.map(|types| TypeUse { fields, types }));
+        if let Some(types) = compared.types {
+            found.uses.push(TypeUse { fields, types });
+        }
     }
 }
 

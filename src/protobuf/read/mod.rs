@@ -6,7 +6,8 @@
 //!
 //! `fields` applies the rules to two fields, and `messages` to two messages. If a field has another
 //! type now, `replaced` compares the two by their structure. `audience` knows who else is affected:
-//! the clients of a method, and those of an HTTP route. `reader` puts it all together.
+//! the clients of a method, and those of an HTTP route. Start at `reader`, which puts it all
+//! together.
 //!
 //! Pulsar's broker has its own order and its own limits. Its walk is in `pulsar`, and uses the same
 //! rules.

@@ -14,7 +14,7 @@ use super::messages::{
 use super::replaced::{InnerClaims, TypeUser};
 use crate::model::{Direction, Levels, OldNew, WriterReader};
 use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
-use crate::protobuf::diff::{Diff, Edit, TypeDiff};
+use crate::protobuf::diff::{Diff, Edit, Replacement, TypeDiff};
 use crate::protobuf::impact::ImpactDepth;
 use crate::protobuf::matching::{Coverage, Members};
 use crate::protobuf::rules::{
@@ -51,9 +51,8 @@ pub fn claims(
         reader.read(diff);
 
         for mut claim in reader.claims {
-            if diff.matching.coverage(claim.site.location.positions()) == Coverage::Nothing
-                && !claim.is_undecided
-            {
+            let coverage = diff.matching.coverage(claim.site.location.positions());
+            if coverage == Coverage::Nothing && !claim.is_undecided {
                 continue;
             }
             claim.is_in_response = audience.is_in_response(&claim);
@@ -104,25 +103,34 @@ impl<'a> DiffReader<'a> {
         }
 
         for replacement in &diff.replacements {
-            if let Some(user) = TypeUser::of_method(&mut self.reading, replacement) {
-                for inner in self
-                    .inner_claims(self.reading.roles(replacement.types))
-                    .iter()
-                {
-                    self.claims.push(user.claim(&self.reading, inner));
-                }
-            }
+            self.read_replacement_in_method(replacement);
         }
-
         self.read_remaining_enums(diff);
-
         for edit in &diff.other_edits {
-            let reading = &self.reading;
-            self.claims.extend(service_removed::check(reading, edit));
-            self.claims.extend(method_removed::check(reading, edit));
-            self.claims
-                .extend(method_streaming_changed::check(reading, edit));
+            self.read_calls(edit);
         }
+    }
+
+    /// Reads a request or response that has another type now. Those of fields are read with their
+    /// messages.
+    fn read_replacement_in_method(&mut self, replacement: &Replacement) {
+        let Some(user) = TypeUser::of_method(&mut self.reading, replacement) else {
+            return;
+        };
+        let types = self.reading.roles(replacement.types);
+        for inner in self.inner_claims(types).iter() {
+            self.claims.push(user.claim(&self.reading, inner));
+        }
+    }
+
+    /// Applies the rules about services and methods to any edit.
+    fn read_calls(&mut self, edit: &Edit) {
+        let Self {
+            reading, claims, ..
+        } = self;
+        claims.extend(service_removed::check(reading, edit));
+        claims.extend(method_removed::check(reading, edit));
+        claims.extend(method_streaming_changed::check(reading, edit));
     }
 
     /// Reads the enums that differ, but that no pair of fields has led to.
@@ -147,26 +155,29 @@ impl<'a> DiffReader<'a> {
         self.claims.extend(found.claims);
 
         for TypeUse { fields, types } in found.uses {
-            if self
-                .reading
-                .matching
-                .are_versions(self.reading.versions(types))
-            {
+            let versions = self.reading.versions(types);
+            if self.reading.matching.are_versions(versions) {
                 self.note_use(&fields, types);
-                continue;
+            } else {
+                self.read_replacement_in_field(&fields, types);
             }
+        }
+    }
 
-            let inner = self.inner_claims(types);
-            if !inner.is_empty() {
-                let user = TypeUser::of_fields(&mut self.reading, &fields);
-                for inner in inner.iter() {
-                    let claim = user.claim(&self.reading, inner);
-                    self.claims.push(match self.reading.renames {
-                        Renames::Recognized => fields.adjust_concern(claim),
-                        Renames::Ignored => claim,
-                    });
-                }
-            }
+    /// Reads two fields whose types are not versions of each other.
+    fn read_replacement_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+        let inner_claims = self.inner_claims(types);
+        if inner_claims.is_empty() {
+            return;
+        }
+
+        let user = TypeUser::of_fields(&mut self.reading, fields);
+        for inner in inner_claims.iter() {
+            let claim = user.claim(&self.reading, inner);
+            self.claims.push(match self.reading.renames {
+                Renames::Recognized => fields.adjust_concern(claim),
+                Renames::Ignored => claim,
+            });
         }
     }
 
@@ -228,11 +239,8 @@ impl<'a> DiffReader<'a> {
             claims.extend(found.claims);
 
             for TypeUse { fields, types } in found.uses {
-                if self
-                    .reading
-                    .matching
-                    .accounts_for(self.reading.versions(types))
-                {
+                let versions = self.reading.versions(types);
+                if self.reading.matching.accounts_for(versions) {
                     self.note_use(&fields, types);
                 } else if seen.insert(types) {
                     pending.push_back(types);

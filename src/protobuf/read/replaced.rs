@@ -41,10 +41,11 @@ impl TypeUser {
 
     /// Returns the user for a replacement, if that is the request or the response of a method.
     pub(super) fn of_method(reading: &mut Reading<'_>, replacement: &Replacement) -> Option<Self> {
-        reading
-            .matching
-            .pools
-            .methods(replacement.site.declarations.both()?)?;
+        let declarations = replacement.site.declarations.both()?;
+        if !matches!(declarations.new, ElementId::Method(..)) {
+            return None;
+        }
+
         let messages = replacement.types.map(Target::message).both()?;
         Some(Self {
             site: replacement.site,

@@ -64,15 +64,24 @@ fn enums_with_new_first_value(
     matching: &Matching<'_>,
     fields: OldNew<&Field>,
 ) -> Option<OldNew<EnumId>> {
-    let ids = matching.pools.zip(fields).map(|(pool, field)| {
-        let Target::Enum(id) = field.target else {
-            return None;
-        };
-        let first_value = DefaultValue::Enum(pool[id].values.first()?.number);
-        (field.default_value() == Some(&first_value)).then_some(id)
-    });
-    ids.both()
-        .filter(|ids| matching.are_versions(ids.map(Target::Enum)))
+    let ids = OldNew {
+        old: enum_with_default_first(matching.pools.old, fields.old)?,
+        new: enum_with_default_first(matching.pools.new, fields.new)?,
+    };
+    if !matching.are_versions(ids.map(Target::Enum)) {
+        return None;
+    }
+    Some(ids)
+}
+
+/// Returns the enum of a field, if its first value is the default of the field.
+fn enum_with_default_first(pool: &Pool, field: &Field) -> Option<EnumId> {
+    let id = field.target.enumeration()?;
+    let first_value = DefaultValue::Enum(pool[id].values.first()?.number);
+    if field.default_value() != Some(&first_value) {
+        return None;
+    }
+    Some(id)
 }
 
 fn describe_field(context: &mut Context<'_, '_>) -> Description {

@@ -83,21 +83,21 @@ fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectatio
 
     // An identifier is ignored like a field that is output only.
     let is_lost = |behavior| old.has(behavior) && !new.has(behavior);
-    let (behavior, consequence) = if is_lost(Behavior::OutputOnly) && !new.has(Behavior::Identifier)
-    {
-        let consequence = "a value that a client sends, or leaves out, is no longer ignored";
-        (Behavior::OutputOnly, consequence)
-    } else if is_lost(Behavior::Identifier) {
-        let consequence = "it is no longer ignored when a resource is created";
-        (Behavior::Identifier, consequence)
-    } else {
-        return None;
-    };
-    Some(BrokenExpectation {
-        behavior,
-        when: "no longer",
-        consequence,
-    })
+    if is_lost(Behavior::OutputOnly) && !new.has(Behavior::Identifier) {
+        return Some(BrokenExpectation {
+            behavior: Behavior::OutputOnly,
+            when: "no longer",
+            consequence: "a value that a client sends, or leaves out, is no longer ignored",
+        });
+    }
+    if is_lost(Behavior::Identifier) {
+        return Some(BrokenExpectation {
+            behavior: Behavior::Identifier,
+            when: "no longer",
+            consequence: "it is no longer ignored when a resource is created",
+        });
+    }
+    None
 }
 
 impl BrokenExpectation {

@@ -28,7 +28,10 @@ pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldP
         return None;
     }
     let pair = messages.by_name(reader_index)?;
-    (pair.fields.writer.number != read.number).then_some(pair)
+    if pair.fields.writer.number == read.number {
+        return None;
+    }
+    Some(pair)
 }
 
 /// Claims a field that has [moved] between two `messages`.

@@ -23,18 +23,7 @@ const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for methods in suspect_methods(diff) {
         if let Some(broken) = http::broken_routes(diff.pools, methods) {
-            let routes = broken.routes.as_ref();
-            let routes = routes.map(|routes| (!routes.is_empty()).then(|| routes.join("; ")));
-            let changes = vec![Change::optional(Property::option(http::OPTION), routes)];
-
-            let describe = move |context: &mut Context<'_, '_>| describe_routes(context, &broken);
-            claims.add(Claim::about(
-                &RULE,
-                diff.pools,
-                Site::of(methods),
-                changes,
-                describe,
-            ));
+            claims.add(claim_routes(diff.pools, Site::of(methods), broken));
         }
     }
 
@@ -45,6 +34,19 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             }
         }
     }
+}
+
+fn claim_routes(pools: OldNew<&Pool>, site: Site, broken: BrokenRoutes) -> ProtobufClaim {
+    let routes = broken.routes.as_ref().map(|routes| {
+        if routes.is_empty() {
+            return None;
+        }
+        Some(routes.join("; "))
+    });
+    let change = Change::optional(Property::option(http::OPTION), routes);
+    Claim::about(&RULE, pools, site, vec![change], move |context| {
+        describe_routes(context, &broken)
+    })
 }
 
 /// Returns the methods that were edited, and those whose routes may name a field that is gone.

@@ -28,43 +28,48 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         methods.extend(edit.site.declarations.new);
     }
 
-    let predecessors: LazyCell<HashMap<ElementId, ElementId>, _> = LazyCell::new(|| {
-        let pairs = diff.matching.methods.iter();
-        pairs.map(|ids| (ids.new, ids.old)).collect()
-    });
+    let predecessors = LazyCell::new(|| predecessors(diff.matching));
     let predecessor = |method| predecessors.get(&method).copied();
-    let site_of = |method| Site {
-        declarations: OldNew {
-            old: predecessor(method),
-            new: Some(method),
-        },
-        containers: OldNew::default(),
-    };
-
     let found = http::shadowed_routes(diff.pools, &methods, predecessor);
-    for shadowing in found.shadowings {
-        let site = site_of(shadowing.method);
-        let changes = vec![Change::added(
-            Property::option(http::OPTION),
-            &shadowing.route,
-        )];
-        let describe = move |context: &mut Context<'_, '_>| describe(context, &shadowing);
 
-        // The method may also lose a route, which is another matter.
-        let claim = Claim::about(&RULE, diff.pools, site, changes, describe);
-        claims.add(claim.concerning(Concern::Rule(RULE.id)));
+    for shadowing in found.shadowings {
+        let site = site_of(predecessor(shadowing.method), shadowing.method);
+        claims.add(claim_shadowing(diff.pools, site, shadowing));
     }
     for method in found.unchecked {
-        let rule = &option_changed::RULE;
-        let claim = Claim::about(
-            rule,
-            diff.pools,
-            site_of(method),
-            Vec::new(),
-            describe_unchecked,
-        );
-        claims.add(claim);
+        let site = site_of(predecessor(method), method);
+        claims.add(claim_unchecked(diff.pools, site));
     }
+}
+
+/// Returns the old version of each new method that has one.
+fn predecessors(matching: &Matching<'_>) -> HashMap<ElementId, ElementId> {
+    let pairs = matching.methods.iter();
+    pairs.map(|ids| (ids.new, ids.old)).collect()
+}
+
+fn site_of(old: Option<ElementId>, new: ElementId) -> Site {
+    Site {
+        declarations: OldNew {
+            old,
+            new: Some(new),
+        },
+        containers: OldNew::default(),
+    }
+}
+
+fn claim_shadowing(pools: OldNew<&Pool>, site: Site, shadowing: Shadowing) -> ProtobufClaim {
+    let change = Change::added(Property::option(http::OPTION), &shadowing.route);
+    let claim = Claim::about(&RULE, pools, site, vec![change], move |context| {
+        describe(context, &shadowing)
+    });
+    // The method may also lose a route, which is another matter.
+    claim.concerning(Concern::Rule(RULE.id))
+}
+
+fn claim_unchecked(pools: OldNew<&Pool>, site: Site) -> ProtobufClaim {
+    let rule = &option_changed::RULE;
+    Claim::about(rule, pools, site, Vec::new(), describe_unchecked)
 }
 
 fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {

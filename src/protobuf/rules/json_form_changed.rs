@@ -47,11 +47,8 @@ pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<
         {
             let fields = pair.pair(writer_index, reader_index);
             if let Some(forms) = field_forms(fields.fields) {
-                claims.push(claim(
-                    reading,
-                    reading.site_of(&fields, Aspect::Whole),
-                    forms,
-                ));
+                let site = reading.site_of(&fields, Aspect::Whole);
+                claims.push(claim(reading, site, forms));
             }
         }
     }
@@ -70,7 +67,10 @@ pub fn message_forms(messages: WriterReader<&Message>) -> Option<WriterReader<&'
     let is_readable = forms.writer == forms.reader
         || forms.reader == ANY_VALUE
         || (forms.writer == OBJECT && forms.reader == ANY_OBJECT);
-    (!is_readable).then_some(forms)
+    if is_readable {
+        return None;
+    }
+    Some(forms)
 }
 
 /// Returns how the values of two fields look in JSON, unless the reader can parse them.
@@ -84,7 +84,10 @@ pub fn field_forms(fields: WriterReader<&Field>) -> Option<WriterReader<String>>
     let forms = fields
         .zip(kinds)
         .map(|(field, kind)| field_form(field, kind));
-    (forms.writer != forms.reader).then_some(forms)
+    if forms.writer == forms.reader {
+        return None;
+    }
+    Some(forms)
 }
 
 fn field_form(field: &Field, kind: Kind) -> String {

@@ -2,9 +2,8 @@
 //!
 //! `NOT_RESERVED.md` explains it to users.
 
-use super::name_reused;
 use super::prelude::*;
-use super::{enum_value_removed, field_removed};
+use super::{enum_value_removed, field_removed, name_reused};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -55,16 +54,22 @@ fn check_removed(
         return None;
     }
 
-    let free_range = members.is_free_number(number).then_some((number, number));
-    let free_name = members.is_free_name(name).then_some(name);
-    let state = match (free_range, free_name) {
-        (None, None) => return None,
-        (None, Some(_)) => "reserved only by number",
-        (Some(_), None) => "reserved only by name",
-        (Some(_), Some(_)) => "not reserved",
+    let mut free_ranges = Vec::new();
+    if members.is_free_number(number) {
+        free_ranges.push((number, number));
+    }
+    let mut free_names = Vec::new();
+    if members.is_free_name(name) {
+        free_names.push(name);
+    }
+    let state = match (&free_ranges[..], &free_names[..]) {
+        ([], []) => return None,
+        ([], _) => "reserved only by number",
+        (_, []) => "reserved only by name",
+        _ => "not reserved",
     };
 
-    let statements = members.reserving(free_range.as_slice(), free_name.as_slice());
+    let statements = members.reserving(&free_ranges, &free_names);
     let reserve = format!("add `{}`", statements.join(" "));
     let removal = match removed.field {
         Some(_) => &field_removed::RULE,
@@ -82,7 +87,7 @@ fn check_removed(
         Description::new(message, help).labels("", context.without() + " now")
     };
     let claim = Claim::about(&RULE, diff.pools, edit.site, edit.changes.clone(), describe);
-    Some(claim.with_fix(free_range.as_slice(), free_name.as_slice()))
+    Some(claim.with_fix(&free_ranges, &free_names))
 }
 
 /// What was reserved should stay reserved. If a member has it now, other rules say so.
@@ -108,8 +113,6 @@ fn check_reservations(
         let message = format!("`{lines}` was removed from {}", context.subject());
         Description::new(message, format!("add `{lines}`"))
     };
-    Some(
-        diff.claim(&RULE, edit, change, describe)
-            .with_fix(&free_ranges, &free_names),
-    )
+    let claim = diff.claim(&RULE, edit, change, describe);
+    Some(claim.with_fix(&free_ranges, &free_names))
 }

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::prelude::*;
+use crate::protobuf::diff::SitedChange;
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -15,32 +16,46 @@ pub static RULE: Rule = rule!(
 
 /// Makes one claim for each pair of packages, at its first message or enum.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    let mut edits_by_packages: BTreeMap<[&str; 2], Vec<&Edit>> = BTreeMap::new();
+    let mut edits_by_packages: BTreeMap<PackageRename<'_>, Vec<&Edit>> = BTreeMap::new();
     for (edit, change) in diff.changes_of(Property::Package) {
         let OldNew { old, new } = change.texts();
-        let edits = edits_by_packages.entry([old, new]).or_default();
+        let edits = edits_by_packages
+            .entry(PackageRename { old, new })
+            .or_default();
         edits.push(edit);
     }
 
-    for ([_, new_package], edits) in edits_by_packages {
-        let is_file = |edit: &Edit| matches!(edit.site.declarations.new, Some(ElementId::File(_)));
-        let Some(first) = edits.iter().find(|edit| !is_file(edit)) else {
+    for (rename, edits) in edits_by_packages {
+        let Some(first) = edits.iter().find(|edit| !is_of_file(edit)) else {
             continue;
         };
-
-        // Files usually move to the directory of their new package.
-        let consequences = edits.iter().flat_map(|edit| {
-            edit.sited_changes()
-                .filter(|(_, change)| match change.property {
-                    Property::Package | Property::File => true,
-                    Property::Name => is_file(edit),
-                    _ => false,
-                })
-        });
         let changes = first.changes_among(&[Property::Package]);
         let claim = Claim::about(&RULE, diff.pools, first.site, changes, describe);
-        claims.add_covering(claim.named(new_package.to_owned()), consequences);
+        let covered = edits.iter().flat_map(|edit| consequences(edit));
+        claims.add_covering(claim.named(rename.new.to_owned()), covered);
     }
+}
+
+/// The two names of a package.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct PackageRename<'d> {
+    old: &'d str,
+    new: &'d str,
+}
+
+fn is_of_file(edit: &Edit) -> bool {
+    matches!(edit.site.declarations.new, Some(ElementId::File(_)))
+}
+
+/// Returns the changes of an edit that come with a new package. Files usually move to its
+/// directory.
+fn consequences(edit: &Edit) -> impl Iterator<Item = SitedChange<'_>> {
+    let changes = edit.sited_changes();
+    changes.filter(|(_, change)| match change.property {
+        Property::Package | Property::File => true,
+        Property::Name => is_of_file(edit),
+        _ => false,
+    })
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -80,7 +80,10 @@ fn lacking_members(pools: OldNew<&Pool>, types: OldNew<Target>) -> Option<Vec<La
         (Target::Enum(old), Target::Enum(new)) => lacking_values(pools.get(OldNew { old, new })),
         _ => Vec::new(),
     };
-    (!lacking.is_empty()).then_some(lacking)
+    if lacking.is_empty() {
+        return None;
+    }
+    Some(lacking)
 }
 
 fn lacking_fields(messages: OldNew<&Message>) -> Vec<LackingMember> {

@@ -34,12 +34,8 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         in_requests: OnceCell::new(),
     };
     for types in diff.types_and_substitutes() {
-        if let Some(messages) = types
-            .members
-            .as_ref()
-            .map(|members| members.owner.message())
-            .both()
-        {
+        let owners = types.members.as_ref().map(|members| members.owner);
+        if let Some(messages) = owners.map(ElementId::message).both() {
             for edit in &types.edits {
                 check.check_edit(types, messages, edit);
             }
@@ -61,14 +57,12 @@ impl ValidationCheck<'_, '_, '_> {
     /// Looks at the edit of a message or of one of its fields.
     fn check_edit(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>, edit: &Edit) {
         let pools = self.diff.pools;
-        let has_rules = pools.zip(edit.site.declarations);
-        let has_rules = has_rules
-            .map(|(pool, id)| id.is_some_and(|id| validation::has_rules(pool.options(id))));
-        if !has_rules.old && !has_rules.new {
+        let declarations = edit.site.declarations;
+        if !has_rules(pools.old, declarations.old) && !has_rules(pools.new, declarations.new) {
             return;
         }
 
-        let strictness = match (edit.site.declarations.old, edit.site.declarations.new) {
+        let strictness = match (declarations.old, declarations.new) {
             (Some(ElementId::Message(_)), _) => self.validator.message(messages),
             (Some(old @ ElementId::Field(..)), Some(new)) => {
                 self.validator.field(OldNew { old, new })
@@ -206,6 +200,10 @@ fn claim_lost_presence(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufClai
     };
     let claim = Claim::about(&option_changed::RULE, pools, edit.site, changes, describe);
     Some(claim.concerning(Concern::Rule(RULE.id)))
+}
+
+fn has_rules(pool: &Pool, declaration: Option<ElementId>) -> bool {
+    declaration.is_some_and(|id| validation::has_rules(pool.options(id)))
 }
 
 fn loses_number(edit: &Edit) -> bool {

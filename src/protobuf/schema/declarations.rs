@@ -211,6 +211,21 @@ impl Message {
         });
         indices
     }
+
+    /// Returns the oneofs that are written in the source, each with its index.
+    pub fn declared_oneofs(&self) -> impl Iterator<Item = (u32, &Oneof)> {
+        let oneofs = (0..).zip(&self.oneofs);
+        oneofs.filter(|(_, oneof)| !oneof.synthetic)
+    }
+
+    /// Returns the index of the oneof of one of its fields, if that is written in the source.
+    pub fn declared_oneof_of(&self, field: &Field) -> Option<u32> {
+        let index = field.oneof?;
+        if self.oneofs[index as usize].synthetic {
+            return None;
+        }
+        Some(index)
+    }
 }
 
 /// An extension field that is declared inside a message. It may extend any message.

@@ -96,7 +96,10 @@ impl ValidatedType {
 fn wrapped_kind(name: &str) -> Option<Kind> {
     let kind: Kind = name.strip_suffix("Value")?.parse().ok()?;
     // `EnumValue` describes a value, and wraps nothing.
-    (kind != Kind::Enum).then_some(kind)
+    if kind == Kind::Enum {
+        return None;
+    }
+    Some(kind)
 }
 
 fn domain_and_name(kind: Kind) -> (Domain, &'static str) {

@@ -84,7 +84,10 @@ impl Scale {
             Self::Duration | Self::Timestamp => read_nanoseconds(value)?,
         };
         // This also refuses NaN, whose bits lie beyond those of infinity.
-        self.positions().contains(&position).then_some(position)
+        if !self.positions().contains(&position) {
+            return None;
+        }
+        Some(position)
     }
 
     /// Writes the number at a position for an example.
@@ -230,14 +233,19 @@ pub enum NumberCheck {
 impl NumberCheck {
     /// Whether a number passes.
     pub fn allows(&self, number: Number) -> Answer {
-        let (positions, from_now) = match number {
-            Number::At(position) => (
-                position..=position,
-                position - NOW.end()..=position - NOW.start(),
-            ),
-            Number::FromNow(offset) => (NOW.start() + offset..=NOW.end() + offset, offset..=offset),
+        let positions;
+        let from_now;
+        match number {
+            Number::At(position) => {
+                positions = position..=position;
+                from_now = position - NOW.end()..=position - NOW.start();
+            }
+            Number::FromNow(offset) => {
+                positions = NOW.start() + offset..=NOW.end() + offset;
+                from_now = offset..=offset;
+            }
             Number::Nan => return matches!(self, Self::NotIn(_)).into(),
-        };
+        }
 
         match (self, number) {
             (Self::Inside(allowed), _) => is_inside(&positions, allowed),
@@ -269,7 +277,8 @@ impl NumberCheck {
         match self {
             Self::Inside(range) | Self::Outside(range) | Self::FromNow(range) => {
                 // A rule with `gt` or `lt` has named the number next to an end.
-                let (first, last) = (*range.start(), *range.end());
+                let first = *range.start();
+                let last = *range.end();
                 vec![first - 1, first, last, last + 1]
             }
             Self::In(listed) | Self::NotIn(listed) => listed.iter().copied().collect(),

@@ -9,12 +9,15 @@ use crate::protobuf::schema::Message;
 /// oneofs of proto3 `optional` fields are left out.
 pub fn oneof_pairs(messages: OldNew<&Message>) -> Vec<OldNew<Option<u32>>> {
     let OldNew { old, new } = messages;
-    let mut unpaired_old: HashMap<&str, u32> = declared_oneofs(old).collect();
+    let mut unpaired_old: HashMap<&str, u32> = HashMap::default();
+    for (index, oneof) in old.declared_oneofs() {
+        unpaired_old.insert(&oneof.name, index);
+    }
 
     let mut pairs: Vec<OldNew<Option<u32>>> = Vec::new();
-    for (name, index) in declared_oneofs(new) {
+    for (index, oneof) in new.declared_oneofs() {
         pairs.push(OldNew {
-            old: unpaired_old.remove(name),
+            old: unpaired_old.remove(&*oneof.name),
             new: Some(index),
         });
     }
@@ -30,18 +33,10 @@ pub fn oneof_pairs(messages: OldNew<&Message>) -> Vec<OldNew<Option<u32>>> {
         }
     }
 
-    for (name, index) in declared_oneofs(old) {
-        if unpaired_old.contains_key(name) {
+    for (index, oneof) in old.declared_oneofs() {
+        if unpaired_old.contains_key(&*oneof.name) {
             pairs.push(OldNew::only_old(index));
         }
     }
     pairs
-}
-
-/// Returns the names and indices of the oneofs that are written in the source.
-fn declared_oneofs(message: &Message) -> impl Iterator<Item = (&str, u32)> {
-    let oneofs = message.oneofs.iter().zip(0..);
-    oneofs
-        .filter(|(oneof, _)| !oneof.synthetic)
-        .map(|(oneof, index)| (&*oneof.name, index))
 }

@@ -26,16 +26,9 @@ impl Leftovers {
 
         // A single file says nothing about which other files exist.
         if files.old.is_tree && files.new.is_tree {
-            removed.extend(bare_files(
-                files.old,
-                files.new,
-                &file_matches.unmatched.old,
-            ));
-            added.extend(bare_files(
-                files.new,
-                files.old,
-                &file_matches.unmatched.new,
-            ));
+            let OldNew { old, new } = &file_matches.unmatched;
+            removed.extend(bare_files(files.old, files.new, old));
+            added.extend(bare_files(files.new, files.old, new));
         }
 
         let successors: HashMap<FileId, FileId> = file_matches
@@ -111,14 +104,17 @@ fn stranded_extensions(
 /// For any other file, its declarations tell what happened.
 fn bare_files(files: &FileSet, other: &FileSet, ids: &[FileId]) -> Vec<ElementId> {
     let pool = files.pool();
-    let is_bare = |id: &&FileId| {
-        let file = &pool[**id];
+
+    let mut bare = Vec::new();
+    for &id in ids {
+        let file = &pool[id];
         let declares_something = file.has_extensions
-            || pool.messages_of(**id).next().is_some()
-            || !pool.enums_of(**id).is_empty()
-            || !pool.services_of(**id).is_empty();
-        !declares_something && !file.is_broken && !other.is_broken(&file.name)
-    };
-    let bare = ids.iter().filter(is_bare);
-    bare.copied().map(ElementId::File).collect()
+            || pool.messages_of(id).next().is_some()
+            || !pool.enums_of(id).is_empty()
+            || !pool.services_of(id).is_empty();
+        if !declares_something && !file.is_broken && !other.is_broken(&file.name) {
+            bare.push(ElementId::File(id));
+        }
+    }
+    bare
 }

@@ -67,8 +67,8 @@ impl<'p> Matching<'p> {
 
         let declarations = types.declared.iter();
         let declarations = declarations.filter_map(|pair| pair.map(ElementId::from_target).both());
-        let service_ids = services.iter().map(|pair| pair.map(ElementId::Service));
-        let file_matches = match_files(files, &places, declarations.chain(service_ids));
+        let service_pairs = services.iter().map(|pair| pair.map(ElementId::Service));
+        let file_matches = match_files(files, &places, declarations.chain(service_pairs));
 
         let Leftovers {
             mut removed,
@@ -193,15 +193,10 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_renamed_services(&mut self) {
-        let unmatched = self.unmatched().map(|candidates| {
-            let ids = candidates
-                .iter()
-                .filter_map(|candidate| match candidate.id {
-                    ElementId::Service(id) => Some(id),
-                    _ => None,
-                });
-            ids.collect()
-        });
+        let unmatched = self
+            .unmatched()
+            .as_ref()
+            .map(|candidates| service_ids(candidates));
         for pair in services::renamed(self.pools, &unmatched) {
             self.add(pair.map(ElementId::Service));
         }
@@ -256,6 +251,16 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 }
 
+fn service_ids(candidates: &[Candidate<'_>]) -> Vec<ServiceId> {
+    let mut ids = Vec::new();
+    for candidate in candidates {
+        if let ElementId::Service(id) = candidate.id {
+            ids.push(id);
+        }
+    }
+    ids
+}
+
 /// Returns the messages with these names that are only imported.
 fn imported_messages<'p>(
     files: &'p FileSet,
@@ -271,9 +276,13 @@ fn imported_messages<'p>(
 /// Returns the top-level message of an input that is one file with one message.
 fn only_message(files: &FileSet) -> Option<MessageId> {
     let pool = files.pool();
-    let ([file], 0) = (files.own_files(), files.unread_count()) else {
+    let [file] = files.own_files() else {
         return None;
     };
+    if files.unread_count() > 0 {
+        return None;
+    }
+
     let message = pool.top_level_messages(*file).exactly_one().ok()?;
     if pool.is_incomplete(message) {
         return None;

@@ -3,7 +3,6 @@
 //! Names such as `Item` or `Status` are too common to be evidence. So the declaration must also
 //! have stayed in its file, or have moved together with most of its package.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use foldhash::{HashMap, HashSet};
@@ -49,24 +48,36 @@ impl<'p> MoveSearch<'_, 'p> {
             if !budget.allows(namesakes.old.len(), namesakes.new.len()) {
                 continue;
             }
-            let all = namesakes.old.iter().cartesian_product(&namesakes.new);
-            let possible = all
-                .map(|(old, new)| OldNew {
-                    old: *old,
-                    new: *new,
-                })
-                .filter(|pair| {
-                    self.is_in_same_file(*pair) || self.may_be_renamed(*pair, &packages)
-                });
-            likely.extend(most_similar(possible.collect()));
+            likely.extend(most_similar(self.possible_moves(&namesakes, &packages)));
         }
 
         let renamed = self.renamed_packages(&likely);
-        likely.retain(|pair| {
-            self.is_in_same_file(*pair) || renamed.contains(&pair.map(Candidate::package))
-        });
-        let ids = |pair: OldNew<&Candidate<'_>>| pair.map(|candidate| candidate.id);
-        likely.into_iter().map(ids).collect()
+
+        let mut moves = Vec::new();
+        for pair in likely {
+            if self.is_in_same_file(pair) || renamed.contains(&pair.map(Candidate::package)) {
+                moves.push(pair.map(|candidate| candidate.id));
+            }
+        }
+        moves
+    }
+
+    /// Returns all pairs of namesakes whose files or packages allow that one became the other.
+    fn possible_moves<'c>(
+        &self,
+        namesakes: &OldNew<Vec<&'c Candidate<'p>>>,
+        packages: &OldNew<HashSet<&str>>,
+    ) -> Vec<OldNew<&'c Candidate<'p>>> {
+        let mut possible = Vec::new();
+        for &old in &namesakes.old {
+            for &new in &namesakes.new {
+                let pair = OldNew { old, new };
+                if self.is_in_same_file(pair) || self.may_be_renamed(pair, packages) {
+                    possible.push(pair);
+                }
+            }
+        }
+        possible
     }
 
     fn is_in_same_file(&self, pair: OldNew<&Candidate<'_>>) -> bool {
@@ -143,25 +154,22 @@ fn group_namesakes<'c, 'p>(
 fn most_similar<'c, 'p>(
     possible: Vec<OldNew<&'c Candidate<'p>>>,
 ) -> Vec<OldNew<&'c Candidate<'p>>> {
-    let mut ranked: Vec<_> = possible
-        .into_iter()
-        .map(|pair| (name_similarity(pair), pair))
-        .collect();
-    ranked.sort_by_key(|(similarity, _)| Reverse(*similarity));
+    let mut by_similarity: BTreeMap<NameSimilarity, Vec<_>> = BTreeMap::new();
+    for pair in possible {
+        let equally_similar = by_similarity.entry(name_similarity(pair)).or_default();
+        equally_similar.push(pair);
+    }
 
     let mut chosen = Vec::new();
     let mut decided: OldNew<HashSet<ElementId>> = OldNew::default();
-    for equally_similar in ranked.chunk_by(|one, other| one.0 == other.0) {
-        let open: Vec<OldNew<&Candidate<'p>>> = equally_similar
-            .iter()
-            .map(|(_, pair)| *pair)
-            .filter(|pair| !decided.old.contains(&pair.old.id))
-            .filter(|pair| !decided.new.contains(&pair.new.id))
-            .collect();
-        let old_counts = open.iter().counts_by(|pair| pair.old.id);
-        let new_counts = open.iter().counts_by(|pair| pair.new.id);
+    for mut rivals in by_similarity.into_values().rev() {
+        rivals.retain(|pair| {
+            !decided.old.contains(&pair.old.id) && !decided.new.contains(&pair.new.id)
+        });
+        let old_counts = rivals.iter().counts_by(|pair| pair.old.id);
+        let new_counts = rivals.iter().counts_by(|pair| pair.new.id);
 
-        for pair in open {
+        for pair in rivals {
             decided.old.insert(pair.old.id);
             decided.new.insert(pair.new.id);
             if old_counts[&pair.old.id] == 1 && new_counts[&pair.new.id] == 1 {

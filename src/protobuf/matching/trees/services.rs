@@ -42,17 +42,23 @@ pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> 
 #[derive(PartialEq, Eq, Hash)]
 struct ServiceShape<'p> {
     file: &'p str,
-    /// The name, the request and the response of each method.
-    methods: Vec<[&'p str; 3]>,
+    methods: Vec<MethodShape<'p>>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct MethodShape<'p> {
+    name: &'p str,
+    request: &'p str,
+    response: &'p str,
 }
 
 impl<'p> ServiceShape<'p> {
     fn of(pool: &'p Pool, id: ServiceId) -> Self {
         let service = &pool[id];
-        let methods = service.methods.iter().map(|method| {
-            let request = &*pool[method.request].name;
-            let response = &*pool[method.response].name;
-            [&*method.name, request, response]
+        let methods = service.methods.iter().map(|method| MethodShape {
+            name: &method.name,
+            request: &pool[method.request].name,
+            response: &pool[method.response].name,
         });
         Self {
             file: &pool[service.file].name,

@@ -212,14 +212,11 @@ impl RuleReader<'_> {
     fn add_to_value(&self, option: &OptionValue, rules: &mut ValueRules) {
         self.recognize_unknown_enum(option, rules);
 
-        let (mut ignoring, mut checks) = match self.ignoring(option) {
-            Some(Ignoring::Always) if !option.get("malformed").is_set() => return,
-            Some(ignoring) => (ignoring, self.checks(option, rules)),
-            None => (Ignoring::Normal, vec![malformed("rules", &[option])]),
-        };
-        if checks.len() > MAX_RULES {
-            checks = vec![malformed("rules", &[option])];
+        let mut ignoring = self.ignoring(option).unwrap_or(Ignoring::Normal);
+        if ignoring == Ignoring::Always && !option.get("malformed").is_set() {
+            return;
         }
+        let checks = self.comparable_checks(option, rules);
 
         let is_in_choice = rules.part == FieldPart::Whole
             && self.family == Family::Protovalidate
@@ -254,6 +251,18 @@ impl RuleReader<'_> {
         if file.dialect == "proto3" && self.field.oneof.is_none() {
             rules.has_presence = false;
         }
+    }
+
+    /// Like [`Self::checks`], but all count as one malformed rule if they are too many, or if
+    /// nobody knows when they apply.
+    fn comparable_checks(&self, option: &OptionValue, rules: &ValueRules) -> Vec<NamedCheck> {
+        if self.ignoring(option).is_some() {
+            let checks = self.checks(option, rules);
+            if checks.len() <= MAX_RULES {
+                return checks;
+            }
+        }
+        vec![malformed("rules", &[option])]
     }
 
     /// Reads the rules that any type can have, and those for the type of the value.

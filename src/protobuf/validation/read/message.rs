@@ -75,7 +75,9 @@ impl<'p> MessageRules<'p> {
                 match read_switch(value) {
                     Some(true) => self.disabled.push((family, option)),
                     Some(false) => {}
-                    None => _ = self.malformed.insert(format!("{option} = {value}")),
+                    None => {
+                        self.malformed.insert(format!("{option} = {value}"));
+                    }
                 }
             }
         }
@@ -209,7 +211,10 @@ fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Opti
     let mut numbers = BTreeSet::new();
     for (name, value) in rule.fields() {
         match name {
-            "fields" => _ = numbers.insert(*numbers_by_name.get(value.text()?)?),
+            "fields" => {
+                let number = numbers_by_name.get(value.text()?)?;
+                numbers.insert(*number);
+            }
             "required" => {}
             _ => return None,
         }
@@ -221,7 +226,11 @@ fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Opti
     let is_required = read_switch(rule.get("required"))?;
     Some(FieldGroup {
         numbers,
-        required_by: is_required.then_some(MESSAGE_RULES),
+        required_by: if is_required {
+            Some(MESSAGE_RULES)
+        } else {
+            None
+        },
         is_malformed: false,
     })
 }

@@ -181,7 +181,10 @@ fn header_check(typed: &OptionValue) -> Option<TextCheck> {
 fn mask_check(typed: &OptionValue, name: &str) -> Option<MaskCheck> {
     let path = |value: &OptionValue| {
         let text = value.text()?;
-        (text.len() <= MAX_PATH_LENGTH).then(|| text.to_owned())
+        if text.len() > MAX_PATH_LENGTH {
+            return None;
+        }
+        Some(text.to_owned())
     };
     let listed = || typed.all(name).map(path).collect::<Option<_>>();
     match name {

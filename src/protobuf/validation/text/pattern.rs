@@ -133,10 +133,12 @@ impl<'a> PatternRewriter<'a> {
     fn group_start(&mut self) -> Option<()> {
         if self.eat("P<") || self.eat("<") {
             let (name, rest) = self.rest.split_once('>')?;
+            if !name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') {
+                return None;
+            }
             self.rest = rest;
             self.output.push('(');
-            let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-            return is_name.then_some(());
+            return Some(());
         }
 
         let end = self.rest.find(|c| !"imsU-".contains(c))?;

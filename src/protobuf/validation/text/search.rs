@@ -208,13 +208,12 @@ impl TextSearch<'_> {
     }
 
     fn missing(&self, size: TextSize) -> TextSize {
+        let TextQuery {
+            characters, bytes, ..
+        } = self.query;
         TextSize {
-            characters: self
-                .query
-                .characters
-                .start()
-                .saturating_sub(size.characters),
-            bytes: self.query.bytes.start().saturating_sub(size.bytes),
+            characters: characters.start().saturating_sub(size.characters),
+            bytes: bytes.start().saturating_sub(size.bytes),
         }
     }
 
@@ -253,15 +252,17 @@ impl TextSearch<'_> {
         // the search also leaps most of the way with it.
         let missing = self.missing(string.size);
         let needed = missing.characters.max(missing.bytes.div_ceil(letter.width));
-        let mut appended = Appended {
+        let appended = Appended {
             parent,
             letter,
             count: 1,
         };
         if states == string.states && needed > LEAP_MARGIN + 1 {
-            appended.count = needed - LEAP_MARGIN;
-            self.add(appended, states.clone(), budget)?;
-            appended.count = 1;
+            let leap = Appended {
+                count: needed - LEAP_MARGIN,
+                ..appended
+            };
+            self.add(leap, states.clone(), budget)?;
         }
         self.add(appended, states, budget)
     }

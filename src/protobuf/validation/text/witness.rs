@@ -58,8 +58,10 @@ impl Witness {
 
     /// Its bytes, unless it has a run that is too long to write out.
     pub fn bytes(&self) -> Option<Vec<u8>> {
-        let is_short = self.runs.iter().all(|run| run.count <= MAX_REPEATED);
-        is_short.then(|| self.encode(&self.runs))
+        if self.runs.iter().any(|run| run.count > MAX_REPEATED) {
+            return None;
+        }
+        Some(self.encode(&self.runs))
     }
 
     /// Writes it for an example: `"ab"`, `a string of 81 characters`, or `"ab" + 79 × "c"`.

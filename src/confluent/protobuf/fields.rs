@@ -1,4 +1,4 @@
-//! The type and the label of a field, as the registry sees them.
+//! Fields with their types and labels, as the registry sees them.
 
 use crate::protobuf::descriptor::features::PROTO3;
 use crate::protobuf::schema::{Field, Kind, Message, MessageId, Pool, Target};
@@ -59,6 +59,11 @@ impl RegistryType {
             _ => ScalarFamily::Varint,
         })
     }
+
+    /// Whether it is a number, a bool or an enum.
+    pub(super) fn is_numeric(self) -> bool {
+        matches!(self, Self::Scalar(family) if family != ScalarFamily::Bytes)
+    }
 }
 
 /// Returns the name of a message with those around it, but without its package.
@@ -90,5 +95,21 @@ pub(super) fn written_label(pool: &Pool, message: &Message, field: &Field) -> Op
         Some(index) => message.oneofs[index as usize].synthetic,
         None => pool[message.file].edition < PROTO3,
     };
-    is_optional.then_some("optional")
+    if is_optional { Some("optional") } else { None }
+}
+
+/// Returns the field with a number, unless it is a group.
+pub(super) fn visible_field(message: &Message, number: i32) -> Option<&Field> {
+    let field = message.field(number);
+    field.filter(|field| field.kind != Kind::Group)
+}
+
+/// Whether a field is neither a group nor in a oneof.
+pub(super) fn is_plain(message: &Message, field: &Field) -> bool {
+    field.kind != Kind::Group && message.declared_oneof_of(field).is_none()
+}
+
+pub(super) fn plain_fields(message: &Message) -> impl Iterator<Item = &Field> {
+    let fields = message.fields.iter();
+    fields.filter(|field| is_plain(message, field))
 }
