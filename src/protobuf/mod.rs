@@ -1,8 +1,8 @@
 //! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
 //!
-//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and a
-//! [`FileSet`] is the result. `options` compares options by value; `validation` and `http` know
-//! what some of them mean.
+//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and
+//! `files` adds their texts and errors, which gives a [`FileSet`]. `options` compares options by
+//! value; `validation` and `http` know what some of them mean.
 //!
 //! A comparison has three steps, which `comparison` takes:
 //!
@@ -16,15 +16,10 @@ pub mod schema;
 pub mod syntax;
 pub mod link;
 pub mod options;
+mod equality;
 mod validation;
 mod http;
-mod source_info;
-mod source_text;
-mod exclusions;
-mod file_set;
-pub mod descriptor_set;
-mod paths;
-mod packages;
+mod files;
 mod matching;
 mod diff;
 mod impact;
@@ -45,14 +40,12 @@ pub use comparison::Compared;
 pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress, oneof_membership, type_texts};
 #[cfg(test)]
 pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
-pub use exclusions::Exclusions;
-pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
+pub use files::{
+    BrokenFile, Exclusions, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo,
+    SourceText, descriptor_set, is_for_tests, is_test_or_third_party, shared_parts,
+};
 pub use fix::{FixEffect, Fixer, objection};
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use matching::{Coverage, Matching, MatchingGap, former_root};
-pub use packages::PackageHistory;
-pub use paths::{is_for_tests, is_test_or_third_party, shared_parts};
-pub use source_info::SourceInfo;
-pub use source_text::SourceText;
 pub use taken_members::TakenMembers;
 pub use users::{Usage, Users};

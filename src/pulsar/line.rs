@@ -4,7 +4,6 @@
 
 use std::fmt::Display;
 
-use super::refusal::Refusal;
 use crate::model::{BrokerFacts, Claim, Fingerprint, LineForm, Rule, Strategy};
 use crate::wording::cut_utf16;
 
@@ -45,55 +44,31 @@ pub fn for_claim<S>(claim: &Claim<S>, context: LineContext) -> Option<String> {
     }
 }
 
-/// Returns the line for a schema that is rejected without a comparison.
-///
-/// `existing_version` is the number of the version that the refusal is about, if any.
-pub(super) fn for_refusal(
-    refusal: &Refusal,
-    facts: &BrokerFacts,
-    existing_version: Option<u64>,
-) -> String {
-    let mut line = RuleLine::new(refusal.rule());
-    match refusal {
-        Refusal::AlwaysIncompatible => line.add("strategy", Strategy::AlwaysIncompatible),
-        Refusal::UnknownStrategy => line.add("strategy", Strategy::Undefined),
-        Refusal::Invalid(schema_type, unreadable) if schema_type.is_native() => {
-            line.add_existing_version(existing_version);
-            if unreadable.unsupported {
-                line.add_facts(facts);
-            } else {
-                line.add_text("invalid native descriptor");
-            }
-        }
-        Refusal::Invalid(schema_type, _) => {
-            return format!("Invalid schema definition data for {schema_type} schema");
-        }
-        Refusal::Union => return "Avro schema typed [UNION] is not supported".to_owned(),
-        Refusal::Other(reason) => return cut_utf16(&reason.broker_line(), MAX_LINE_LENGTH),
-    }
-    line.finish()
+/// Cuts a line where the broker cuts it.
+pub(super) fn cut(line: &str) -> String {
+    cut_utf16(line, MAX_LINE_LENGTH)
 }
 
 /// Builds a line of the checker for native schemas: `RULE: key=value, key=value`.
-struct RuleLine {
+pub(super) struct RuleLine {
     rule: &'static Rule,
     /// What follows the colon, without the commas.
     items: Vec<String>,
 }
 
 impl RuleLine {
-    fn new(rule: &'static Rule) -> Self {
+    pub(super) fn new(rule: &'static Rule) -> Self {
         Self {
             rule,
             items: Vec::new(),
         }
     }
 
-    fn add_existing_version(&mut self, number: Option<u64>) {
+    pub(super) fn add_existing_version(&mut self, number: Option<u64>) {
         self.add_if_known("existingSchemaVersion", number);
     }
 
-    fn add(&mut self, key: &str, value: impl Display) {
+    pub(super) fn add(&mut self, key: &str, value: impl Display) {
         self.items.push(format!("{key}={value}"));
     }
 
@@ -103,12 +78,12 @@ impl RuleLine {
         }
     }
 
-    fn add_text(&mut self, text: &str) {
+    pub(super) fn add_text(&mut self, text: &str) {
         self.items.push(text.to_owned());
     }
 
     /// Adds the facts that are known, in the broker's order.
-    fn add_facts(&mut self, facts: &BrokerFacts) {
+    pub(super) fn add_facts(&mut self, facts: &BrokerFacts) {
         self.add_if_known("schema", facts.schema);
         self.add_if_known("path", facts.path.as_ref());
         self.add_if_known("field", facts.field);
@@ -121,8 +96,7 @@ impl RuleLine {
     }
 
     /// Returns the line, cut where the broker cuts it.
-    fn finish(self) -> String {
-        let line = format!("{}: {}", self.rule.id, self.items.join(", "));
-        cut_utf16(&line, MAX_LINE_LENGTH)
+    pub(super) fn finish(self) -> String {
+        cut(&format!("{}: {}", self.rule.id, self.items.join(", ")))
     }
 }

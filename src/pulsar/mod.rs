@@ -5,32 +5,21 @@
 //! same reason. The contract, `docs/contributing/contract.md`, describes how the broker decides.
 //!
 //! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
-//! the registry, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
-//! rules are those of `protobuf` and `avro`. `native_checker` and `avro_checker` know which of
-//! their claims the broker rejects, and in which order.
+//! the `registry`, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
+//! rules for comparisons are those of `protobuf` and `avro`. `native_checker` and `avro_checker`
+//! know which of their claims the broker rejects, and in which order, and `line` what it logs.
 
-pub mod base_64;
-pub mod envelope;
-mod schema_type;
-mod key_value;
-mod unreadable;
-mod native;
-mod stored_schema;
+mod stored;
 pub mod rules;
-mod refusal;
 pub mod line;
+mod registry;
 mod avro_checker;
 pub mod native_checker;
-mod plan;
-mod registry;
-mod client;
 pub mod notices;
 
 pub use avro_checker::avro_rejection;
-pub use client::ReturningClient;
-pub use plan::{Action, PlannedStep, RegistryPlan};
-pub use refusal::Refusal;
-pub use registry::{ExistingVersion, SchemaProposal, compared_version_count};
-pub use schema_type::SchemaType;
-pub use stored_schema::StoredSchema;
-pub use unreadable::Unreadable;
+pub use registry::{
+    Action, ExistingVersion, PlannedStep, Refusal, RegistryPlan, ReturningClient, SchemaProposal,
+    compared_version_count,
+};
+pub use stored::{SchemaType, StoredSchema, Unreadable, base_64, envelope};

@@ -1,7 +1,7 @@
 //! What users should know about a topic although the broker accepts their schema: where it checks
 //! less than they think, and where it is going to refuse a later one.
 
-use super::stored_schema::StoredSchema;
+use super::stored::StoredSchema;
 use crate::model::{OldNew, Version};
 
 /// Returns the notices about the schemas of a topic, oldest first. A version that could not be read

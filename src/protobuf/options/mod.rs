@@ -7,7 +7,8 @@
 //! | file | contents |
 //! |---|---|
 //! | `compare` | the changes between two versions of a declaration; start here |
-//! | `read`, `text`, `encoded` | from bytes to values |
+//! | `read` | from bytes to values |
+//! | `value` | looks into values, and prints them |
 //! | `definitions` | the names, numbers and types of options |
 //! | `names` | the spellings of the name of a custom option |
 //! | `features` | features, and the values that declarations inherit |
@@ -17,10 +18,8 @@
 
 mod value;
 mod definitions;
-mod text;
-mod encoded;
-mod read;
 mod features;
+mod read;
 mod implied;
 mod names;
 mod formats;

@@ -4,18 +4,28 @@
 //! takes. That is why everything rare is boxed.
 
 use std::borrow::Cow;
+use std::ops::Range;
 use std::sync::Arc;
 
 use ecow::EcoString;
 
 use super::error::LinkError;
-use super::pool::{EnumId, FileId, MessageId};
+use super::ids::{FileId, MessageId, Target};
 use super::reserved::Reserved;
 use crate::model::to_u32;
 use crate::protobuf::descriptor::defaults::DefaultValue;
 use crate::protobuf::descriptor::features::Unsupported;
 use crate::protobuf::descriptor::options::{Behaviors, WrittenOptions};
 use crate::protobuf::descriptor::{FileFormat, Kind, Visibility, default_json_name};
+
+/// The smallest field number.
+pub const MIN_FIELD_NUMBER: i32 = 1;
+
+/// The largest field number.
+pub const MAX_FIELD_NUMBER: i32 = 536_870_911;
+
+/// The field numbers that Protobuf keeps for its own implementation.
+pub const IMPLEMENTATION_NUMBERS: Range<i32> = 19_000..20_000;
 
 /// A `.proto` file.
 #[derive(Debug, Default, PartialEq)]
@@ -367,35 +377,6 @@ impl Field {
     /// The name in JSON, unless it follows from the name of the field.
     fn custom_json_name(&self) -> Option<&str> {
         self.rare.as_ref()?.json_name.as_deref()
-    }
-}
-
-/// The message or enum that a field uses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Target {
-    /// Neither: the field has a scalar type.
-    Scalar,
-    /// A message or group.
-    Message(MessageId),
-    /// An enum.
-    Enum(EnumId),
-}
-
-impl Target {
-    /// The message, if it is one.
-    pub fn message(self) -> Option<MessageId> {
-        match self {
-            Self::Message(id) => Some(id),
-            Self::Scalar | Self::Enum(_) => None,
-        }
-    }
-
-    /// The enum, if it is one.
-    pub fn enumeration(self) -> Option<EnumId> {
-        match self {
-            Self::Enum(id) => Some(id),
-            Self::Scalar | Self::Message(_) => None,
-        }
     }
 }
 

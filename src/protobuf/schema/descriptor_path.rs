@@ -10,9 +10,10 @@ use std::sync::Arc;
 
 use foldhash::fast::FixedState;
 
-use super::declarations::{Enum, Message, Target};
+use super::declarations::{Enum, Message};
 use super::element::{Aspect, ElementId};
-use super::pool::{FileId, MessageId, Pool};
+use super::ids::{FileId, MessageId, Target};
+use super::pool::Pool;
 use crate::protobuf::descriptor::numbers;
 
 /// Identifies a declaration, or a part of one, as `google.protobuf.SourceCodeInfo` does.

@@ -2,8 +2,9 @@
 
 use itertools::Itertools;
 
-use super::declarations::{EnumValue, Field, Method, Target};
-use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, range_of_file};
+use super::declarations::{EnumValue, Field, Method};
+use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
+use super::pool::{Pool, range_of_file};
 use crate::model::{ElementKind, to_u32};
 use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::wording::simple_name;

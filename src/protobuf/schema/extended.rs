@@ -6,11 +6,11 @@
 use std::collections::BTreeMap;
 
 use super::declarations::{Field, Message};
-use super::pool::{FileId, MessageId, Pool};
+use super::ids::{FileId, MessageId};
 use crate::model::to_u32;
 
 /// A message with its extension fields among its own. The ids of such messages follow those of
-/// [`Pool::messages`].
+/// [`super::Pool::messages`].
 #[derive(Debug, PartialEq)]
 pub struct ExtendedMessage {
     /// The message with all fields. Extension fields have names such as `[shop.priority]`.
@@ -19,9 +19,9 @@ pub struct ExtendedMessage {
     /// number, and then by name.
     pub(super) message: Message,
     /// The id of the message as it is declared, without extension fields.
-    original_id: MessageId,
+    pub(super) original_id: MessageId,
     /// Where each extension field is declared, by its index among the fields.
-    locations: BTreeMap<u32, ExtensionLocation>,
+    pub(super) locations: BTreeMap<u32, ExtensionLocation>,
 }
 
 /// An extension field whose type is resolved.
@@ -91,52 +91,5 @@ impl ExtendedMessage {
             original_id: id,
             locations,
         }
-    }
-}
-
-impl Pool {
-    /// Returns the id of the copy of a message that includes its extension fields. If the message
-    /// is not extended, `id` itself is returned.
-    pub fn with_extensions(&self, id: MessageId) -> MessageId {
-        let found = self
-            .extended
-            .binary_search_by_key(&id, |extended| extended.original_id);
-        match found {
-            Ok(index) => MessageId(to_u32(self.messages.len() + index)),
-            Err(_) => id,
-        }
-    }
-
-    /// Returns the id of the message as it is declared. This undoes [`Self::with_extensions`].
-    pub fn without_extensions(&self, id: MessageId) -> MessageId {
-        match self.extended_message(id) {
-            Some(extended) => extended.original_id,
-            None => id,
-        }
-    }
-
-    /// The messages that have extension fields, each with the files that declare these.
-    pub fn extended_messages(
-        &self,
-    ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
-        self.extended.iter().map(|extended| {
-            let files = extended.locations.values().map(|location| location.file);
-            (extended.original_id, files)
-        })
-    }
-
-    /// Where the field with this index in a message is declared, if it is an extension field.
-    pub(super) fn extension_location(
-        &self,
-        message: MessageId,
-        index: u32,
-    ) -> Option<&ExtensionLocation> {
-        self.extended_message(message)?.locations.get(&index)
-    }
-
-    /// The extended message with this id, or `None` if it is the id of a message as it is declared.
-    fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
-        let index = id.index().checked_sub(self.messages.len())?;
-        self.extended.get(index)
     }
 }

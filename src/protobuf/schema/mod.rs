@@ -3,19 +3,19 @@
 //! Type names are resolved and features are applied, so each field says directly how it is read and
 //! written. Nothing here reads files or knows a compatibility rule.
 //!
-//! A [`Pool`] owns all declarations, and they refer to each other by ids. An [`ElementId`] names
-//! any one of them, and a [`DescriptorPath`] leads from there back to a position in a file.
+//! Start with `declarations`. A [`Pool`] owns all of them, and they refer to each other by `ids`.
+//! An [`ElementId`] names any one of them, and a [`DescriptorPath`] leads from there back to a
+//! position in a file.
 
 mod names;
 mod error;
-mod field_numbers;
 mod reserved;
+mod ids;
 mod declarations;
-mod pool;
 mod extended;
-pub mod element;
+mod pool;
+mod element;
 mod descriptor_path;
-mod equality;
 mod root;
 mod versions;
 
@@ -24,9 +24,9 @@ pub use descriptor_path::{DescriptorPath, enum_path, hash_path, message_path};
 pub use element::{Aspect, ElementId};
 pub use error::LinkError;
 pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
-pub use field_numbers::{IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, MIN_FIELD_NUMBER};
+pub use ids::{EnumId, FileId, MessageId, ServiceId, Target};
 pub use names::{is_name, is_short_for, is_word};
-pub use pool::*;
+pub use pool::{Pool, Schema};
 pub use reserved::Reserved;
 
 pub use super::descriptor::defaults::DefaultValue;

@@ -1,12 +1,13 @@
-//! The pool that owns linked files and their declarations, and the ids that refer into it.
+//! The pool that owns linked files and their declarations.
 
 use std::ops::{Index, Range};
 use std::sync::Arc;
 
 use foldhash::HashSet;
 
-use super::declarations::{Enum, Field, File, Message, Method, Service, Target};
-use super::extended::ExtendedMessage;
+use super::declarations::{Enum, Field, File, Message, Method, Service};
+use super::extended::{ExtendedMessage, ExtensionLocation};
+use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
 use crate::model::to_u32;
 
 /// The number of the field `value` in the entry of a map.
@@ -211,6 +212,54 @@ impl Pool {
     }
 }
 
+/// Messages with their extension fields.
+impl Pool {
+    /// Returns the id of the copy of a message that includes its extension fields. If the message
+    /// is not extended, `id` itself is returned.
+    pub fn with_extensions(&self, id: MessageId) -> MessageId {
+        let found = self
+            .extended
+            .binary_search_by_key(&id, |extended| extended.original_id);
+        match found {
+            Ok(index) => MessageId(to_u32(self.messages.len() + index)),
+            Err(_) => id,
+        }
+    }
+
+    /// Returns the id of the message as it is declared. This undoes [`Self::with_extensions`].
+    pub fn without_extensions(&self, id: MessageId) -> MessageId {
+        match self.extended_message(id) {
+            Some(extended) => extended.original_id,
+            None => id,
+        }
+    }
+
+    /// The messages that have extension fields, each with the files that declare these.
+    pub fn extended_messages(
+        &self,
+    ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
+        self.extended.iter().map(|extended| {
+            let files = extended.locations.values().map(|location| location.file);
+            (extended.original_id, files)
+        })
+    }
+
+    /// Where the field with this index in a message is declared, if it is an extension field.
+    pub(super) fn extension_location(
+        &self,
+        message: MessageId,
+        index: u32,
+    ) -> Option<&ExtensionLocation> {
+        self.extended_message(message)?.locations.get(&index)
+    }
+
+    /// The extended message with this id, or `None` if it is the id of a message as it is declared.
+    fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
+        let index = id.index().checked_sub(self.messages.len())?;
+        self.extended.get(index)
+    }
+}
+
 /// Returns the indices of the declarations of one file, in a list that is sorted by file.
 pub(super) fn range_of_file<T>(
     declarations: &[T],
@@ -222,39 +271,11 @@ pub(super) fn range_of_file<T>(
     start..end
 }
 
-/// The index of a file in [`Pool::files`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct FileId(pub u32);
-
-impl FileId {
-    /// The index in any list that has an item for each file.
-    pub fn index(self) -> usize {
-        self.0 as usize
-    }
-}
-
 impl Index<FileId> for Pool {
     type Output = File;
 
     fn index(&self, id: FileId) -> &File {
         &self.files[id.index()]
-    }
-}
-
-/// The index of a message in [`Pool::messages`]. Ids past the end of that list are those of
-/// messages with their extension fields, which [`Pool::with_extensions`] returns.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct MessageId(pub u32);
-
-impl MessageId {
-    /// The message as the type of a field.
-    pub fn target(self) -> Target {
-        Target::Message(self)
-    }
-
-    /// The index in any list that has an item for each message.
-    pub fn index(self) -> usize {
-        self.0 as usize
     }
 }
 
@@ -269,26 +290,18 @@ impl Index<MessageId> for Pool {
     }
 }
 
-/// The index of an enum in [`Pool::enums`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct EnumId(pub u32);
-
 impl Index<EnumId> for Pool {
     type Output = Enum;
 
     fn index(&self, id: EnumId) -> &Enum {
-        &self.enums[id.0 as usize]
+        &self.enums[id.index()]
     }
 }
-
-/// The index of a service in [`Pool::services`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct ServiceId(pub u32);
 
 impl Index<ServiceId> for Pool {
     type Output = Service;
 
     fn index(&self, id: ServiceId) -> &Service {
-        &self.services[id.0 as usize]
+        &self.services[id.index()]
     }
 }

@@ -5,7 +5,8 @@
 
 use regex_lite::{NoExpand, Regex};
 
-use super::pool::{FileId, MessageId, Pool};
+use super::ids::{FileId, MessageId};
+use super::pool::Pool;
 
 impl Pool {
     /// Finds the message in a file that a stored root name refers to.

@@ -2,9 +2,10 @@
 
 use std::ops::Index;
 
-use super::declarations::{Field, File, Method, Target};
+use super::declarations::{Field, File, Method};
 use super::element::ElementId;
-use super::pool::{FileId, MessageId, Pool};
+use super::ids::{FileId, MessageId, Target};
+use super::pool::Pool;
 use crate::model::{OldNew, WriterReader};
 
 impl<'p> OldNew<&'p Pool> {

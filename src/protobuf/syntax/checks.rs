@@ -13,7 +13,7 @@ use itertools::Itertools;
 
 use super::lexer::MAX_ERRORS;
 use super::parser::{Parser, descriptor_index};
-use super::span::{Diagnostic, Span, Spans};
+use super::span::{DeferredError, Diagnostic, Span};
 use super::tag;
 use crate::protobuf::descriptor::features::Features;
 use crate::protobuf::descriptor::{
@@ -260,26 +260,6 @@ impl Parser<'_> {
     }
 }
 
-/// An error that knows the paths of the two elements that cause it, but not yet its span. If one
-/// element causes it, the paths are the same.
-pub(super) struct DeferredError {
-    path: Vec<i32>,
-    other_path: Vec<i32>,
-    diagnostic: Diagnostic,
-}
-
-impl DeferredError {
-    /// Returns the error with the span of the element that comes later in the source.
-    pub(super) fn locate(self, spans: &Spans) -> Diagnostic {
-        let span = spans.nearest(&self.path);
-        let other_span = spans.nearest(&self.other_path);
-        Diagnostic {
-            span: span.max(other_span).unwrap_or_default(),
-            ..self.diagnostic
-        }
-    }
-}
-
 /// What both files and messages can declare, with the tags of these lists in their descriptor.
 struct DeclarationScope<'a> {
     messages: &'a [MessageDescriptor<'a>],
@@ -344,7 +324,7 @@ impl<'a> DeclarationScope<'a> {
 struct NameInScope<'a> {
     name: &'a str,
     /// The path from the current element to the name. Shorter paths are padded with zeros, which
-    /// [`Spans::nearest`] ignores.
+    /// [`super::span::Spans::nearest`] ignores.
     path: [i32; 5],
     is_enum_value: bool,
 }

@@ -9,43 +9,36 @@
 //! |---|---|
 //! | `lexer` | tokens, and the values of numbers and strings |
 //! | `parser` | the parser's state, and the parts that all statements share |
-//! | `file`, `message`, `field`, `enumeration`, `reserved`, `service`, `options` | the statements |
-//! | `value`, `features` | the values of options |
+//! | `statements` | the grammar; start here |
+//! | `value` | the values of options |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
 //! | `span`, `tag`, `outline`, `insertion` | positions |
 //! | `header` | the package and the imports of a file, without parsing it |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
-mod checks;
-mod enumeration;
-mod features;
-mod field;
-mod file;
-mod header;
-mod insertion;
-mod lexer;
-mod message;
-mod options;
-mod outline;
-mod parser;
-mod reserved;
-mod service;
 mod span;
 mod tag;
+mod lexer;
+mod header;
+mod insertion;
+mod parser;
 mod value;
+mod checks;
+mod statements;
+mod outline;
 
 #[cfg(test)]
 pub use bundled::bundled_paths;
 pub use bundled::{bundled, bundled_path_of_type};
-pub use file::ParsedProto;
-#[cfg(any(test, fuzzing))]
-pub use file::spans;
 pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};
 pub use span::{Diagnostic, Span};
+pub use statements::ParsedProto;
+#[cfg(any(test, fuzzing))]
+pub use statements::spans;
 pub use value::{MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES, OptionAssignment};
 
 /// The version of `protoc` whose behavior this module follows.

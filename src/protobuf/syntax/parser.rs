@@ -1,7 +1,7 @@
 //! The parser's state, and the parts that all statements share: names, numbers, strings and blocks.
 //!
 //! This is a recursive descent parser that builds descriptors directly, without a syntax tree. The
-//! other files of this module add the methods for the statements. Their names follow a pattern:
+//! files in `statements` add the methods for the grammar. Their names follow a pattern:
 //!
 //! - `parse_…` reads a construct that starts at the current token.
 //! - `eat…` reads a token only if it comes next, and `expect…` fails if it does not.
@@ -12,9 +12,8 @@
 
 use std::borrow::Cow;
 
-use super::checks::DeferredError;
 use super::lexer::{self, Lexer, MAX_ERRORS, Token, TokenKind};
-use super::span::{Diagnostic, NO_HELP, Span, Spans};
+use super::span::{DeferredError, Diagnostic, NO_HELP, Span, Spans};
 use super::tag;
 use crate::model::position;
 use crate::protobuf::descriptor::Visibility;

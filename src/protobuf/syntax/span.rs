@@ -113,3 +113,23 @@ impl Spans {
         self.by_path.values().copied()
     }
 }
+
+/// An error that knows the paths of the two elements that cause it, but not yet its span. If one
+/// element causes it, the paths are the same.
+pub(super) struct DeferredError {
+    pub(super) path: Vec<i32>,
+    pub(super) other_path: Vec<i32>,
+    pub(super) diagnostic: Diagnostic,
+}
+
+impl DeferredError {
+    /// Returns the error with the span of the element that comes later in the source.
+    pub(super) fn locate(self, spans: &Spans) -> Diagnostic {
+        let span = spans.nearest(&self.path);
+        let other_span = spans.nearest(&self.other_path);
+        Diagnostic {
+            span: span.max(other_span).unwrap_or_default(),
+            ..self.diagnostic
+        }
+    }
+}

@@ -1,10 +1,12 @@
 //! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains
 //! it to users.
+//!
+//! The rule is not only Pulsar's: `confluent` reports the refusals of its registry with it, too.
+//! The reasons in this file are those of Pulsar.
 
 use super::always_incompatible;
 use crate::model::{Description, OldNew, Rule, rule};
-use crate::pulsar::SchemaType;
-use crate::pulsar::key_value::KeyValue;
+use crate::pulsar::stored::{KeyValue, SchemaType};
 
 /// The rule.
 pub static RULE: Rule = rule!(

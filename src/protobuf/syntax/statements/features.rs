@@ -6,15 +6,15 @@
 use itertools::Itertools;
 use prost_reflect::prost::encoding::{bytes, uint64};
 
-use super::parser::Parser;
-use super::span::Span;
-use super::value::{MAX_OPTION_VALUES, OptionAssignment};
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, FEATURES, FeatureDefinition, FeatureFamily, JAVA, JAVA_FEATURES,
 };
 use crate::protobuf::descriptor::numbers::feature_set;
 use crate::protobuf::descriptor::options::OptionValue;
+use crate::protobuf::syntax::parser::Parser;
+use crate::protobuf::syntax::span::Span;
+use crate::protobuf::syntax::value::{MAX_OPTION_VALUES, OptionAssignment};
 
 /// How many of the [`FEATURES`] are part of descriptors. The later ones only matter to compilers.
 const RUNTIME_FEATURES: usize = 6;

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use super::lexer::TokenKind;
-use super::parser::{DescriptorList, Parser, descriptor_index};
-use super::tag;
 use crate::protobuf::descriptor::features::EDITION_2023;
 use crate::protobuf::descriptor::options::{OptionTarget, WrittenOptions};
 use crate::protobuf::descriptor::{EnumDescriptor, MessageDescriptor};
 use crate::protobuf::schema::MIN_FIELD_NUMBER;
+use crate::protobuf::syntax::lexer::TokenKind;
+use crate::protobuf::syntax::parser::{DescriptorList, Parser, descriptor_index};
+use crate::protobuf::syntax::tag;
 
 /// The end of a range that is written as `8 to max`.
 pub(super) const RANGE_TO_MAX: i32 = i32::MAX;

@@ -13,10 +13,10 @@ use std::sync::{Mutex, OnceLock};
 
 use foldhash::HashMap;
 
-use super::descriptor::numbers::{file, location, set, source_code_info};
-use super::descriptor::wire::{WireReader, bytes_fields};
-use super::schema::{DescriptorPath, hash_path};
 use crate::model::{Location, Origin, to_u32};
+use crate::protobuf::descriptor::numbers::{file, location, set, source_code_info};
+use crate::protobuf::descriptor::wire::{WireReader, bytes_fields};
+use crate::protobuf::schema::{DescriptorPath, hash_path};
 
 /// Stands for a number that is malformed or missing. No valid path or span contains it.
 const INVALID: i32 = -1;

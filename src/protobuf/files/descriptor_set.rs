@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use super::descriptor::FileDescriptor;
-use super::descriptor::decode::{TOO_MANY, decode_set};
-use super::descriptor::numbers::{file, set};
-use super::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
 use super::file_set::FileSet;
-use super::link::{Declarations, OPTION_FILES, link};
 use super::source_info::SourceInfo;
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::protobuf::descriptor::FileDescriptor;
+use crate::protobuf::descriptor::decode::{TOO_MANY, decode_set};
+use crate::protobuf::descriptor::numbers::{file, set};
+use crate::protobuf::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
+use crate::protobuf::link::{Declarations, OPTION_FILES, link};
 
 /// The number of buf's extension of `FileDescriptorProto`.
 const BUF_IMAGE_FILE: u32 = 8042;

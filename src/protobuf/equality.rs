@@ -5,11 +5,12 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::declarations::{Enum, EnumValue, File, Import, Message, Method, Target};
-use super::pool::{FileId, MessageId, Pool, Schema};
-use super::{ElementId, Visibility, WrittenOptions};
+use super::options;
+use super::schema::{
+    ElementId, Enum, EnumValue, File, FileId, Import, Message, MessageId, Method, Pool, Schema,
+    Target, Visibility, WrittenOptions,
+};
 use crate::model::OldNew;
-use crate::protobuf::options;
 
 impl Schema {
     /// Whether both schemas have the same root, and their files and imports the same declarations.

@@ -2,12 +2,18 @@
 //!
 //! Nothing here fails. What cannot be read stays as it is, so that it can still be compared with
 //! its other version.
+//!
+//! This file sorts statements and records by the option that they set. `text` reads the statements
+//! of a source, and `encoded` the records of a descriptor.
+
+mod text;
+mod encoded;
 
 use std::collections::BTreeMap;
 
 use super::definitions::{FieldDefinition, OptionDefinitions, name_of_encoded};
 use super::value::ValuesByName;
-use super::{OptionValue, encoded, features, text};
+use super::{OptionValue, features};
 use crate::protobuf::descriptor::options::{WrittenOption, WrittenOptions};
 
 /// The name of the bytes of a descriptor that are not even a number and a value.

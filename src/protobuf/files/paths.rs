@@ -6,7 +6,7 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use super::schema::File;
+use crate::protobuf::schema::File;
 
 /// The usual names of directories for tests.
 const TEST_DIRECTORIES: [&str; 3] = ["test", "tests", "testdata"];

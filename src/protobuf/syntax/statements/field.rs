@@ -5,11 +5,7 @@
 
 use std::borrow::Cow;
 
-use super::lexer::{self, TokenKind};
 use super::options::ElementOptions;
-use super::parser::{DescriptorList, Parser};
-use super::span::Span;
-use super::tag;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{
@@ -18,6 +14,10 @@ use crate::protobuf::descriptor::{
 use crate::protobuf::schema::{
     DefaultValue, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, MIN_FIELD_NUMBER,
 };
+use crate::protobuf::syntax::lexer::{self, TokenKind};
+use crate::protobuf::syntax::parser::{DescriptorList, Parser};
+use crate::protobuf::syntax::span::Span;
+use crate::protobuf::syntax::tag;
 
 /// What a field is declared in.
 #[derive(Clone, Copy, PartialEq, Eq)]

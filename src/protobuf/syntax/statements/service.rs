@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 
 use super::options::ElementOptions;
-use super::parser::Parser;
-use super::tag;
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FileDescriptor, MethodDescriptor, ServiceDescriptor};
+use crate::protobuf::syntax::parser::Parser;
+use crate::protobuf::syntax::tag;
 
 /// The request or the response of a method.
 struct MethodPayload<'a> {

@@ -7,8 +7,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use super::syntax::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
+use crate::protobuf::syntax::{Insertion, Outline, Span};
 
 /// The text of a source.
 pub struct SourceText {
@@ -106,7 +106,7 @@ impl SourceText {
 
     /// Returns the place for new statements in the declaration whose name has the descriptor path
     /// `path`. Returns `None` if there is none, or if the text is embedded.
-    pub(super) fn insertion(&self, path: &[i32]) -> Option<Insertion> {
+    pub fn insertion(&self, path: &[i32]) -> Option<Insertion> {
         let index = self.index();
         let name_span = index.outline.nearest(&index.text, path)?;
         if self.is_embedded {
@@ -116,7 +116,7 @@ impl SourceText {
     }
 
     /// Returns the bytes that all positions refer to, even if the file has changed since.
-    pub(super) fn parsed_text(&self) -> Arc<[u8]> {
+    pub fn parsed_text(&self) -> Arc<[u8]> {
         Arc::clone(&self.index().text)
     }
 

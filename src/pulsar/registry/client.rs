@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::registry::compared_version_count;
+use super::proposal::compared_version_count;
 use crate::model::{Broker, Checker, Operation, Strategy};
 
 /// A client that connects with a schema that is already registered.

@@ -1,20 +1,15 @@
-//! What Pulsar's registry does with a proposed schema (contract, sections 1 and 8).
+//! Plans the registry's answer to a proposed schema, step by step.
 //!
-//! Comparing two schemas is only a part of it. The registry also decides which versions are
-//! compared and in which order, and it accepts or rejects some schemas without any comparison. The
-//! order matters, because the broker only reports the first failure.
+//! The order of the steps matters, because the broker only reports the first failure.
 
 use std::cell::LazyCell;
 
-use super::key_value::KeyValue;
 use super::plan::{Action, RegistryPlan};
 use super::refusal::Refusal;
-use super::rules::registry_rejects::RejectionReason;
-use super::schema_type::SchemaType;
-use super::stored_schema::{SchemaPart, StoredSchema};
-use super::unreadable::Unreadable;
 use crate::model::{Broker, Checker, Component, OldNew, Operation, Profile, Strategy};
 use crate::protobuf::schema::Schema;
+use crate::pulsar::rules::registry_rejects::RejectionReason;
+use crate::pulsar::stored::{KeyValue, SchemaPart, SchemaType, StoredSchema, Unreadable};
 
 /// A schema that is proposed for a topic, with everything that the registry's answer depends on.
 #[derive(Clone, Copy, Debug)]

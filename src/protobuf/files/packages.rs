@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashMapExt};
 
-use super::FileSet;
+use super::file_set::FileSet;
 
 /// When each package existed in a history of versions.
 #[derive(Debug, Default)]
@@ -37,7 +37,7 @@ impl PackageHistory {
 
     /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a
     /// new name for the other.
-    pub(super) fn existed_together(&self, one: &str, other: &str) -> bool {
+    pub fn existed_together(&self, one: &str, other: &str) -> bool {
         match (self.0.get(one), self.0.get(other)) {
             (Some(one), Some(other)) => one.first <= other.last && other.first <= one.last,
             _ => false,

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use super::OptionValue;
-use super::definitions::{FieldDefinition, MessageDefinition, name_of_encoded};
-use super::value::ValuesByName;
 use crate::protobuf::descriptor::WireType;
 use crate::protobuf::descriptor::wire::WireValue::{self, Bytes, Fixed32, Fixed64, Group, Varint};
 use crate::protobuf::descriptor::wire::{WireReader, to_int32};
+use crate::protobuf::options::OptionValue;
+use crate::protobuf::options::definitions::{FieldDefinition, MessageDefinition, name_of_encoded};
+use crate::protobuf::options::value::ValuesByName;
 use crate::protobuf::schema::Kind;
 use crate::protobuf::syntax::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
 

@@ -4,16 +4,16 @@ use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::mem;
 
-use super::lexer::{MAX_ERRORS, TokenKind};
 use super::options::ElementOptions;
-use super::parser::{DescriptorList, Parser, descriptor_index};
-use super::span::{Diagnostic, Span, Spans};
-use super::tag;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FileDescriptor, FileFormat, Visibility};
+use crate::protobuf::syntax::lexer::{MAX_ERRORS, TokenKind};
+use crate::protobuf::syntax::parser::{DescriptorList, Parser, descriptor_index};
+use crate::protobuf::syntax::span::{Diagnostic, Span, Spans};
+use crate::protobuf::syntax::tag;
 use crate::wording;
 
 /// The words that start a top-level statement, to suggest one for a misspelled word.
@@ -40,7 +40,7 @@ pub struct ParsedProto<'a> {
 
 impl<'a> Parser<'a> {
     /// Parses and checks the whole source. `name` is its import path.
-    pub(super) fn parse_file(&mut self, name: &'a str) -> ParsedProto<'a> {
+    pub fn parse_file(&mut self, name: &'a str) -> ParsedProto<'a> {
         let mut file = FileDescriptor {
             name: name.into(),
             format: FileFormat::Source,

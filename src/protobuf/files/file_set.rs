@@ -15,10 +15,10 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::exclusions::Exclusions;
-use super::schema::{DescriptorPath, ElementId, FileId, LinkError, MessageId, Pool};
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::model::{ErrorKind, InputError, Location, Origin, Result};
+use crate::protobuf::schema::{DescriptorPath, ElementId, FileId, LinkError, MessageId, Pool};
 use crate::wording;
 
 /// How many errors of one input are reported.

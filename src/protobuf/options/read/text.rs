@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::OptionValue;
-use super::definitions::FieldDefinition;
-use super::value::ValuesByName;
+use crate::protobuf::options::OptionValue;
+use crate::protobuf::options::definitions::FieldDefinition;
+use crate::protobuf::options::value::ValuesByName;
 use crate::protobuf::syntax::{MAX_OPTION_VALUES, OptionAssignment};
 
 /// Returns the values of an option, given what follows its name in each statement that sets it.

@@ -5,19 +5,19 @@ use std::collections::HashSet;
 
 use super::field::FieldParent;
 use super::options::ElementOptions;
-use super::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
 use super::reserved::RANGE_TO_MAX;
-use super::tag;
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FieldDescriptor, MessageDescriptor, OneofDescriptor};
 use crate::protobuf::schema::MAX_FIELD_NUMBER;
+use crate::protobuf::syntax::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
+use crate::protobuf::syntax::tag;
 
 /// How deep messages may nest in `protoc`.
 const MAX_DEPTH: u32 = 31;
 
 impl<'a> Parser<'a> {
     /// Parses `message Order { … }`, and adds it to `messages`.
-    pub(super) fn parse_message(
+    pub fn parse_message(
         &mut self,
         messages: &mut DescriptorList<'_, MessageDescriptor<'a>>,
     ) -> Option<()> {

@@ -1,10 +1,10 @@
 //! Enums and their values.
 
 use super::options::ElementOptions;
-use super::parser::{DescriptorList, Parser};
-use super::tag;
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{EnumDescriptor, EnumValueDescriptor};
+use crate::protobuf::syntax::parser::{DescriptorList, Parser};
+use crate::protobuf::syntax::tag;
 
 impl<'a> Parser<'a> {
     /// Parses an enum, and adds it to `enums`.

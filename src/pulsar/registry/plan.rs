@@ -1,6 +1,6 @@
 //! The list of comparisons and refusals that a proposed schema leads to.
 //!
-//! Deciding what to compare is separate from comparing it: `registry` makes a plan, and `check`
+//! Deciding what to compare is separate from comparing it: `proposal` makes a plan, and `check`
 //! carries it out.
 
 use super::refusal::Refusal;

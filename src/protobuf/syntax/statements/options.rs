@@ -5,14 +5,14 @@
 
 use std::borrow::Cow;
 
-use super::lexer::TokenKind;
-use super::parser::{CONFLICT_START, Parser};
-use super::span::Span;
-use super::tag;
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::options::{
     Behaviors, KNOWN_OPTIONS, OptionTarget, WrittenOption, WrittenOptions, file_option_tag,
 };
+use crate::protobuf::syntax::lexer::TokenKind;
+use crate::protobuf::syntax::parser::{CONFLICT_START, Parser};
+use crate::protobuf::syntax::span::Span;
+use crate::protobuf::syntax::tag;
 
 /// The options of one element, while it is parsed.
 pub(super) struct ElementOptions {

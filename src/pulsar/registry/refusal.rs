@@ -2,16 +2,15 @@
 //!
 //! A refusal becomes a finding like any other claim, so it needs a rule and a description.
 
-use super::line;
-use super::rules::registry_rejects::{self, RejectionReason};
-use super::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
-use super::schema_type::SchemaType;
-use super::unreadable::Unreadable;
 use crate::model::{
     BrokerFacts, Concern, Description, LineForm, Profile, Role, Rule, StatedClaim, Strategy,
     Version,
 };
 use crate::protobuf::rules::unsupported_feature;
+use crate::pulsar::line::{self, RuleLine};
+use crate::pulsar::rules::registry_rejects::{self, RejectionReason};
+use crate::pulsar::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
+use crate::pulsar::stored::{SchemaType, Unreadable};
 
 /// What the broker says about a schema that it cannot build, if that has an unsupported construct
 /// anywhere (contract, section 3).
@@ -65,7 +64,7 @@ impl Refusal {
     }
 
     /// Returns the rule that reports the refusal.
-    pub(super) fn rule(&self) -> &'static Rule {
+    fn rule(&self) -> &'static Rule {
         match self {
             Self::AlwaysIncompatible => &always_incompatible::RULE,
             Self::UnknownStrategy => &unknown_strategy::RULE,
@@ -94,8 +93,33 @@ impl Refusal {
         }
 
         let existing_version = existing.and_then(|version| version.number);
-        facts.form = LineForm::Verbatim(line::for_refusal(self, &facts, existing_version));
+        facts.form = LineForm::Verbatim(self.broker_line(&facts, existing_version));
         facts
+    }
+
+    /// Returns the line in the broker's log (contract, section 3).
+    ///
+    /// `existing_version` is the number of the version that the refusal is about, if any.
+    fn broker_line(&self, facts: &BrokerFacts, existing_version: Option<u64>) -> String {
+        let mut line = RuleLine::new(self.rule());
+        match self {
+            Self::AlwaysIncompatible => line.add("strategy", Strategy::AlwaysIncompatible),
+            Self::UnknownStrategy => line.add("strategy", Strategy::Undefined),
+            Self::Invalid(schema_type, unreadable) if schema_type.is_native() => {
+                line.add_existing_version(existing_version);
+                if unreadable.unsupported {
+                    line.add_facts(facts);
+                } else {
+                    line.add_text("invalid native descriptor");
+                }
+            }
+            Self::Invalid(schema_type, _) => {
+                return format!("Invalid schema definition data for {schema_type} schema");
+            }
+            Self::Union => return "Avro schema typed [UNION] is not supported".to_owned(),
+            Self::Other(reason) => return line::cut(&reason.broker_line()),
+        }
+        line.finish()
     }
 
     /// Puts the refusal into words.
