@@ -6,7 +6,6 @@ use super::matching::{Matching, MatchingGap};
 use super::options::has_uncompared_options;
 use super::read;
 use super::rules::{self, added};
-use super::schema::ElementId;
 
 /// The result of a comparison.
 #[derive(Default)]
@@ -43,10 +42,9 @@ impl Compared {
             .edits()
             .filter(|edit| added::is_plain_addition(edit, &claims));
         let matching = diff.matching;
-        let is_call = |id: &ElementId| matches!(id, ElementId::Method(..) | ElementId::Service(_));
         Self {
             unlisted_additions: additions.count(),
-            adds_methods: matching.added.iter().any(is_call),
+            adds_methods: matching.added.iter().any(|id| id.is_about_calls()),
             skips_options: has_uncompared_options(matching.pools),
             gap: matching.gap(),
             claims: claims.into_vec(),

@@ -87,7 +87,7 @@ impl PoolComparison<'_> {
             && self.has_same_options(left_file, right_file)
     }
 
-    /// Whether two files with the same declarations, and all that they declare, set the same options.
+    /// Whether two files and their declarations, which must be the same, set the same options.
     fn has_same_options(&self, left_file: FileId, right_file: FileId) -> bool {
         let pools = OldNew {
             old: self.left_pool,

@@ -3,11 +3,9 @@
 //! That is all that a fix has to know about an earlier text of a file. So the text is not linked,
 //! and its imports are not read.
 
-use std::borrow::Cow;
-
 use foldhash::HashMap;
 
-use super::descriptor::{EnumDescriptor, MessageDescriptor};
+use super::descriptor::{EnumDescriptor, MessageDescriptor, to_inclusive};
 use super::schema::{ElementId, Pool, Reserved};
 use super::syntax;
 
@@ -44,12 +42,8 @@ impl TakenMembers {
     }
 
     fn of_message(message: &MessageDescriptor<'_>) -> Self {
-        let mut names: Vec<Cow<'_, str>> = message.reserved_names.clone();
-        let mut ranges = Vec::new();
-        for &(first, end) in &message.reserved_ranges {
-            // The ranges of a message exclude their end.
-            ranges.push((first, end.saturating_sub(1)));
-        }
+        let mut names = message.reserved_names.clone();
+        let mut ranges: Vec<_> = to_inclusive(&message.reserved_ranges).collect();
         for field in &message.fields {
             names.push(field.name.clone());
             ranges.push((field.number, field.number));

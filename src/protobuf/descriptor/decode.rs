@@ -448,7 +448,10 @@ fn read_field_options(
             (field_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut field.features)?;
             }
-            (Behaviors::OPTION_NUMBER, value) => _ = add_behaviors(value, &mut field.behaviors),
+            (Behaviors::OPTION_NUMBER, value) => {
+                // If some are unknown, `keep_options` keeps the whole value.
+                add_behaviors(value, &mut field.behaviors);
+            }
             _ => {}
         }
     }

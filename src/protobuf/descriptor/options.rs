@@ -68,6 +68,11 @@ pub static KNOWN_OPTIONS: [KnownOption; 10] = [
     known(OptionTarget::EnumValue, "(pb.enumvalue.json)", 998),
 ];
 
+/// Returns `acme.auth` for the custom option `(acme.auth)`, and `None` for a built-in one.
+pub fn without_parentheses(option: &str) -> Option<&str> {
+    option.strip_prefix('(')?.strip_suffix(')')
+}
+
 /// Returns the last step of the path that leads to the position of a file's option.
 ///
 /// That is its number in `FileOptions`. A source does not tell the number of a custom option, so a

@@ -107,6 +107,13 @@ pub struct MessageDescriptor<'a> {
     pub options: WrittenOptions,
 }
 
+/// Converts the ranges of a [`MessageDescriptor`], which exclude their end, to inclusive ones.
+pub fn to_inclusive(ranges: &[(i32, i32)]) -> impl Iterator<Item = (i32, i32)> {
+    ranges
+        .iter()
+        .map(|&(first, end)| (first, end.saturating_sub(1)))
+}
+
 /// `google.protobuf.FieldDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FieldDescriptor<'a> {

@@ -86,7 +86,7 @@ impl FileSet {
             .collect();
         let own_files = pool
             .file_ids()
-            .filter(|id| is_own[id.0 as usize])
+            .filter(|id| is_own[id.index()])
             .sorted_by_key(|id| &pool[*id].name)
             .collect();
 
@@ -105,7 +105,7 @@ impl FileSet {
 
     /// Whether a file belongs to the input, rather than being imported from elsewhere.
     pub fn is_own(&self, file: FileId) -> bool {
-        self.is_own[file.0 as usize]
+        self.is_own[file.index()]
     }
 
     /// Returns the files that the input consists of, sorted by name.
@@ -168,7 +168,8 @@ impl FileSet {
                 continue;
             }
             self.excluded.insert(id);
-            if std::mem::take(&mut self.is_own[id.index()]) {
+            if self.is_own[id.index()] {
+                self.is_own[id.index()] = false;
                 self.excluded_own_count += 1;
             }
         }
@@ -385,7 +386,7 @@ impl FileSet {
 
     /// Returns the name of the file that declares a message.
     fn file_name_of(&self, message: MessageId) -> &str {
-        let file = self.pool.file(ElementId::Message(message));
+        let file = self.pool[message].file;
         &self.pool[file].name
     }
 

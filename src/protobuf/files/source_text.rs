@@ -21,16 +21,15 @@ pub struct SourceText {
     index: OnceLock<Box<PositionIndex>>,
 }
 
+/// Reads the bytes of a text from where they are stored.
+type ReadText = dyn Fn() -> Result<Vec<u8>> + Send + Sync;
+
 /// How to get the bytes of a text.
-#[expect(
-    clippy::type_complexity,
-    reason = "the type of the function says more than an alias"
-)]
 enum TextStorage {
     /// They stay in memory.
     Kept(Box<[u8]>),
     /// They are read each time they are needed.
-    OnDemand(Box<dyn Fn() -> Result<Vec<u8>> + Send + Sync>),
+    OnDemand(Box<ReadText>),
 }
 
 /// A text that was parsed again, with what it takes to find positions in it.
@@ -107,11 +106,11 @@ impl SourceText {
     /// Returns the place for new statements in the declaration whose name has the descriptor path
     /// `path`. Returns `None` if there is none, or if the text is embedded.
     pub fn insertion(&self, path: &[i32]) -> Option<Insertion> {
-        let index = self.index();
-        let name_span = index.outline.nearest(&index.text, path)?;
         if self.is_embedded {
             return None;
         }
+        let index = self.index();
+        let name_span = index.outline.nearest(&index.text, path)?;
         Insertion::new(&index.text, name_span)
     }
 

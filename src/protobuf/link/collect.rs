@@ -17,7 +17,7 @@ use crate::model::to_u32;
 use crate::protobuf::descriptor::features::{self, DefaultVisibility, Features, PROTO2};
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
-    OneofDescriptor, ServiceDescriptor, numbers,
+    OneofDescriptor, ServiceDescriptor, numbers, to_inclusive,
 };
 use crate::protobuf::schema::{
     Enum, EnumId, EnumValue, Field, File, FileFormat, FileId, Import, ImportKind, LinkError,
@@ -653,13 +653,6 @@ fn nested_extensions(message: &MessageDescriptor<'_>) -> Box<[NestedExtension]> 
         .collect();
     extensions.sort();
     extensions
-}
-
-/// Converts the ranges of a message descriptor, which exclude their end, to inclusive ones.
-fn to_inclusive(ranges: &[(i32, i32)]) -> impl Iterator<Item = (i32, i32)> {
-    ranges
-        .iter()
-        .map(|&(first, end)| (first, end.saturating_sub(1)))
 }
 
 fn build_enum_value(value: &EnumValueDescriptor<'_>) -> EnumValue {

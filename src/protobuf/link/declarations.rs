@@ -75,10 +75,9 @@ pub(super) struct UnresolvedExtension {
 }
 
 impl UnresolvedExtension {
-    /// Whether the extension is declared outside of any message.
-    pub(super) fn is_top_level(&self) -> bool {
-        // Such a path is `[EXTENSION, index]`. Each enclosing message would add two more steps.
-        self.path.len() == 2
+    /// The full name of the field, without brackets.
+    pub(super) fn full_name(&self) -> Arc<str> {
+        full_name(&self.scope, &self.field.name)
     }
 
     /// The references to the field's type, unless it is a scalar, and to the extended message.

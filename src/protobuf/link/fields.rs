@@ -49,17 +49,17 @@ impl FieldBuilder {
             None => message_features,
         };
         let features = self.effective_features(descriptor, inherited);
-        let repeated = descriptor.label == Some(Label::Repeated);
+        let is_repeated = descriptor.label == Some(Label::Repeated);
         let validates_strings =
             message.map_entry || features.utf8_validation || features.java_utf8_validation;
 
         let mut field = Field {
             name: descriptor.name.as_ref().into(),
             number: descriptor.number,
-            is_repeated: repeated,
+            is_repeated,
             is_required: features.required,
             // Members of a oneof, even of a synthetic one, always have presence.
-            has_presence: !repeated && (features.explicit || oneof.is_some()),
+            has_presence: !is_repeated && (features.explicit || oneof.is_some()),
             utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
             // The reference runtime ignores this feature in files without imports.
             legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::sync::Arc;
 
-use super::declarations::{Declarations, IdOffset, full_name};
+use super::declarations::{Declarations, IdOffset, UnresolvedExtension};
 use super::error::MAX_ERRORS_PER_FILE;
 use super::imports::{ImportGraph, sort_by_imports};
 use super::resolve::TypeResolver;
@@ -39,10 +39,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         .map(|file| file.header.package.clone())
         .collect();
     let mut symbols = SymbolTable::new(&packages, &graph.visible, count_types(&files));
-    for (id, file) in (0..).map(FileId).zip(&mut files) {
-        let conflicts = declare_names(&mut symbols, id, file, offsets[id.index()]);
-        file.errors.extend(conflicts);
-    }
+    declare_all_names(&mut symbols, &mut files, &offsets);
 
     let unknown_types = UnknownTypes::find(&files, &graph.visible, &symbols);
     let enums = take_enums(&mut files, &offsets);
@@ -68,74 +65,93 @@ fn count_types(files: &[Declarations]) -> usize {
         .sum()
 }
 
-/// Adds the messages, enums, services and top-level extensions of a file to the table. Returns an
-/// error for each name that is already taken.
-fn declare_names(
+/// Fills the table. A file gets an error for each of its names that is already taken.
+fn declare_all_names(
+    symbols: &mut SymbolTable<'_>,
+    files: &mut [Declarations],
+    offsets: &[IdOffset],
+) {
+    for (id, file) in (0..).map(FileId).zip(files) {
+        let conflicts = declare_names(symbols, id, file, offsets[id.index()]);
+        let reported = conflicts.iter().take(MAX_ERRORS_PER_FILE);
+        let errors: Vec<LinkError> = reported.map(|conflict| conflict.to_error(file)).collect();
+        file.errors.extend(errors);
+    }
+}
+
+/// Adds the messages, enums, services and top-level extensions of a file to the table. Returns
+/// those whose names were already taken.
+fn declare_names<'f>(
     symbols: &mut SymbolTable<'_>,
     id: FileId,
-    file: &Declarations,
+    file: &'f Declarations,
     offset: IdOffset,
-) -> Vec<LinkError> {
-    let mut conflicts = NameConflicts::new(file.name());
+) -> Vec<TakenName<'f>> {
+    let mut conflicts = Vec::new();
 
     for (message_id, message) in (0..).map(MessageId).zip(&file.messages) {
         let target = offset.target(Target::Message(message_id));
         if !symbols.declare(id, &message.name, Symbol::Type(target)) {
-            conflicts.add(&message.name, || message_path(&file.messages, message_id));
+            conflicts.push(TakenName::Message(message_id));
         }
     }
 
     for (enum_id, enumeration) in (0..).map(EnumId).zip(&file.enums) {
         let target = offset.target(Target::Enum(enum_id));
         if !symbols.declare(id, &enumeration.name, Symbol::Type(target)) {
-            conflicts.add(&enumeration.name, || enum_path(&file.messages, enumeration));
+            conflicts.push(TakenName::Enum(enumeration));
         }
     }
 
     for service in &file.services {
         if !symbols.declare(id, &service.name, Symbol::Service) {
-            conflicts.add(&service.name, || {
-                vec![numbers::file::SERVICE, service.index]
-            });
+            conflicts.push(TakenName::Service(service));
         }
     }
 
-    // An extension inside a message was already checked against that message's other members.
-    let extensions = file.unresolved_extensions.iter();
-    for extension in extensions.filter(|extension| extension.is_top_level()) {
-        let name = full_name(&extension.scope, &extension.field.name);
-        if !symbols.declare(id, &name, Symbol::Extension) {
-            conflicts.add(&name, || extension.path.clone());
+    for extension in &file.unresolved_extensions {
+        // An extension inside a message was already checked against that message's other members.
+        if extension.parent.is_some() {
+            continue;
+        }
+        if !symbols.declare(id, &extension.full_name(), Symbol::Extension) {
+            conflicts.push(TakenName::Extension(extension));
         }
     }
-    conflicts.errors
+    conflicts
 }
 
-/// The errors about names in one file that were already taken.
-struct NameConflicts<'f> {
-    file: &'f str,
-    errors: Vec<LinkError>,
+/// A declaration whose name was already taken.
+enum TakenName<'f> {
+    Message(MessageId),
+    Enum(&'f Enum),
+    Service(&'f Service),
+    Extension(&'f UnresolvedExtension),
 }
 
-impl<'f> NameConflicts<'f> {
-    fn new(file: &'f str) -> Self {
-        Self {
-            file,
-            errors: Vec::new(),
-        }
-    }
-
-    /// Adds an error at the name of a declaration, unless there are too many already.
-    fn add(&mut self, name: &str, declaration_path: impl FnOnce() -> Vec<u32>) {
-        if self.errors.len() >= MAX_ERRORS_PER_FILE {
-            return;
-        }
+impl TakenName<'_> {
+    /// Returns an error that points at the name of the declaration in its `file`.
+    fn to_error(&self, file: &Declarations) -> LinkError {
+        let (name, mut path) = match *self {
+            Self::Message(id) => (
+                Arc::clone(&file.messages[id.index()].name),
+                message_path(&file.messages, id),
+            ),
+            Self::Enum(enumeration) => (
+                Arc::clone(&enumeration.name),
+                enum_path(&file.messages, enumeration),
+            ),
+            Self::Service(service) => (
+                Arc::clone(&service.name),
+                vec![numbers::file::SERVICE, service.index],
+            ),
+            Self::Extension(extension) => (extension.full_name(), extension.path.clone()),
+        };
 
         // The name has the same number in the descriptors of all kinds of declarations.
-        let mut path = declaration_path();
         path.push(numbers::message::NAME);
         let message = format!("`{name}` is declared twice, or is also the name of a package");
-        self.errors.push(LinkError::new(self.file, &path, message));
+        LinkError::new(file.name(), &path, message)
     }
 }
 

@@ -175,7 +175,7 @@ impl<'a> TypeResolver<'a> {
             .message()
             .is_some_and(|id| self.is_map_entry[id.index()]);
         let enumeration = match target {
-            Target::Enum(id) => self.enums.get(id.0 as usize),
+            Target::Enum(id) => self.enums.get(id.index()),
             Target::Message(_) | Target::Scalar => None,
         };
         ResolvedType {

@@ -196,5 +196,8 @@ pub(super) fn nearest_scalar(name: &str) -> Option<String> {
 
     // One typo is allowed for every three letters.
     let max_distance = name.len() / 3;
-    (distance <= max_distance).then_some(nearest)
+    if distance > max_distance {
+        return None;
+    }
+    Some(nearest)
 }

@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 
 use super::OptionValue;
-use super::definitions::{OptionDefinitions, without_parentheses};
+use super::definitions::OptionDefinitions;
 use super::features::{self, InheritedFeatures, ONLY_FOR_COMPILERS, RESOLVED_BY_LINKER};
 use super::formats::is_portable;
 use super::implied::implied_value;
 use super::names::{CustomOptionNames, OptionPlace};
 use super::read::{name_of, read_option};
 use crate::model::{Change, OldNew, Property};
-use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption};
+use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption, without_parentheses};
 use crate::protobuf::schema::{ElementId, FileFormat, Pool};
 use crate::wording::shorten_value;
 
@@ -113,12 +113,12 @@ impl<'p> OptionComparison<'p> {
 
     /// Whether only one version sets an option of a file, to the value that the other one implies.
     fn only_spells_out(&self, name: &str, values: &OldNew<Vec<OptionValue>>) -> bool {
-        let (written, without) = match (&values.old[..], &values.new[..]) {
+        let (written, unset) = match (&values.old[..], &values.new[..]) {
             ([value], []) => (value, self.places.new),
             ([], [value]) => (value, self.places.old),
             _ => return false,
         };
-        let file = &without.pool[without.pool.file(without.declaration)];
+        let file = unset.file();
         implied_value(name, file).is_some_and(|implied| written.text() == Some(&implied))
     }
 
@@ -218,7 +218,7 @@ fn compare_extension_ranges<'p>(
     }
 
     let comparison = OptionComparison::new(pools, messages, OptionTarget::ExtensionRange);
-    let mut changed: BTreeMap<String, OldNew<Vec<String>>> = BTreeMap::new();
+    let mut changed = ChangedOptions::new();
     for range in ranges {
         let parts = OldNew {
             old: by_range.old.remove(range).unwrap_or_default(),
@@ -226,18 +226,25 @@ fn compare_extension_ranges<'p>(
         };
         let starts = shorten_value(range.to_owned());
         for (name, values) in comparison.compare(&parts) {
-            let values = values.map(|value| Some(format!("from {starts}: {}", value?)));
-            let in_all_ranges = changed.entry(format!("extensions.{name}")).or_default();
-            in_all_ranges.old.extend(values.old);
-            in_all_ranges.new.extend(values.new);
+            let shown = changed.entry(format!("extensions.{name}")).or_default();
+            if let Some(value) = values.old {
+                append_range_value(&mut shown.old, &starts, &value);
+            }
+            if let Some(value) = values.new {
+                append_range_value(&mut shown.new, &starts, &value);
+            }
         }
     }
-
-    let join = |values: Vec<String>| (!values.is_empty()).then(|| values.join("; "));
     changed
-        .into_iter()
-        .map(|(name, values)| (name, values.map(join)))
-        .collect()
+}
+
+/// Adds the value that an option has in one extension range to those of the earlier ranges.
+fn append_range_value(shown: &mut Option<String>, starts: &str, value: &str) {
+    let shown = shown.get_or_insert_default();
+    if !shown.is_empty() {
+        shown.push_str("; ");
+    }
+    shown.extend(["from ", starts, ": ", value]);
 }
 
 /// Picks the options of extension ranges from those of a message, by the starts of the ranges.

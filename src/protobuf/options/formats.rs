@@ -14,21 +14,22 @@ use crate::protobuf::schema::{ElementId, FileFormat, FileId, Pool, WrittenOption
 /// Whether a source is compared with a descriptor, and one of them has options that cannot be
 /// compared for that reason.
 pub fn has_uncompared_options(pools: OldNew<&Pool>) -> bool {
-    let files = pools.old.files.iter().chain(&pools.new.files);
-    let has_format = |format| {
-        let mut files = files.clone();
-        files.any(|file| file.format == format && !file.name.is_empty())
-    };
-    if !has_format(FileFormat::Descriptor) || !has_format(FileFormat::Source) {
+    if !has_format(pools, FileFormat::Descriptor) || !has_format(pools, FileFormat::Source) {
         return false;
     }
     loses_options(pools.old, pools.new) || loses_options(pools.new, pools.old)
 }
 
+/// Whether one of the versions has a file in this format. That of the unknown types does not count.
+fn has_format(pools: OldNew<&Pool>, format: FileFormat) -> bool {
+    let mut files = pools.old.files.iter().chain(&pools.new.files);
+    files.any(|file| file.format == format && !file.name.is_empty())
+}
+
 /// Whether the visibility of two versions of a type can be compared. It cannot if a source sets a
 /// default for it, and the other version is a descriptor from which that may have been left out.
 pub fn is_visibility_comparable(pools: OldNew<&Pool>, types: OldNew<ElementId>) -> bool {
-    let files = pools.zip(types).map(|(pool, id)| &pool[pool.file(id)]);
+    let files = pools.files(types);
     let (source, descriptor) = match (files.old.format, files.new.format) {
         (FileFormat::Source, FileFormat::Descriptor) => (files.old, files.new),
         (FileFormat::Descriptor, FileFormat::Source) => (files.new, files.old),
@@ -60,13 +61,17 @@ fn loses_options(pool: &Pool, other: &Pool) -> bool {
         FileFormat::Descriptor
     };
 
-    pool.file_ids().any(|id| {
+    for id in pool.file_ids() {
         let file = &pool[id];
         let other_format = formats.get(&*file.name).unwrap_or(&usual_format);
-        file.format != *other_format
-            && !file.is_well_known()
-            && !options_in_file(pool, id).all(are_all_portable)
-    })
+        if file.format == *other_format || file.is_well_known() {
+            continue;
+        }
+        if !options_in_file(pool, id).all(are_all_portable) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Returns the options of a file and of all that it declares.
@@ -85,18 +90,21 @@ fn are_all_portable(options: &WrittenOptions) -> bool {
 
     let mut has_features = false;
     for option in options.list().iter() {
-        match name_of(option, &definitions) {
-            Some(name) if is_portable(&name, &definitions) => {
-                has_features |= name == features::OPTION;
-            }
-            _ => return false,
+        let Some(name) = name_of(option, &definitions) else {
+            return false;
+        };
+        if !is_portable(&name, &definitions) {
+            return false;
         }
+        has_features |= name == features::OPTION;
     }
-    !has_features
-        || options
-            .read()
-            .fields()
-            .all(|(name, _)| !is_unportable_feature(name))
+    if !has_features {
+        return true;
+    }
+
+    // Only the value of `features` says which ones are set.
+    let values = options.read();
+    !values.fields().any(|(name, _)| is_unportable_feature(name))
 }
 
 fn is_unportable_feature(option: &str) -> bool {

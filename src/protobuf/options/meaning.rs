@@ -1,8 +1,7 @@
 //! What we know about the effect of an option, by its name.
 
-use super::definitions::without_parentheses;
 use super::features::{DEFAULT_VISIBILITY, RESOLVED_BY_LINKER};
-use crate::protobuf::descriptor::options::{Behaviors, HTTP};
+use crate::protobuf::descriptor::options::{Behaviors, HTTP, without_parentheses};
 
 /// Whom a change of an option can affect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,9 +5,9 @@
 
 use foldhash::HashMap;
 
-use super::definitions::{MAX_SEARCHED, MessageDefinition, extension_name, without_parentheses};
-use crate::protobuf::descriptor::options::OptionTarget;
-use crate::protobuf::schema::{ElementId, Field, Pool};
+use super::definitions::{MAX_SEARCHED, MessageDefinition, extension_name};
+use crate::protobuf::descriptor::options::{OptionTarget, without_parentheses};
+use crate::protobuf::schema::{ElementId, Field, File, Pool};
 use crate::wording::simple_name;
 
 /// How many different options with the same simple name a spelling is compared with. Beyond that,
@@ -64,8 +64,13 @@ impl<'p> OptionPlace<'p> {
         spelling.extension()
     }
 
+    /// The file of the declaration.
+    pub(super) fn file(self) -> &'p File {
+        &self.pool[self.pool.file(self.declaration)]
+    }
+
     fn package(self) -> &'p str {
-        &self.pool[self.pool.file(self.declaration)].package
+        &self.file().package
     }
 
     /// The full name in which the search for an option starts, with a dot at both ends.
@@ -124,8 +129,10 @@ impl<'p> OptionSpelling<'p> {
     fn left_out_of(self, name: &str) -> Option<&str> {
         let left_out = name.strip_suffix(self.name())?;
         let is_relative = !self.written.starts_with('.');
-        let is_possible = left_out.is_empty() || (is_relative && left_out.ends_with('.'));
-        is_possible.then_some(left_out)
+        if left_out.is_empty() || (is_relative && left_out.ends_with('.')) {
+            return Some(left_out);
+        }
+        None
     }
 
     /// Returns the extension that defines the option, if the schema has it.
@@ -136,11 +143,17 @@ impl<'p> OptionSpelling<'p> {
         // The innermost scope wins, and it has the longest name.
         let fields = options.fields.iter().take(MAX_SEARCHED);
         fields
-            .filter(|field| {
-                let left_out = extension_name(field).and_then(|name| self.left_out_of(name));
-                left_out.is_some_and(|left_out| scope[1..].starts_with(left_out))
-            })
+            .filter(|field| self.may_mean(field, &scope))
             .max_by_key(|field| field.name.len())
+    }
+
+    /// Whether this can be the name of an extension in a `scope`, which has a dot at both ends.
+    fn may_mean(self, field: &Field, scope: &str) -> bool {
+        let Some(full_name) = extension_name(field) else {
+            return false;
+        };
+        self.left_out_of(full_name)
+            .is_some_and(|left_out| scope[1..].starts_with(left_out))
     }
 }
 

@@ -432,7 +432,10 @@ impl Enum {
             .partition_point(|index| *self.values[*index as usize].name < *name);
         let index = *self.by_name.get(first_candidate)?;
         let value = &self.values[index as usize];
-        (*value.name == *name).then_some(value)
+        if *value.name != *name {
+            return None;
+        }
+        Some(value)
     }
 }
 

@@ -1,10 +1,12 @@
 //! One kind of id for everything that a finding can point at, and what the pool knows about each.
 
+use std::ops::Range;
+
 use itertools::Itertools;
 
 use super::declarations::{EnumValue, Field, Method};
 use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
-use super::pool::{Pool, range_of_file};
+use super::pool::Pool;
 use crate::model::{ElementKind, to_u32};
 use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::wording::simple_name;
@@ -147,35 +149,40 @@ impl Pool {
 
     /// The ids of all methods, in the order of [`Self::methods`].
     pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
-        let services = (0..to_u32(self.services.len())).map(ServiceId);
+        let services = indices(&self.services).map(ServiceId);
         services.flat_map(|service| {
-            let method_count = to_u32(self[service].methods.len());
-            (0..method_count).map(move |index| ElementId::Method(service, index))
+            indices(&self[service].methods).map(move |index| ElementId::Method(service, index))
         })
     }
 
     /// The ids of the messages, enums and services of a file, each followed by its members. The
     /// members of a message include its extension fields.
     pub fn declarations_of(&self, file: FileId) -> Vec<ElementId> {
-        let indices = |count: usize| 0..to_u32(count);
-
         let mut ids = Vec::new();
+
         for message in self.messages_of(file) {
             ids.push(ElementId::Message(message));
-            let id = self.with_extensions(message);
-            let fields = indices(self[id].fields.len());
-            ids.extend(fields.map(|index| ElementId::Field(id, index, Aspect::Whole)));
-            ids.extend(indices(self[id].oneofs.len()).map(|index| ElementId::Oneof(id, index)));
+            let extended = self.with_extensions(message);
+            for index in indices(&self[extended].fields) {
+                ids.push(ElementId::Field(extended, index, Aspect::Whole));
+            }
+            for index in indices(&self[extended].oneofs) {
+                ids.push(ElementId::Oneof(extended, index));
+            }
         }
-        for position in range_of_file(&self.enums, file, |enumeration| enumeration.file) {
-            let id = EnumId(to_u32(position));
-            ids.push(ElementId::Enum(id));
-            ids.extend(indices(self[id].values.len()).map(|index| ElementId::EnumValue(id, index)));
+
+        for enumeration in self.enum_ids_of(file) {
+            ids.push(ElementId::Enum(enumeration));
+            for index in indices(&self[enumeration].values) {
+                ids.push(ElementId::EnumValue(enumeration, index));
+            }
         }
-        for position in range_of_file(&self.services, file, |service| service.file) {
-            let id = ServiceId(to_u32(position));
-            ids.push(ElementId::Service(id));
-            ids.extend(indices(self[id].methods.len()).map(|index| ElementId::Method(id, index)));
+
+        for service in self.service_ids_of(file) {
+            ids.push(ElementId::Service(service));
+            for index in indices(&self[service].methods) {
+                ids.push(ElementId::Method(service, index));
+            }
         }
         ids
     }
@@ -367,4 +374,9 @@ impl Pool {
             None => Some(ElementId::File(self.file(element))),
         }
     }
+}
+
+/// The indices of a list, in the type that ids have.
+fn indices<T>(list: &[T]) -> Range<u32> {
+    0..to_u32(list.len())
 }

@@ -53,13 +53,8 @@ pub struct ExtensionLocation {
 
 impl ExtendedMessage {
     /// Copies the message `original`, which has the id `id`, and adds extension fields to the copy.
-    ///
-    /// An extension is left out if a field of the message has its number, or if an earlier
-    /// extension has both its number and its name.
-    pub fn new(id: MessageId, original: &Message, mut extensions: Vec<ExtensionField>) -> Self {
-        extensions.retain(|extension| original.field(extension.field.number).is_none());
-        extensions.sort_by(|left, right| left.key().cmp(&right.key()));
-        extensions.dedup_by(|later, earlier| later.key() == earlier.key());
+    pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
+        let extensions = sort_and_remove_conflicts(extensions, original);
 
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
@@ -92,4 +87,16 @@ impl ExtendedMessage {
             locations,
         }
     }
+}
+
+/// Sorts the extensions of a message by number and name. One is left out if a field of the message
+/// has its number, or if an earlier extension has both its number and its name.
+fn sort_and_remove_conflicts(
+    mut extensions: Vec<ExtensionField>,
+    message: &Message,
+) -> Vec<ExtensionField> {
+    extensions.retain(|extension| message.field(extension.field.number).is_none());
+    extensions.sort_by(|left, right| left.key().cmp(&right.key()));
+    extensions.dedup_by(|later, earlier| later.key() == earlier.key());
+    extensions
 }

@@ -136,6 +136,18 @@ impl Pool {
         &self.services[indices]
     }
 
+    /// The ids of [`Self::enums_of`].
+    pub(super) fn enum_ids_of(&self, file: FileId) -> impl Iterator<Item = EnumId> + use<> {
+        let indices = range_of_file(&self.enums, file, |enumeration| enumeration.file);
+        indices.map(|index| EnumId(to_u32(index)))
+    }
+
+    /// The ids of [`Self::services_of`].
+    pub(super) fn service_ids_of(&self, file: FileId) -> impl Iterator<Item = ServiceId> + use<> {
+        let indices = range_of_file(&self.services, file, |service| service.file);
+        indices.map(|index| ServiceId(to_u32(index)))
+    }
+
     /// Whether only the name of a message is known, because its file is missing or has errors.
     pub fn is_incomplete(&self, id: MessageId) -> bool {
         let file = self[id].file;
@@ -261,11 +273,7 @@ impl Pool {
 }
 
 /// Returns the indices of the declarations of one file, in a list that is sorted by file.
-pub(super) fn range_of_file<T>(
-    declarations: &[T],
-    file: FileId,
-    file_of: fn(&T) -> FileId,
-) -> Range<usize> {
+fn range_of_file<T>(declarations: &[T], file: FileId, file_of: fn(&T) -> FileId) -> Range<usize> {
     let start = declarations.partition_point(|declaration| file_of(declaration) < file);
     let end = declarations.partition_point(|declaration| file_of(declaration) <= file);
     start..end

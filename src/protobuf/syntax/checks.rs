@@ -17,7 +17,7 @@ use super::span::{DeferredError, Diagnostic, Span};
 use super::tag;
 use crate::protobuf::descriptor::features::Features;
 use crate::protobuf::descriptor::{
-    EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
+    EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor, to_inclusive,
 };
 use crate::protobuf::schema::MAX_FIELD_NUMBER;
 
@@ -401,19 +401,18 @@ struct NumberingRules<'a> {
 impl<'a> NumberingRules<'a> {
     /// Returns the rules for the fields of a message. They may not use extension ranges either.
     fn of_message(message: &'a MessageDescriptor<'a>) -> Self {
-        // In a message, the end is not part of a range.
         let mut reserved_ranges = Vec::new();
-        for &(first, end) in &message.reserved_ranges {
+        for (first, last) in to_inclusive(&message.reserved_ranges) {
             reserved_ranges.push(ForbiddenRange {
                 first,
-                last: end - 1,
+                last,
                 purpose: "reserved",
             });
         }
-        for &(first, end) in &message.extension_ranges {
+        for (first, last) in to_inclusive(&message.extension_ranges) {
             reserved_ranges.push(ForbiddenRange {
                 first,
-                last: end - 1,
+                last,
                 purpose: "reserved for extensions",
             });
         }

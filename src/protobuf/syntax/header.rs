@@ -1,7 +1,7 @@
 //! Finds out how a source relates to others, much faster than parsing it.
 //!
 //! This uses the lexer, so it agrees with the parser about comments and strings. It is fast because
-//! it stops after the last place where a statement of interest may be, which is usually near the top.
+//! it stops after the last place where a statement of interest may be, usually near the top.
 
 use std::sync::LazyLock;
 

@@ -86,7 +86,10 @@ impl OptionValueParser<'_> {
     fn enter_value(&mut self) -> Option<()> {
         *self.values_left = self.values_left.checked_sub(1)?;
         self.depth += 1;
-        (self.depth <= MAX_OPTION_DEPTH).then_some(())
+        if self.depth > MAX_OPTION_DEPTH {
+            return None;
+        }
+        Some(())
     }
 
     /// Parses a value, and adds it to `values`. A list adds each of its items.
@@ -147,7 +150,10 @@ impl OptionValueParser<'_> {
         } else {
             self.tokens.parse_name("a name")?.into_owned()
         };
-        (name.len() <= MAX_NAME_LENGTH).then_some(name)
+        if name.len() > MAX_NAME_LENGTH {
+            return None;
+        }
+        Some(name)
     }
 
     /// Parses the rest of `(.pb.java)` or `[pb.java]`, after the opening bracket. Both become

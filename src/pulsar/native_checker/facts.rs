@@ -29,7 +29,7 @@ impl ProtobufClaim {
 }
 
 /// Returns the facts with only a path, and perhaps the number of a field.
-pub(super) fn at(path: &str, field: Option<i32>) -> BrokerFacts {
+pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
     BrokerFacts {
         path: Some(cut_utf16(path, MAX_PATH)),
         field,
@@ -47,7 +47,7 @@ pub(super) fn of_values(
     BrokerFacts {
         writer,
         reader,
-        ..at(path, field)
+        ..at_path(path, field)
     }
 }
 
@@ -55,7 +55,7 @@ pub(super) fn of_excess(path: &str, excess: Excess) -> BrokerFacts {
     BrokerFacts {
         work: Some(excess.work),
         limit: Some(excess.limit),
-        ..at(path, None)
+        ..at_path(path, None)
     }
 }
 

@@ -21,7 +21,7 @@ pub fn compare_files(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
 
     for claim in protobuf::read::claims(&diff, &request, Renames::Ignored) {
         if is_rejected(diff.pools, &claim) {
-            let facts = facts::at(&claim.element, None);
+            let facts = facts::at_path(&claim.element, None);
             claims.add(claim.rejected(facts));
         } else {
             claims.add(claim);

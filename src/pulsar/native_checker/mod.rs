@@ -57,7 +57,9 @@ pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
         }
         let result = can_read(matching, direction);
         is_rejected |= !result.claims.is_empty();
-        work.extend(result.work.map(|work| (direction, work)));
+        if let Some(finished) = result.work {
+            work.push((direction, finished));
+        }
         for claim in result.claims {
             claims.add(claim);
         }
@@ -65,13 +67,8 @@ pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
 
     // The broker knows nothing about JSON, and only sees the types that kept their fields.
     let diff = Diff::new(matching);
-    let is_news = |claim: &ProtobufClaim| {
-        let first_change = claim.changes.first();
-        first_change.is_some_and(|change| !claims.understands(claim.site.location, change))
-            || claim.is_about_json()
-    };
     let mut others = protobuf::read::claims(&diff, &request, Renames::Ignored);
-    others.retain(is_news);
+    others.retain(|claim| is_news(claim, &claims));
     for claim in others {
         claims.add(claim);
     }
@@ -80,4 +77,13 @@ pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
         compared: Compared::with_reading_claims(&diff, claims),
         work,
     }
+}
+
+/// Whether a claim says something that the broker's `claims` do not.
+fn is_news(claim: &ProtobufClaim, claims: &Claims<'_>) -> bool {
+    if claim.is_about_json() {
+        return true;
+    }
+    let first_change = claim.changes.first();
+    first_change.is_some_and(|change| !claims.understands(claim.site.location, change))
 }

@@ -30,20 +30,15 @@ impl Scan {
         let mut scanner = Scanner::new(pool, &mut budget);
         scanner.scan_from(roots);
 
-        let Scanner {
-            objections,
-            messages,
-            ..
-        } = scanner;
-        let unsupported = objections
-            .into_iter()
-            .filter_map(|objection| match objection {
-                Objection::Unsupported(unsupported) => Some(unsupported),
-                Objection::TooMuchWork { .. } => None,
-            });
+        let mut unsupported = Vec::new();
+        for objection in scanner.objections {
+            if let Objection::Unsupported(unsupported_use) = objection {
+                unsupported.push(unsupported_use);
+            }
+        }
         Self {
-            unsupported: unsupported.collect(),
-            messages,
+            unsupported,
+            messages: scanner.messages,
             graph: budget.work.total,
         }
     }
@@ -100,7 +95,7 @@ impl UnsupportedUse {
             }),
             side: Some(side),
             detail: Some(facts::cut_value(&self.construct)),
-            ..facts::at(&self.path, self.field)
+            ..facts::at_path(&self.path, self.field)
         };
 
         let declarations = if is_in_existing {

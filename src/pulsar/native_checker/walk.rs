@@ -27,6 +27,9 @@ const MAX_DEPTH: u32 = 400;
 /// to very many pairs, and each takes memory.
 const WORK_PER_PAIR_PAST_LIMIT: usize = 100;
 
+/// The index of the step that compares the root messages.
+const ROOT_STEP: usize = 0;
+
 /// The result of the broker's comparison in one direction.
 #[derive(Default)]
 pub struct BrokerReading {
@@ -63,18 +66,16 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     walk.scan(Side::Reader, roots.reader);
     let reaches_walk = walk.claims.is_empty();
 
-    walk.budget.start_walk();
-    walk.charge(1, 0, None);
-    let mut next = 0;
-    while next < walk.steps.len() && !walk.budget.is_stopped() {
-        walk.compare_messages(next);
-        next += 1;
-    }
+    walk.compare_reachable_pairs();
 
-    let finishes = reaches_walk && !walk.budget.is_exceeded;
+    let work = if reaches_walk && !walk.budget.is_exceeded {
+        Some(walk.budget.work)
+    } else {
+        None
+    };
     BrokerReading {
         claims: walk.claims,
-        work: finishes.then_some(walk.budget.work),
+        work,
     }
 }
 
@@ -92,11 +93,18 @@ struct Walk<'a> {
 #[derive(Clone, Copy)]
 struct WalkStep<'a> {
     ids: WriterReader<MessageId>,
-    /// The step that led here, and the name of the reader's field that did. `None` for the roots.
-    origin: Option<(usize, &'a str)>,
+    /// `None` for the roots.
+    origin: Option<StepOrigin<'a>>,
     depth: u32,
     /// If the messages are not versions of each other: the fields whose type was replaced.
     user: Option<FieldPair<'a>>,
+}
+
+/// The step that led to another one, and the field of the reader that did.
+#[derive(Clone, Copy)]
+struct StepOrigin<'a> {
+    step: usize,
+    field_name: &'a str,
 }
 
 impl WalkStep<'_> {
@@ -138,6 +146,18 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Compares the roots, and then each pair of messages that this queues.
+    fn compare_reachable_pairs(&mut self) {
+        self.budget.start_walk();
+        self.charge(1, ROOT_STEP, None);
+
+        let mut next = ROOT_STEP;
+        while next < self.steps.len() && !self.budget.is_stopped() {
+            self.compare_messages(next);
+            next += 1;
+        }
+    }
+
     fn compare_messages(&mut self, step: usize) {
         let WalkStep { ids, user, .. } = self.steps[step];
         // Only sources can have a type from a missing import, and the broker never sees those.
@@ -151,11 +171,9 @@ impl<'a> Walk<'a> {
         }
 
         let pair = self.reading.messages(ids);
-        self.charge(
-            pair.messages.reader.fields.len().saturating_mul(3),
-            step,
-            None,
-        );
+        let field_count = pair.messages.reader.fields.len();
+        self.charge(field_count.saturating_mul(3), step, None);
+
         for index in pair.reader_indices() {
             self.compare_number(step, &pair, index);
         }
@@ -165,11 +183,10 @@ impl<'a> Walk<'a> {
         for index in pair.messages.reader.oneofs_by_member() {
             self.compare_oneof(step, &pair, index);
         }
-        for fields in pair
-            .reader_indices()
-            .filter_map(|index| pair.by_number(index))
-        {
-            self.compare_fields(step, &fields);
+        for index in pair.reader_indices() {
+            if let Some(fields) = pair.by_number(index) {
+                self.compare_fields(step, &fields);
+            }
         }
     }
 
@@ -193,19 +210,27 @@ impl<'a> Walk<'a> {
             reader: position.number,
         };
         if numbers.writer != numbers.reader {
-            let site =
-                pair.site_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Number));
-            let changes = vec![Change::new(
-                Property::Number,
-                self.reading.versions(numbers),
-            )];
-            let rule = &field_number_changed::RULE;
-            let impact = Some(Impact::Lost);
-            let claim =
-                self.reading
-                    .claim(rule, site, changes, impact, field_number_changed::describe);
+            let claim = self.claim_other_number(pair, index, numbers);
             self.reject(claim, position, numbers);
         }
+    }
+
+    /// Claims that a field of the reader has another number than an extension with its name.
+    fn claim_other_number(
+        &self,
+        pair: &MessagePair<'a>,
+        index: u32,
+        numbers: WriterReader<i32>,
+    ) -> ProtobufClaim {
+        let field = ElementId::Field(pair.ids.reader, index, Aspect::Number);
+        let change = Change::new(Property::Number, self.reading.versions(numbers));
+        self.reading.claim(
+            &field_number_changed::RULE,
+            pair.site_in_reader(field),
+            vec![change],
+            Some(Impact::Lost),
+            field_number_changed::describe,
+        )
     }
 
     fn compare_requirement(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
@@ -286,11 +311,8 @@ impl<'a> Walk<'a> {
         if fields.fields.writer.is_map && fields.fields.reader.is_map {
             return position.user;
         }
-        if self
-            .reading
-            .matching
-            .are_versions(self.reading.versions(types))
-        {
+        let types = self.reading.versions(types);
+        if self.reading.matching.are_versions(types) {
             return None;
         }
         position.user.or(Some(*fields))
@@ -342,7 +364,10 @@ impl<'a> Walk<'a> {
             ..from
         };
         if from.depth < MAX_DEPTH {
-            step.origin = Some((position.step, position.name));
+            step.origin = Some(StepOrigin {
+                step: position.step,
+                field_name: position.name,
+            });
             step.depth += 1;
         }
         self.steps.push(step);
@@ -398,9 +423,9 @@ impl<'a> Walk<'a> {
     fn path(&self, step: usize, member: Option<&str>) -> String {
         let mut names = Vec::from_iter(member);
         let mut current = &self.steps[step];
-        while let Some((previous, field_name)) = current.origin {
-            names.push(field_name);
-            current = &self.steps[previous];
+        while let Some(origin) = current.origin {
+            names.push(origin.field_name);
+            current = &self.steps[origin.step];
         }
         names.push(&self.reading.pools.reader[current.ids.reader].name);
 

@@ -60,20 +60,12 @@ impl RegistryPlan {
         component: Option<Component>,
         refusal: impl Into<Refusal>,
     ) {
-        self.steps.push(PlannedStep {
-            existing: None,
-            component,
-            action: Action::Refuse(refusal.into()),
-        });
+        self.add(None, component, Action::Refuse(refusal.into()));
     }
 
     /// Rejects the whole proposed schema because of the existing version with this index.
     pub(super) fn refuse_because_of(&mut self, existing: usize, refusal: impl Into<Refusal>) {
-        self.steps.push(PlannedStep {
-            existing: Some(existing),
-            component: None,
-            action: Action::Refuse(refusal.into()),
-        });
+        self.add(Some(existing), None, Action::Refuse(refusal.into()));
     }
 
     /// Whether any step rejects the schema without a comparison.

@@ -395,7 +395,7 @@ impl StoredSchema {
         self.parse_avro(DefaultValues::Check)
     }
 
-    /// Parses the Avro schema in the data of a registry. The error includes the line and the column.
+    /// Parses the Avro schema in the data of a registry. The error has a line and a column.
     fn parse_avro(&self, defaults: DefaultValues) -> Result<AvroSchema, Unreadable> {
         let texts = self.avro_texts();
         let Some(main_text) = texts.first() else {
@@ -434,7 +434,7 @@ impl StoredSchema {
     }
 
     /// Returns the text of an Avro schema, followed by the texts that define the types it uses.
-    pub fn avro_texts(&self) -> Vec<&[u8]> {
+    fn avro_texts(&self) -> Vec<&[u8]> {
         match &self.inner.definition {
             SchemaDefinition::Data(data) if !self.schema_type().is_native() => vec![data],
             SchemaDefinition::AvroFiles(document) => document.texts(),

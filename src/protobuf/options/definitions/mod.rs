@@ -7,7 +7,7 @@
 use std::sync::LazyLock;
 
 use super::OptionValue;
-use crate::protobuf::descriptor::options::OptionTarget;
+use crate::protobuf::descriptor::options::{OptionTarget, without_parentheses};
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::schema::{Field, Kind, Message, MessageId, Pool, Target};
 use crate::protobuf::syntax::{self, MAX_NAME_LENGTH};
@@ -193,7 +193,10 @@ impl<'p> FieldDefinition<'p> {
             let number: i32 = word.parse().ok()?;
             let mut values = self.pool[id].values.iter().take(MAX_SEARCHED);
             let name = &values.find(|value| value.number == number)?.name;
-            return (name.len() <= MAX_NAME_LENGTH).then(|| name.to_string());
+            if name.len() > MAX_NAME_LENGTH {
+                return None;
+            }
+            return Some(name.to_string());
         }
 
         match (self.field.kind, word) {
@@ -209,11 +212,6 @@ impl<'p> FieldDefinition<'p> {
 /// Returns the full name of an extension, or `None` for an ordinary field.
 pub(super) fn extension_name(field: &Field) -> Option<&str> {
     field.name.strip_prefix('[')?.strip_suffix(']')
-}
-
-/// Returns `acme.auth` for the custom option `(acme.auth)`, and `None` for a built-in one.
-pub(super) fn without_parentheses(option: &str) -> Option<&str> {
-    option.strip_prefix('(')?.strip_suffix(')')
 }
 
 /// Returns the name of an encoded field. Without a definition, that is its number: `(50001)`.

@@ -11,7 +11,7 @@ use crate::protobuf::descriptor::wire::{WireReader, to_int32};
 use crate::protobuf::options::OptionValue;
 use crate::protobuf::options::definitions::{FieldDefinition, MessageDefinition, name_of_encoded};
 use crate::protobuf::options::value::ValuesByName;
-use crate::protobuf::schema::Kind;
+use crate::protobuf::schema::{Field, Kind};
 use crate::protobuf::syntax::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
 
 /// Returns the values of an option, given all of its records. `None` if one of them is malformed,
@@ -41,30 +41,50 @@ impl OptionDecoder {
         records: &[WireValue<'_>],
         definition: Option<FieldDefinition<'_>>,
     ) -> Option<Vec<OptionValue>> {
-        let message = definition.and_then(FieldDefinition::message);
-        let field = definition.map(|definition| definition.field);
+        if let Some(definition) = definition
+            && let Some(message) = definition.message()
+        {
+            return self.read_message_field(records, definition.field, message);
+        }
 
         let mut values = Vec::new();
-        let mut messages = Vec::new();
         for &record in records {
-            match (record, field) {
-                (Bytes(bytes) | Group(bytes), _) if message.is_some() => messages.push(bytes),
-                _ if message.is_some() => values.push(OptionValue::malformed(scalar(record, None))),
-                (Bytes(list), Some(field)) if field.is_packable() => {
-                    let items = self.unpack(list, field.kind.wire_type())?;
-                    values.extend(items.into_iter().map(|item| scalar(item, definition)));
-                }
-                _ => values.push(scalar(record, definition)),
+            if let Bytes(list) = record
+                && let Some(FieldDefinition { field, .. }) = definition
+                && field.is_packable()
+            {
+                let items = self.unpack(list, field.kind.wire_type())?;
+                values.extend(items.into_iter().map(|item| scalar(item, definition)));
+            } else {
+                values.push(scalar(record, definition));
+            }
+        }
+        Some(values)
+    }
+
+    /// Reads all records of a field whose type is a `message`.
+    fn read_message_field(
+        &mut self,
+        records: &[WireValue<'_>],
+        field: &Field,
+        message: MessageDefinition<'_>,
+    ) -> Option<Vec<OptionValue>> {
+        let mut values = Vec::new();
+        let mut parts = Vec::new();
+        for &record in records {
+            match record {
+                Bytes(bytes) | Group(bytes) => parts.push(bytes),
+                _ => values.push(OptionValue::malformed(scalar(record, None))),
             }
         }
 
-        if let Some(message) = message {
-            // Unless the field is repeated, its records are parts of the same message.
-            let is_repeated = field.is_some_and(|field| field.is_repeated);
-            let parts_per_value = if is_repeated { 1 } else { usize::MAX };
-            for parts in messages.chunks(parts_per_value) {
-                values.push(self.read_message(parts, message)?);
+        if field.is_repeated {
+            for part in parts {
+                values.push(self.read_message(&[part], message)?);
             }
+        } else if !parts.is_empty() {
+            // All records are parts of the same message.
+            values.push(self.read_message(&parts, message)?);
         }
         Some(values)
     }

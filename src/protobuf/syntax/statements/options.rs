@@ -8,6 +8,7 @@ use std::borrow::Cow;
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::options::{
     Behaviors, KNOWN_OPTIONS, OptionTarget, WrittenOption, WrittenOptions, file_option_tag,
+    without_parentheses,
 };
 use crate::protobuf::syntax::lexer::TokenKind;
 use crate::protobuf::syntax::parser::{CONFLICT_START, Parser};
@@ -152,14 +153,13 @@ impl<'a> Parser<'a> {
 
         let is_behavior = options.target == OptionTarget::Field
             && name.refers_to(Behaviors::OPTION_NAME, &self.package);
-        // The value is the last token.
-        if is_behavior
-            && is_whole_value
-            && options
-                .behaviors
-                .add_by_name(&self.text(self.previous_span))
-        {
-            return Some(());
+        if is_behavior && is_whole_value {
+            // The value is the last token. One that we know becomes an attribute of the field.
+            let value = self.text(self.previous_span);
+            let is_known = options.behaviors.add_by_name(&value);
+            if is_known {
+                return Some(());
+            }
         }
 
         let name = if is_behavior {
@@ -283,9 +283,7 @@ impl<'a> OptionName<'a> {
     fn refers_to(&self, known: &str, package: &str) -> bool {
         match self {
             Self::BuiltIn(name) => name == known,
-            Self::Custom(name) => known
-                .strip_prefix('(')
-                .and_then(|rest| rest.strip_suffix(')'))
+            Self::Custom(name) => without_parentheses(known)
                 .is_some_and(|full_name| resolves_to(name, full_name, package)),
         }
     }
