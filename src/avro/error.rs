@@ -1,5 +1,7 @@
 //! The error for a text that is not an Avro schema, whether its JSON or its meaning is at fault.
 
+use crate::model::Location;
+
 /// Why a text is not a valid Avro schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
@@ -19,5 +21,11 @@ impl ParseError {
             offset,
             lacks_type: false,
         }
+    }
+
+    /// Returns the message, followed by the line and the column of the error's `location`.
+    pub fn with_position(&self, location: &Location) -> String {
+        let Location { line, column, .. } = location;
+        format!("{} (line {line}, column {column})", self.message)
     }
 }

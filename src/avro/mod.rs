@@ -1,7 +1,8 @@
 //! Compares two versions of an Avro schema: what differs, and whether values that were written with
 //! one can be read with the other.
 //!
-//! [`AvroSchema::parse_all`] parses a schema. [`compare()`] then takes these steps:
+//! An [`AvroDocument`] has the texts of one version, which `parse` turns into a `schema`.
+//! [`compare()`] then takes these steps:
 //!
 //! 1. `matching` decides which types and fields are versions of each other.
 //! 2. `diff` lists all that differs between them.
@@ -9,7 +10,7 @@
 //! 4. `claim` gives those problems to their [`rules`], with the changes that cause them, and then
 //!    reports the other changes.
 //!
-//! `compatibility` and `validity` are two more checks of Avro's, which Confluent's registry uses.
+//! `compatibility` is another check of Avro's, which Confluent's registry uses.
 //!
 //! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
 //! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
@@ -17,10 +18,6 @@
 mod error;
 mod json;
 mod schema;
-mod equality;
-mod defaults;
-mod write;
-mod validity;
 mod parse;
 mod document;
 mod budget;
@@ -36,12 +33,11 @@ mod compare;
 pub use claim::{AvroSite, limit_exceeded};
 pub use compare::{AvroRequest, compare};
 pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities};
-pub use document::{AvroDocument, AvroFile};
+pub use document::{AvroDocument, AvroFile, AvroRoot};
 pub use error::ParseError;
 pub use parse::{
-    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroShape,
+    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,
     starts_like_idl,
 };
 pub use resolve::AvroEncoding;
-pub use schema::AvroSchema;
-pub use validity::{InvalidPart, InvalidPartKind};
+pub use schema::{AvroSchema, InvalidPart, InvalidPartKind};

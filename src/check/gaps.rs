@@ -99,7 +99,7 @@ impl<'a> Gaps<'a> {
         let history = self.timeline.history;
 
         // A registry has an answer for a first version, too.
-        let needs_existing = !history.may_be_first && question.broker.operation.is_none();
+        let needs_existing = !history.may_lack_existing && question.broker.operation.is_none();
         if needs_existing && question.existing.is_empty() && self.errors.is_empty() {
             self.fail(
                 ErrorKind::NothingToCompare,

@@ -74,6 +74,7 @@ impl Subject {
                 Some(Profile::Confluent) => UnionFiles::AreSchemas,
                 _ => UnionFiles::AreLists,
             },
+            find_rule: Rule::named,
         }
     }
 

@@ -17,7 +17,7 @@
 //! | `read` | reads a file or directory in any format |
 //! | `plan` | decides what is checked, against what, and which files have to be parsed |
 //! | `load` | puts these steps together |
-//! | `branch` | the settings, what a branch changes outside of all subjects, and what it removed itself |
+//! | `branch` | the settings, and what a whole branch has changed |
 //!
 //! A failed git command or an unreadable directory never looks like a missing file or an empty
 //! list, because a check of nothing passes. So even the question whether a file exists returns a

@@ -142,11 +142,8 @@ impl<'a> AvroClaimer<'a> {
 
             let edit = &self.diff.edits[id.edit];
             let change = &edit.changes[id.change];
-            if claim
-                .changes
-                .first()
-                .is_some_and(|first| first.values == change.values)
-            {
+            let own_change = claim.changes.first();
+            if own_change.is_some_and(|own_change| own_change.values == change.values) {
                 continue;
             }
             claim.changes.push(if edit.element == claim.element {

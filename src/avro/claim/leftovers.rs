@@ -4,9 +4,10 @@
 //! to the programs that use the schema, so it is `OPTION_CHANGED`.
 
 use super::site::AvroCause;
-use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::diff::AvroEdit;
-use crate::avro::schema::{AvroDeclaration, AvroField, AvroSchema};
+use crate::avro::schema::{
+    AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
+};
 use crate::model::{Change, OldNew, Property};
 
 /// The attributes that change neither a value nor its meaning. Readers find a symbol by its name,

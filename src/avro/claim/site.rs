@@ -1,12 +1,14 @@
 //! What a claim about Avro keeps, to be found in the text and put into words later.
 
-use super::rule_for;
+use super::problems::{concern_for, impact_for, rule_for};
 use crate::avro::resolve::{Problem, ProblemKind};
 use crate::avro::rules::avro_values_affected;
-use crate::model::{Change, Claim, Description, OldNew, Rule};
+use crate::avro::schema::AvroSchema;
+use crate::model::{Change, Claim, Description, Direction, OldNew, Rule};
 use crate::protobuf::rules::{
     added, comparison_limit_exceeded, edited, enum_value_removed, field_removed, option_changed,
 };
+use crate::wording::shorten;
 
 /// Where a claim about an Avro schema applies, and why it was made.
 #[derive(Clone, Debug)]
@@ -137,4 +139,32 @@ impl AvroCause {
             Self::LimitExceeded => &comparison_limit_exceeded::RULE,
         }
     }
+}
+
+impl Problem {
+    /// Returns the claim of the rule for this kind of problem.
+    pub(super) fn into_claim(self) -> Claim<AvroSite> {
+        let Self {
+            kind,
+            direction,
+            offsets,
+            ..
+        } = self;
+        let element = self.element.clone();
+        let changes = vec![self.change.clone()];
+
+        let mut claim = AvroCause::Reading(Box::new(self)).claim(element, changes, offsets);
+        claim.concern = concern_for(kind, claim.rule);
+        claim.direction = Some(direction);
+        claim.impact = impact_for(kind);
+        claim
+    }
+}
+
+/// Returns the claim that a schema was not compared completely, in one direction or at all.
+pub fn limit_exceeded(schema: &AvroSchema, direction: Option<Direction>) -> Claim<AvroSite> {
+    let element = shorten(schema.describe(schema.root));
+    let mut claim = AvroCause::LimitExceeded.claim(element, Vec::new(), OldNew::default());
+    claim.direction = direction;
+    claim
 }

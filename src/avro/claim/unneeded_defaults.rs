@@ -6,9 +6,10 @@
 use foldhash::HashSet;
 
 use super::site::{AvroCause, AvroSite};
-use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::resolve::ChangeKey;
-use crate::avro::schema::{AvroDeclaration, AvroField, AvroSchema};
+use crate::avro::schema::{
+    AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
+};
 use crate::model::{Claim, Concern, OldNew, Property};
 use crate::wording::simple_name;
 
@@ -46,22 +47,18 @@ pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Claim<AvroSi
             continue;
         }
         let element = format!("{}.{}", unusable.record, unusable.field.name);
+        let default = unusable.field.default.as_ref();
         let offsets = OldNew {
             old: None,
-            new: unusable
-                .field
-                .default
-                .as_ref()
-                .map(|default| default.offset),
+            new: default.map(|default| default.offset),
         };
 
         // If the field is new, this and its addition are one finding.
         let mut claim = AvroCause::UnneededDefault.claim(element, Vec::new(), offsets);
         claim.concern = Concern::Identity;
-        claims.push((
-            ChangeKey::new(unusable.declaration, Property::Default),
-            claim,
-        ));
+
+        let key = ChangeKey::new(unusable.declaration, Property::Default);
+        claims.push((key, claim));
     }
     claims
 }

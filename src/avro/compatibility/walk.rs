@@ -7,43 +7,25 @@
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::IncompatibilityKind;
+use super::incompatibility::{
+    Incompatibility, IncompatibilityKind, IncompatiblePart, IncompatiblePlace,
+};
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 use crate::avro::stack::MAX_DEPTH;
-use crate::model::WriterReader;
+use crate::model::{Direction, OldNew, WriterReader};
 
 /// Limits the time and the memory for unions of thousands of types, where all pairs are compared.
 const MAX_STEPS: usize = 4_000_000;
 
-/// Limits the memory for their descriptions. One is enough for the verdict.
-const MAX_MISMATCHES: usize = 10_000;
+/// Limits the memory for the results. One is enough for the verdict.
+const MAX_INCOMPATIBILITIES: usize = 10_000;
 
-/// A place at which the reader does not fit.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Mismatch {
-    pub(super) kind: IncompatibilityKind,
-    /// The named types that have it, or else the types at the top level.
-    pub(super) types: WriterReader<TypeId>,
-    pub(super) site: MismatchSite,
-    /// Whether the way to it leads through a union of the reader.
-    pub(super) is_in_union: bool,
-}
-
-/// The part of two types that does not fit.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum MismatchSite {
-    /// They are at the top level, and do not fit as a whole.
-    Root,
-    Name,
-    Size,
-    /// The symbol of the writer with this index.
-    Symbol(usize),
-    /// The field with this index, in each record that has it.
-    Field(WriterReader<Option<usize>>),
-}
-
-/// Returns all mismatches, or `None` if a limit was reached. This needs a large stack.
-pub(super) fn mismatches(schemas: WriterReader<&AvroSchema>) -> Option<Vec<Mismatch>> {
+/// Returns all incompatibilities, or `None` if a limit was reached. This needs a large stack.
+pub(super) fn incompatibilities(
+    versions: OldNew<&AvroSchema>,
+    direction: Direction,
+) -> Option<Vec<Incompatibility>> {
+    let schemas = WriterReader::from_versions(versions, direction);
     let mut walk = CompatibilityWalk {
         schemas,
         flaws_by_types: HashMap::default(),
@@ -51,37 +33,30 @@ pub(super) fn mismatches(schemas: WriterReader<&AvroSchema>) -> Option<Vec<Misma
         depth: 0,
     };
     let roots = schemas.map(|schema| schema.root);
-    let place = MismatchPlace {
+    let place = IncompatiblePlace {
         types: roots,
-        site: MismatchSite::Root,
+        part: IncompatiblePart::Root,
     };
     let flaws = walk.compare(roots, place)?;
-    Some(walk.collect(flaws))
+    Some(walk.collect(flaws, direction))
 }
 
-/// Why two types do not fit.
-#[derive(Clone, Copy)]
+/// A lead to an [`Incompatibility`]. It only consists of ids, because most leads are dropped.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Flaw {
     cause: FlawCause,
     /// Whether it is in a member of the reader's union.
     is_in_union: bool,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum FlawCause {
-    Here(IncompatibilityKind, MismatchPlace),
+    Here(IncompatibilityKind, IncompatiblePlace),
     /// These named types have flaws of their own.
     Inside(WriterReader<TypeId>),
 }
 
-/// Where people have to look if the types that are being compared do not fit.
-#[derive(Clone, Copy)]
-struct MismatchPlace {
-    types: WriterReader<TypeId>,
-    site: MismatchSite,
-}
-
-impl MismatchPlace {
+impl IncompatiblePlace {
     fn flaw(self, kind: IncompatibilityKind) -> Flaw {
         Flaw {
             cause: FlawCause::Here(kind, self),
@@ -101,7 +76,11 @@ struct CompatibilityWalk<'a> {
 }
 
 impl CompatibilityWalk<'_> {
-    fn compare(&mut self, ids: WriterReader<TypeId>, place: MismatchPlace) -> Option<Vec<Flaw>> {
+    fn compare(
+        &mut self,
+        ids: WriterReader<TypeId>,
+        place: IncompatiblePlace,
+    ) -> Option<Vec<Flaw>> {
         self.steps += 1;
         if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
             return None;
@@ -116,7 +95,7 @@ impl CompatibilityWalk<'_> {
     fn compare_by_kind(
         &mut self,
         ids: WriterReader<TypeId>,
-        place: MismatchPlace,
+        place: IncompatiblePlace,
     ) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         match (&types.writer.kind, &types.reader.kind) {
@@ -145,7 +124,7 @@ impl CompatibilityWalk<'_> {
         &mut self,
         writer: TypeId,
         members: &[TypeId],
-        place: MismatchPlace,
+        place: IncompatiblePlace,
     ) -> Option<Vec<Flaw>> {
         self.steps += members.len();
 
@@ -191,15 +170,15 @@ impl CompatibilityWalk<'_> {
     fn compare_definitions(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         let kinds = types.map(|avro_type| &avro_type.kind);
-        let flaw = |kind, site| MismatchPlace { types: ids, site }.flaw(kind);
+        let flaw = |kind, part| IncompatiblePlace { types: ids, part }.flaw(kind);
         self.steps += kinds.writer.member_names().count() + kinds.reader.member_names().count();
 
         let mut flaws = Vec::new();
         if !have_same_name(types) {
-            flaws.push(flaw(IncompatibilityKind::Name, MismatchSite::Name));
+            flaws.push(flaw(IncompatibilityKind::Name, IncompatiblePart::Name));
         }
         if kinds.writer.fixed_size() != kinds.reader.fixed_size() {
-            flaws.push(flaw(IncompatibilityKind::Size, MismatchSite::Size));
+            flaws.push(flaw(IncompatibilityKind::Size, IncompatiblePart::Size));
         }
         if kinds.reader.default_symbol().is_none() {
             let known: HashSet<&str> = kinds.reader.member_names().collect();
@@ -207,7 +186,7 @@ impl CompatibilityWalk<'_> {
             for index in symbols.positions(|symbol| !known.contains(&**symbol)) {
                 flaws.push(flaw(
                     IncompatibilityKind::MissingSymbol,
-                    MismatchSite::Symbol(index),
+                    IncompatiblePart::Symbol(index),
                 ));
             }
         }
@@ -225,9 +204,9 @@ impl CompatibilityWalk<'_> {
         for (index, field) in fields.reader.iter().enumerate() {
             self.steps += field.aliases.len();
             let matches = matching_fields(field, &written);
-            let place = MismatchPlace {
+            let place = IncompatiblePlace {
                 types: ids,
-                site: MismatchSite::Field(WriterReader {
+                part: IncompatiblePart::Field(WriterReader {
                     writer: matches.first().copied(),
                     reader: Some(index),
                 }),
@@ -250,33 +229,36 @@ impl CompatibilityWalk<'_> {
     }
 
     /// Follows the flaws at the top level to the places that cause them.
-    fn collect(&self, mut pending: Vec<Flaw>) -> Vec<Mismatch> {
-        let mut mismatches = Vec::new();
+    fn collect(&self, mut pending: Vec<Flaw>, direction: Direction) -> Vec<Incompatibility> {
+        let versions = self.schemas.versions(direction);
+
+        let mut found = Vec::new();
         let mut seen = HashSet::default();
-        while let Some(Flaw { cause, is_in_union }) = pending.pop() {
-            match cause {
-                FlawCause::Here(kind, MismatchPlace { types, site }) => mismatches.push(Mismatch {
+        while let Some(flaw) = pending.pop()
+            && found.len() < MAX_INCOMPATIBILITIES
+        {
+            if !seen.insert(flaw) {
+                continue;
+            }
+            match flaw.cause {
+                FlawCause::Here(kind, place) => found.push(Incompatibility {
                     kind,
-                    types,
-                    site,
-                    is_in_union,
+                    element: place.element(versions, direction),
+                    change: place.change(versions, direction),
+                    offsets: place.offsets(versions, direction),
+                    is_in_union: flaw.is_in_union,
                 }),
-                FlawCause::Inside(ids) if seen.insert((ids, is_in_union)) => {
-                    for flaw in self.flaws_by_types[&ids].iter().rev() {
+                FlawCause::Inside(ids) => {
+                    for inner in self.flaws_by_types[&ids].iter().rev() {
                         pending.push(Flaw {
-                            is_in_union: is_in_union || flaw.is_in_union,
-                            ..*flaw
+                            cause: inner.cause,
+                            is_in_union: flaw.is_in_union || inner.is_in_union,
                         });
                     }
                 }
-                FlawCause::Inside(_) => {}
             }
         }
-        mismatches
-            .into_iter()
-            .unique()
-            .take(MAX_MISMATCHES)
-            .collect()
+        found
     }
 }
 
@@ -287,13 +269,12 @@ fn are_same_kind(types: WriterReader<&AvroType>) -> bool {
 }
 
 /// Whether two types have the same short name or none, or the reader has an alias for the writer.
-fn have_same_name(WriterReader { writer, reader }: WriterReader<&AvroType>) -> bool {
-    let Some(names) = (WriterReader { writer, reader })
-        .map(AvroType::full_name)
-        .both()
-    else {
+fn have_same_name(types: WriterReader<&AvroType>) -> bool {
+    let Some(names) = types.map(AvroType::full_name).both() else {
         return true;
     };
+    let WriterReader { writer, reader } = types;
+
     // An alias such as `.Order` gets the reader's namespace when the registry prints the schema.
     let can_be_alias = names.writer.contains('.') || !names.reader.contains('.');
     writer.short_name() == reader.short_name() || (can_be_alias && reader.has_alias(names.writer))

@@ -90,30 +90,21 @@ pub(super) fn of_field(
     let mut changes = Vec::new();
 
     if *name != new.name {
-        changes.push(Change::new(
-            Property::Name,
-            OldNew {
-                old: name,
-                new: &new.name,
-            },
-        ));
+        let names = fields.map(|field| &field.name);
+        changes.push(Change::new(Property::Name, names));
     }
-    changes.extend(type_change(
-        matching,
-        OldNew {
-            old: *type_id,
-            new: new.type_id,
-        },
-    ));
+    let type_ids = OldNew {
+        old: *type_id,
+        new: new.type_id,
+    };
+    changes.extend(type_change(matching, type_ids));
     if *default != new.default {
         let texts = fields.map(|field| field.default.as_ref().map(value_text));
         changes.push(Change::optional(Property::Default, texts));
     }
     if *order != new.order {
-        changes.push(Change::new(
-            Property::option("order"),
-            fields.map(|field| field.order),
-        ));
+        let orders = fields.map(|field| field.order);
+        changes.push(Change::new(Property::option("order"), orders));
     }
     changes.extend(aliases_change(OldNew {
         old: aliases,
@@ -242,14 +233,9 @@ fn order_change(symbols: OldNew<&[Box<str>]>) -> Option<Change> {
     }
 
     let known = symbols.map(|symbols| symbols.iter().collect::<HashSet<_>>());
-    let old_order = symbols
-        .old
-        .iter()
-        .filter(|symbol| known.new.contains(symbol));
-    let new_order = symbols
-        .new
-        .iter()
-        .filter(|symbol| known.old.contains(symbol));
+    let is_kept = |symbol: &&Box<str>| known.old.contains(symbol) && known.new.contains(symbol);
+    let old_order = symbols.old.iter().filter(is_kept);
+    let new_order = symbols.new.iter().filter(is_kept);
     if old_order.eq(new_order) {
         return None;
     }

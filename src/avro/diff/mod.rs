@@ -134,14 +134,11 @@ impl AvroDiffer<'_> {
                 changes,
             });
             if fields.old.name != fields.new.name {
-                self.add_rename(
-                    pair.ids,
-                    field_pair.indices,
-                    OldNew {
-                        old: edit,
-                        new: edit,
-                    },
-                );
+                let edits = OldNew {
+                    old: edit,
+                    new: edit,
+                };
+                self.add_rename(pair.ids, field_pair.indices, edits);
             }
         }
     }
@@ -164,12 +161,8 @@ impl AvroDiffer<'_> {
             let (record, index) = (pair.ids.old, unpaired.index);
             let field = &fields.old[index];
             let declaration = AvroDeclaration::Field { record, index };
-            self.add(AvroEdit::removed_member(
-                records,
-                declaration,
-                &field.name,
-                field.offset,
-            ));
+            let edit = AvroEdit::removed_member(records, declaration, &field.name, field.offset);
+            self.add(edit);
         }
 
         let first_addition = self.diff.edits.len();
@@ -177,12 +170,8 @@ impl AvroDiffer<'_> {
             let (record, index) = (pair.ids.new, unpaired.index);
             let field = &fields.new[index];
             let declaration = AvroDeclaration::Field { record, index };
-            self.add(AvroEdit::added_member(
-                records,
-                declaration,
-                &field.name,
-                field.offset,
-            ));
+            let edit = AvroEdit::added_member(records, declaration, &field.name, field.offset);
+            self.add(edit);
         }
 
         for positions in renames::guess(&self.successors, fields, &unpaired, self.budget) {
@@ -210,22 +199,14 @@ impl AvroDiffer<'_> {
         let declaration = AvroDeclaration::Symbol;
         for symbol in symbols.old {
             if !known.new.contains(symbol) && !self.budget.is_exhausted() {
-                self.add(AvroEdit::removed_member(
-                    enums,
-                    declaration,
-                    symbol,
-                    enums.old.offset,
-                ));
+                let edit = AvroEdit::removed_member(enums, declaration, symbol, enums.old.offset);
+                self.add(edit);
             }
         }
         for symbol in symbols.new {
             if !known.old.contains(symbol) && !self.budget.is_exhausted() {
-                self.add(AvroEdit::added_member(
-                    enums,
-                    declaration,
-                    symbol,
-                    enums.new.offset,
-                ));
+                let edit = AvroEdit::added_member(enums, declaration, symbol, enums.new.offset);
+                self.add(edit);
             }
         }
     }
@@ -245,16 +226,10 @@ impl AvroDiffer<'_> {
         }
 
         for &id in matching.used.old.ids.iter().filter(|&&id| !kept.old[id]) {
-            self.add(self.lone_type(OldNew {
-                old: Some(id),
-                new: None,
-            }));
+            self.add(self.lone_type(OldNew::only_old(id)));
         }
         for &id in matching.used.new.ids.iter().filter(|&&id| !kept.new[id]) {
-            self.add(self.lone_type(OldNew {
-                old: None,
-                new: Some(id),
-            }));
+            self.add(self.lone_type(OldNew::only_new(id)));
         }
     }
 
@@ -304,10 +279,7 @@ impl AvroEdit {
         offset: usize,
     ) -> Self {
         Self {
-            declarations: OldNew {
-                old: None,
-                new: Some(declaration),
-            },
+            declarations: OldNew::only_new(declaration),
             element: format!("{}.{name}", owners.new.label()),
             offsets: OldNew {
                 old: Some(owners.old.offset),
@@ -325,10 +297,7 @@ impl AvroEdit {
         offset: usize,
     ) -> Self {
         Self {
-            declarations: OldNew {
-                old: Some(declaration),
-                new: None,
-            },
+            declarations: OldNew::only_old(declaration),
             element: format!("{}.{name}", owners.new.label()),
             offsets: OldNew {
                 old: Some(offset),

@@ -7,23 +7,51 @@
 use std::collections::BTreeMap;
 
 /// The protocol or the `schema` statement of a collection.
-#[derive(Debug, Default)]
-pub struct AvroHeader {
-    /// The full name of the protocol, if there is one.
-    pub protocol: Option<String>,
-    /// The byte offset of the protocol's name, or of the type after `schema`.
-    pub offset: usize,
-    /// The `doc` and the properties of the protocol, or the type after `schema`.
-    pub attributes: String,
-    /// The messages of the protocol, by their names.
-    pub messages: BTreeMap<String, AvroMessage>,
+#[derive(Debug)]
+pub enum AvroHeader {
+    /// It has neither.
+    Empty,
+    /// It says which schema it stands for.
+    Schema {
+        /// The byte offset of the type after `schema`.
+        offset: usize,
+        /// That type. Of named types, it has only the names.
+        json: String,
+    },
+    /// It is a protocol.
+    Protocol(AvroProtocol),
 }
 
 impl AvroHeader {
-    /// Whether it is a `schema` statement.
-    pub fn names_schema(&self) -> bool {
-        self.protocol.is_none() && !self.attributes.is_empty()
+    /// Returns the protocol, if it is one.
+    pub fn protocol(&self) -> Option<&AvroProtocol> {
+        match self {
+            Self::Protocol(protocol) => Some(protocol),
+            Self::Empty | Self::Schema { .. } => None,
+        }
     }
+
+    /// Returns the byte offset that findings about it point to.
+    pub fn offset(&self) -> usize {
+        match self {
+            Self::Empty => 0,
+            Self::Schema { offset, .. } => *offset,
+            Self::Protocol(protocol) => protocol.offset,
+        }
+    }
+}
+
+/// A protocol, without its types.
+#[derive(Debug)]
+pub struct AvroProtocol {
+    /// Its full name.
+    pub name: String,
+    /// The byte offset of that name.
+    pub offset: usize,
+    /// Its `doc` and its properties.
+    pub attributes: String,
+    /// Its messages, by their names.
+    pub messages: BTreeMap<String, AvroMessage>,
 }
 
 /// A remote procedure of a protocol.

@@ -80,26 +80,3 @@ impl UnlinkedSchema {
         full_names.filter(|name| simple_name(name) == nearest).min()
     }
 }
-
-impl AvroSchema {
-    /// Replaces the root and each part of a type with the id that `new_id` returns for it.
-    pub(super) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
-        self.root = new_id(self.root);
-        for avro_type in &mut self.types {
-            match &mut avro_type.kind {
-                AvroKind::Array(part) | AvroKind::Map(part) => *part = new_id(*part),
-                AvroKind::Union(members) => {
-                    for member in members {
-                        *member = new_id(*member);
-                    }
-                }
-                AvroKind::Record(fields) => {
-                    for field in fields {
-                        field.type_id = new_id(field.type_id);
-                    }
-                }
-                _ => {}
-            }
-        }
-    }
-}

@@ -5,6 +5,8 @@
 //! A type can be used before it is defined, so this takes two passes. The `parser` turns JSON into
 //! types, and leaves a placeholder for each name that it does not know yet. Then `link` replaces
 //! the placeholders. The checks that need to know all types come last, and are in this file.
+//!
+//! `names` and `outline` stop after the first pass, to say what a text needs from other ones.
 
 mod java;
 mod object;
@@ -13,23 +15,23 @@ mod header;
 mod idl;
 mod link;
 mod parser;
+mod names;
 mod outline;
-mod extract;
 
 use std::path::Path;
 
+use itertools::Itertools;
+
 pub(super) use form::AvroText;
 pub use form::{AvroForm, AvroImport};
-pub use header::{AvroHeader, AvroMessage};
+pub use header::{AvroHeader, AvroMessage, AvroProtocol};
 pub use idl::starts_like_idl;
-use itertools::Itertools;
-use link::UnlinkedSchema;
+pub use names::AvroNames;
 pub use outline::{AvroOutline, AvroShape};
 
-use super::defaults::{DefaultChecker, DefaultCriterion};
 use super::error::ParseError;
 use super::json::{self, JsonNode};
-use super::schema::{AvroKind, AvroSchema};
+use super::schema::{AvroSchema, DefaultChecker, DefaultCriterion};
 use crate::wording;
 
 impl AvroSchema {
@@ -130,58 +132,13 @@ impl AvroForm {
         if starts_like_idl(bytes) {
             return Self::Idl;
         }
-        match json::parse(&String::from_utf8_lossy(bytes), 0) {
-            Ok(JsonNode { value, .. })
-                if value.get("protocol").is_some() && value.get("type").is_none() =>
-            {
-                Self::Protocol
-            }
-            _ => Self::Schema,
-        }
-    }
-}
 
-/// The full names that connect the text of a schema with other texts.
-#[derive(Debug, Default)]
-pub struct AvroNames {
-    /// The type at the top level, or the members of a union there. In a collection, all named types.
-    pub defined: Vec<String>,
-    /// The types that the text uses without defining them.
-    pub missing: Vec<String>,
-}
-
-impl AvroNames {
-    /// Finds the names that a text defines and lacks. Returns `None` if it is not a schema.
-    pub fn parse(text: &[u8]) -> Option<Self> {
-        let unlinked = parser::parse_unlinked(&[AvroText::of_schema(text)]).ok()?;
-        Some(Self::of(&unlinked))
-    }
-
-    fn of(unlinked: &UnlinkedSchema) -> Self {
-        let schema = &unlinked.schema;
-        let mut names = Self::default();
-
-        let top_level = match &schema.types[schema.root].kind {
-            _ if unlinked.header.is_some() => {
-                unlinked.definitions.values().copied().sorted().collect()
-            }
-            AvroKind::Union(members) => members.to_vec(),
-            _ => vec![schema.root],
+        let Ok(JsonNode { value, .. }) = json::parse(&String::from_utf8_lossy(bytes), 0) else {
+            return Self::Schema;
         };
-        for id in top_level {
-            if let Some(name) = schema.types[id].full_name() {
-                names.defined.push(name.to_owned());
-            }
+        if value.get("protocol").is_some() && value.get("type").is_none() {
+            return Self::Protocol;
         }
-
-        for avro_type in &schema.types {
-            // A placeholder is no proof that a type is missing: it may be defined further down.
-            if let AvroKind::Reference(name) = &avro_type.kind
-                && !unlinked.definitions.contains_key(&**name)
-            {
-                names.missing.push(name.to_string());
-            }
-        }
-        names
+        Self::Schema
     }
 }

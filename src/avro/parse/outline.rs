@@ -11,9 +11,10 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 
 use super::form::{AvroForm, AvroImport, AvroText};
-use super::header::AvroHeader;
+use super::header::{AvroHeader, AvroProtocol};
 use super::link::UnlinkedSchema;
-use super::{AvroNames, parser};
+use super::names::AvroNames;
+use super::parser;
 use crate::avro::json::JsonMember;
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 
@@ -84,11 +85,15 @@ impl AvroOutline {
 
         let root = &schema.types[schema.root];
         let is_named = match &header {
-            Some(header) if header.names_schema() => {
+            Some(AvroHeader::Schema { .. }) => {
                 root.name.is_some() || matches!(root.kind, AvroKind::Reference(_))
             }
-            Some(_) => true,
-            None => names.defined.iter().unique().count() == root.kind.members().len().max(1),
+            Some(AvroHeader::Empty | AvroHeader::Protocol(_)) => true,
+            None => {
+                // A type that is no union counts as a union with one member.
+                let member_count = root.kind.members().len().max(1);
+                names.defined.iter().unique().count() == member_count
+            }
         };
         Self {
             form,
@@ -109,9 +114,12 @@ impl AvroOutline {
 
     /// Whether it is IDL with a `schema` statement.
     pub fn has_schema_statement(&self) -> bool {
-        self.header
-            .as_ref()
-            .is_some_and(|header| header.names_schema())
+        matches!(self.header.as_deref(), Some(AvroHeader::Schema { .. }))
+    }
+
+    /// Returns its protocol, if it is one without errors.
+    pub fn protocol(&self) -> Option<&AvroProtocol> {
+        self.header.as_ref()?.protocol()
     }
 
     /// Whether the text stands for this named type, and no other.
@@ -177,7 +185,8 @@ impl<'a> ShapeBuilder<'a> {
     }
 
     fn add_definition(&mut self, id: TypeId) {
-        // There is no `..`, so that a new attribute does not compile until it is part of the digest.
+        // There is no `..`, so that a new attribute does not compile until it is part of the
+        // digest.
         let AvroType {
             offset: _,
             properties,

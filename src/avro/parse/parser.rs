@@ -9,7 +9,7 @@ use itertools::Itertools;
 use strum::VariantArray as _;
 
 use super::form::{AvroForm, AvroImport, AvroText, WrittenFile, WrittenProtocol};
-use super::header::{AvroHeader, AvroMessage};
+use super::header::{AvroHeader, AvroMessage, AvroProtocol};
 use super::link::UnlinkedSchema;
 use super::object::{LocatedString, SchemaObject};
 use super::{idl, java};
@@ -446,8 +446,8 @@ impl AvroParser {
 
 /// Whole texts, and what a protocol has besides types.
 impl AvroParser {
-    /// Parses a text that begins at the offset `start`. A collection that names no schema stands for
-    /// its only type, or else for the union of all that it declares.
+    /// Parses a text that begins at the offset `start`. A collection that names no schema stands
+    /// for its only type, or else for the union of all that it declares.
     fn parse_file(
         &mut self,
         file: WrittenFile,
@@ -466,26 +466,31 @@ impl AvroParser {
         }
         let declared: Box<[TypeId]> = declared.into_iter().unique().collect();
 
-        let mut header = match file.protocol {
-            Some(protocol) => self.parse_protocol(protocol, namespace)?,
-            None => AvroHeader::default(),
+        let protocol = match file.protocol {
+            Some(protocol) => Some(self.parse_protocol(protocol, namespace)?),
+            None => None,
         };
+        let schema_offset = file.schema.as_ref().map(|node| node.offset);
         let root = match (file.schema, &*declared) {
-            (Some(node), _) if form.is_collection() => {
-                header.offset = node.offset;
-                let root = self.parse_type(node, namespace)?;
-                header.attributes = self.schema.type_to_json(root);
-                root
-            }
             (Some(node), _) => self.parse_type(node, namespace)?,
             (None, &[only]) => only,
             (None, _) => self.add_plain_type(start, AvroKind::Union(declared)),
         };
 
+        let header = if !form.is_collection() {
+            None
+        } else if let Some(protocol) = protocol {
+            Some(AvroHeader::Protocol(protocol))
+        } else if let Some(offset) = schema_offset {
+            let json = self.schema.type_to_json(root);
+            Some(AvroHeader::Schema { offset, json })
+        } else {
+            Some(AvroHeader::Empty)
+        };
         Ok(ParsedAvroFile {
             root,
             imports: file.imports,
-            header: form.is_collection().then_some(header),
+            header,
         })
     }
 
@@ -493,7 +498,7 @@ impl AvroParser {
         &mut self,
         protocol: WrittenProtocol,
         namespace: &str,
-    ) -> Result<AvroHeader, ParseError> {
+    ) -> Result<AvroProtocol, ParseError> {
         let offset = protocol.name.offset;
         let full_name = self.qualify(&protocol.name.text, namespace, offset)?;
 
@@ -505,8 +510,8 @@ impl AvroParser {
             messages.insert(key.into(), self.parse_message(node, namespace)?);
         }
 
-        Ok(AvroHeader {
-            protocol: Some(full_name.into()),
+        Ok(AvroProtocol {
+            name: full_name.into(),
             offset,
             attributes: protocol.attributes.iter().join(", "),
             messages,

@@ -11,8 +11,10 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
-use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, TypeId};
+use crate::avro::schema::{
+    AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, DefaultChecker, DefaultCriterion,
+    TypeId,
+};
 use crate::avro::stack::MAX_DEPTH;
 
 /// How often the alias of a type may be added to the table. This limits the time for types that

@@ -11,9 +11,9 @@ use super::problem::ProblemKind;
 use super::resolution::{
     ENDLESS, Fault, LeafUse, RecordPair, RecordPairId, RecordUse, Resolution, UseSite,
 };
-use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
-use crate::avro::equality::TypeRelation;
-use crate::avro::schema::{AvroField, AvroKind, AvroSchema, TypeId};
+use crate::avro::schema::{
+    AvroField, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, TypeId, TypeRelation,
+};
 use crate::avro::stack::MAX_DEPTH;
 use crate::model::WriterReader;
 
@@ -300,10 +300,8 @@ impl AvroResolver<'_> {
                 continue;
             }
 
-            self.resolution.pairs[pair]
-                .unmatched
-                .writer
-                .push(writer_index);
+            let record_pair = &mut self.resolution.pairs[pair];
+            record_pair.unmatched.writer.push(writer_index);
             if self.is_endless.writer[writer_field.type_id] {
                 // The reader skips a field that it lacks, but cannot skip one that never ends.
                 self.add_fault(Fault::new(site, ENDLESS));
@@ -312,10 +310,8 @@ impl AvroResolver<'_> {
 
         for (reader_index, reader_field) in fields.reader.iter().enumerate() {
             if unmatched.contains_key(&*reader_field.name) {
-                self.resolution.pairs[pair]
-                    .unmatched
-                    .reader
-                    .push(reader_index);
+                let record_pair = &mut self.resolution.pairs[pair];
+                record_pair.unmatched.reader.push(reader_index);
                 self.visit_reader_only_field(pair, reader_index, reader_field);
             }
         }

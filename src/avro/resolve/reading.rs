@@ -5,7 +5,7 @@ use foldhash::HashSet;
 
 use super::aliases::{self, AliasError};
 use super::problem::Problem;
-use super::resolution::Resolution;
+use super::resolution::{RecordPair, Resolution};
 use super::{read, rejected, silent};
 use crate::avro::schema::{AvroDeclaration, AvroSchema};
 use crate::model::{Direction, OldNew, WriterReader};
@@ -80,19 +80,16 @@ impl AvroReading {
         self.problems.extend(silent.problems);
         self.is_incomplete |= resolution.is_incomplete || silent.is_incomplete;
 
+        let WriterReader { writer, reader } = &mut self.unmatched_fields;
         for &pair in &resolution.reached {
-            let pair = &resolution.pairs[pair];
-            for &index in &pair.unmatched.writer {
-                let record = pair.ids.writer;
-                self.unmatched_fields
-                    .writer
-                    .insert(AvroDeclaration::Field { record, index });
+            let RecordPair { ids, unmatched, .. } = &resolution.pairs[pair];
+            for &index in &unmatched.writer {
+                let record = ids.writer;
+                writer.insert(AvroDeclaration::Field { record, index });
             }
-            for &index in &pair.unmatched.reader {
-                let record = pair.ids.reader;
-                self.unmatched_fields
-                    .reader
-                    .insert(AvroDeclaration::Field { record, index });
+            for &index in &unmatched.reader {
+                let record = ids.reader;
+                reader.insert(AvroDeclaration::Field { record, index });
             }
         }
     }

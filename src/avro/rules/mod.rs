@@ -1,6 +1,6 @@
 //! The rules for Avro, with one file and one page each.
 //!
-//! `claim` says which problem belongs to which of them.
+//! `claim/problems.rs` says which problem belongs to which of them.
 
 pub mod avro_default_missing;
 pub mod avro_type_not_readable;

@@ -60,12 +60,13 @@ impl<'a> Branch<'a> {
         };
 
         let repositories = Repositories::new(&inputs.environment);
-        let mut new = match TrackedPath::in_work_tree(&GitPath::OnDisk(place), None, &repositories)
-        {
+        let place = GitPath::OnDisk(place);
+        let mut new = match TrackedPath::in_work_tree(&place, None, &repositories) {
+            Ok(new) => new,
             Err(error) if error.kind == ErrorKind::NoRepository => {
                 return Ok(BranchSearch::Nothing);
             }
-            found => found?,
+            Err(error) => return Err(error),
         };
         if inputs.staged {
             new.snapshot = Some(Snapshot::of_index(&new.repository)?);
@@ -73,32 +74,18 @@ impl<'a> Branch<'a> {
 
         let revision = match named_base(inputs, &new.repository)? {
             Some(revision) => revision.clone(),
-            None => match ComparisonBase::find(&new.repository, CheckedRevision::WorkTree) {
-                Ok(ComparisonBase {
-                    commit: Some(commit),
-                    ..
-                }) => {
-                    // The build of a release has no branch: all that is committed was merged.
-                    let is_release = new.repository.is_tag(&commit)?;
-                    Revision::Commit(if is_release {
-                        "HEAD".to_owned()
-                    } else {
-                        commit
-                    })
-                }
-                Ok(_) => return Ok(BranchSearch::Nothing),
-                Err(error) if error.kind == ErrorKind::NoRevision => {
-                    let unseen = ComparisonBase::unseen(&new.repository, UnseenPart::Settings)?;
-                    return Ok(unseen.map_or(BranchSearch::Nothing, BranchSearch::Hidden));
-                }
-                Err(error) => return Err(error),
+            None => match default_base(&new.repository)? {
+                DefaultBase::Commit(name) => Revision::Commit(name),
+                DefaultBase::Hidden(unseen) => return Ok(BranchSearch::Hidden(unseen)),
+                DefaultBase::Nothing => return Ok(BranchSearch::Nothing),
             },
         };
 
         let old = match new.history(&revision) {
+            Ok(mut commits) => commits.snapshots.pop(),
             // The user named this revision, so the subjects report that it is missing.
             Err(error) if error.kind == ErrorKind::NoRevision => None,
-            commits => commits?.snapshots.pop(),
+            Err(error) => return Err(error),
         };
         let Some(old) = old else {
             return Ok(BranchSearch::Nothing);
@@ -113,9 +100,7 @@ impl<'a> Branch<'a> {
             old,
         })))
     }
-}
 
-impl Branch<'_> {
     /// Returns a file or directory on disk as it is in the commit that the branch builds on.
     pub fn on_target(&self, source: &Source) -> Source {
         source.at_revision(&Revision::Commit(self.old.name.to_string()))
@@ -158,6 +143,34 @@ fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<
         return Ok(None);
     }
     Ok(Some(revision))
+}
+
+/// Where the work of a branch starts if the user does not say.
+enum DefaultBase {
+    Commit(String),
+    /// The clone lacks that commit.
+    Hidden(Unseen),
+    Nothing,
+}
+
+fn default_base(repository: &Repository) -> Result<DefaultBase> {
+    let base = match ComparisonBase::find(repository, CheckedRevision::WorkTree) {
+        Ok(base) => base,
+        Err(error) if error.kind == ErrorKind::NoRevision => {
+            let unseen = ComparisonBase::unseen(repository, UnseenPart::Settings)?;
+            return Ok(unseen.map_or(DefaultBase::Nothing, DefaultBase::Hidden));
+        }
+        Err(error) => return Err(error),
+    };
+    let Some(commit) = base.commit else {
+        return Ok(DefaultBase::Nothing);
+    };
+
+    // The build of a release has no branch: all that is committed was merged.
+    if repository.is_tag(&commit)? {
+        return Ok(DefaultBase::Commit("HEAD".to_owned()));
+    }
+    Ok(DefaultBase::Commit(commit))
 }
 
 /// Changes to settings.
@@ -207,12 +220,8 @@ impl Branch<'_> {
                 old: old.as_deref(),
                 new: new.as_deref(),
             };
-            claims.extend(settings_changed::compare(
-                &file,
-                role,
-                &self.old.name,
-                texts,
-            ));
+            let claim = settings_changed::compare(&file, role, &self.old.name, texts);
+            claims.extend(claim);
         }
         Ok(claims)
     }
@@ -272,9 +281,8 @@ impl Branch<'_> {
         let mut claims = Vec::new();
         for file in directory.differing_files(&self.old, self.inputs.max_size, is_uncovered)? {
             if !self.is_excluded(&file, &directory, subjects) {
-                claims.push(file_skipped::has_no_subject(
-                    &repository.origin_on_disk(&file),
-                ));
+                let origin = repository.origin_on_disk(&file);
+                claims.push(file_skipped::has_no_subject(&origin));
             }
         }
         Ok(claims)

@@ -9,9 +9,7 @@ use crate::model::Result;
 use crate::protobuf::is_test_or_third_party;
 use crate::source::request::{GitPath, Inputs, Source};
 use crate::source::system::{MaxSize, absolute_path, disk, relative_to_here, repository_top};
-use crate::source::tree::{
-    FileTree, LocatedPath, Repositories, Snapshot, refuse_escaping_links, refuse_links_to_secrets,
-};
+use crate::source::tree::{FileTree, LocatedPath, Repositories, Snapshot, refuse_escaping_links};
 
 /// The settings of a project, not parsed yet.
 #[derive(Clone, Debug)]
@@ -69,8 +67,7 @@ impl SettingsFile {
     /// Reads the file at this path.
     pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
         // Errors and findings quote lines of the file.
-        refuse_escaping_links(path)?;
-        refuse_links_to_secrets(path)?;
+        FileTree::Disk.refuse_links_to_secrets(path)?;
 
         let name = path.display();
         let on_disk = disk::read(path, MaxSize::default());

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::avro::AvroDocument;
+use crate::avro::{AvroDocument, AvroRoot};
 use crate::confluent;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::protobuf::FileSet;
@@ -57,6 +57,26 @@ pub struct AvroCollection {
     pub tree: FileTreeId,
     /// Its path there.
     pub path: PathBuf,
+}
+
+/// The schema that a live registry is asked about.
+#[derive(Clone, Copy)]
+pub struct ProposedSchema<'a> {
+    pub input: &'a Input,
+    /// The types of it that the user named.
+    pub roots: &'a [String],
+}
+
+impl ProposedSchema<'_> {
+    /// Returns what would be registered after the `latest` version. Of an IDL file or a protocol,
+    /// that is one type.
+    pub fn to_register(self, latest: Option<&Input>) -> Input {
+        if let [root] = self.roots {
+            return self.input.with_avro_root(AvroRoot::Named(root));
+        }
+        let name = latest.and_then(|latest| latest.roots().pop());
+        self.input.with_avro_root(AvroRoot::Like(name.as_deref()))
+    }
 }
 
 impl Input {
@@ -162,29 +182,18 @@ impl Input {
             .is_some_and(AvroDocument::is_collection)
     }
 
-    /// Returns the one schema of an IDL file or a protocol that is compared with an `other` version,
-    /// which is unreadable if that is not clear. Any other input stays as it is.
+    /// Returns the one schema of an IDL file or a protocol that is compared, which is unreadable if
+    /// that is not clear. Any other input stays as it is.
     #[must_use]
-    pub fn with_avro_root_like(&self, other: Option<&Self>) -> Self {
-        let name = other.and_then(|other| other.roots().pop());
-        self.with_avro_root(|collection, origin| collection.with_root_like(name.as_deref(), origin))
-    }
-
-    /// Does the same for the type that the user has named as the `root`.
-    #[must_use]
-    pub fn with_named_avro_root(&self, root: &str) -> Self {
-        self.with_avro_root(|collection, origin| collection.with_named_root(root, origin))
-    }
-
-    fn with_avro_root(
-        &self,
-        choose: impl FnOnce(&AvroDocument, &Origin) -> Result<AvroDocument, InputError>,
-    ) -> Self {
-        let chosen = match self.avro_document() {
-            Some(document) if document.is_collection() => choose(document, &self.version.origin),
-            _ => return self.clone(),
+    pub fn with_avro_root(&self, root: AvroRoot<'_>) -> Self {
+        let Some(document) = self.avro_document() else {
+            return self.clone();
         };
-        let content = match chosen {
+        if !document.is_collection() {
+            return self.clone();
+        }
+
+        let content = match document.choose_root(root, &self.version.origin) {
             Ok(document) => Ok(Content::Avro(Arc::new(document))),
             Err(error) => Err(error.into()),
         };
@@ -195,7 +204,8 @@ impl Input {
         }
     }
 
-    /// Whether a live registry with Confluent's interface takes it for the same schema as another one.
+    /// Whether a live registry with Confluent's interface takes it for the same schema as another
+    /// one.
     pub fn is_same_schema(&self, other: &Self) -> bool {
         let inputs = OldNew {
             old: self,
@@ -276,12 +286,12 @@ impl Input {
             Ok(Content::Files(files)) => files,
             Ok(Content::Stored(schema)) => return Ok(schema.clone()),
             Ok(Content::Avro(document)) => {
-                let document = match root {
-                    Some(root) if document.is_collection() => {
-                        &Arc::new(document.with_named_root(root, &version.origin)?)
-                    }
-                    _ => document,
-                };
+                if let Some(root) = root
+                    && document.is_collection()
+                {
+                    let chosen = document.choose_root(AvroRoot::Named(root), &version.origin)?;
+                    return Ok(StoredSchema::from_avro(version, &Arc::new(chosen)));
+                }
                 return Ok(StoredSchema::from_avro(version, document));
             }
             Err(errors) => return Err(errors.clone()),

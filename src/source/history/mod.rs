@@ -5,5 +5,5 @@ mod input;
 mod versions;
 
 pub use decisions::{DecisionList, Decisions};
-pub use input::{AvroCollection, AvroDirectory, Content, Input, no_sources};
+pub use input::{AvroCollection, AvroDirectory, Content, Input, ProposedSchema, no_sources};
 pub use versions::{BranchChanges, History};

@@ -32,10 +32,12 @@ pub struct History {
     pub notices: Vec<String>,
     /// What could not be looked at.
     pub unseen: Vec<Unseen>,
-    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this branch left main`.
+    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this
+    /// branch left main`.
     pub compared_with: Option<String>,
-    /// Whether it is expected that there is no existing version, as for a new file or the first commit.
-    pub may_be_first: bool,
+    /// Whether it is no error if there is no existing version. Either the schema is new, or one of
+    /// the `changes` says why its versions are left out.
+    pub may_lack_existing: bool,
     /// What changed besides the declarations of these versions.
     pub changes: Vec<StatedClaim>,
     /// The strategy of a live registry, if it was asked for one.
@@ -72,25 +74,30 @@ impl History {
         self.log.push(format!("skipped: {what}: {why}"));
     }
 
+    /// Drops the versions so far, because a registry has deleted them.
+    pub fn restart(&mut self) {
+        for input in std::mem::take(&mut self.versions) {
+            self.skip(input.version.name(), "before the last deleted version");
+        }
+        self.restarts = true;
+    }
+
     /// Adds newer versions.
     pub fn append(&mut self, newer: Self) {
         if newer.restarts {
-            for input in std::mem::take(&mut self.versions) {
-                self.skip(input.version.name(), "before the last deleted version");
-            }
+            self.restart();
         }
         self.versions.extend(newer.versions);
         self.errors.extend(newer.errors);
         self.notices.extend(newer.notices);
         self.unseen.extend(newer.unseen);
         self.log.extend(newer.log);
-        self.restarts |= newer.restarts;
         self.changes.extend(newer.changes);
         self.repository = newer.repository.or(self.repository.take());
         self.base = newer.base;
         self.strategy = newer.strategy.or(self.strategy);
         self.verdict = newer.verdict.or(self.verdict.take());
-        self.may_be_first |= newer.may_be_first;
+        self.may_lack_existing |= newer.may_lack_existing;
     }
 
     /// The only version. A registry response can contain several, or none.

@@ -14,7 +14,6 @@ use super::avro_index::AvroIndex;
 use super::context::{IndexedPath, LoadContext};
 use crate::avro::{AvroFile, AvroImport, AvroNames};
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::request::InputType;
 use crate::source::tree::{FileTree, conceal};
 use crate::wording;
 
@@ -68,11 +67,9 @@ pub fn conceal_in_imports(schema: &IndexedPath, error: InputError) -> Result<Inp
         return Ok(error);
     };
     let index = &schema.index;
-    let mut files = index
-        .with_imports(&schema.path)
-        .map(|file| index.locate(file));
-    if let Some((tree, path)) = files.find(|(tree, path)| tree.editable(path) == location.file)
-        && tree.is_confidential(&path, InputType::Avro)?
+    let mut files = index.with_imports(&schema.path);
+    if let Some(quoted) = files.find(|file| index.editable(file) == location.file)
+        && index.is_confidential(quoted)?
     {
         return Ok(conceal(&location.file));
     }
@@ -114,12 +111,11 @@ impl<'a> NeededAvroFiles<'a> {
             self.missing.extend(&outline.names.missing);
         }
 
-        let (origin, bytes) = index.import(file, self.importer)?;
-        self.total_size += bytes.len() as u64;
+        let imported = index.import(file, self.importer)?;
+        self.total_size += imported.size();
         let max_size = self.context.inputs.max_size;
         max_size.check(self.total_size, self.importer)?;
-        self.files
-            .push(AvroFile::in_form(outline.form, origin, bytes));
+        self.files.push(imported);
         Ok(())
     }
 

@@ -12,13 +12,13 @@ use std::rc::Rc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::idl::{IdlSearchPath, TreePath, without_dots};
+use super::idl::{IdlSearchPath, without_dots};
 use crate::avro::{AvroFile, AvroForm, AvroImport, AvroOutline};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::is_for_tests;
-use crate::source::request::Inputs;
+use crate::source::request::{InputType, Inputs};
 use crate::source::system::{MaxSize, is_avro, relative_to_here};
-use crate::source::tree::{FileTree, Repository, Snapshot};
+use crate::source::tree::{FileTree, Repository, Snapshot, TreePath};
 
 /// How often the files of one index may be imported. Each schema is parsed with its imports, so
 /// long chains take quadratic time.
@@ -156,7 +156,7 @@ impl AvroIndex {
             return Ok(());
         }
 
-        let top = self.locate(Path::new("")).1;
+        let top = self.locate(Path::new("")).path;
         let search_path = IdlSearchPath::new(&self.tree, &top, inputs)?;
         while let Some(importer) = pending.pop() {
             let mut targets = Vec::new();
@@ -191,14 +191,12 @@ impl AvroIndex {
             return Ok(Some(beside));
         }
 
-        let (tree, path) = self.locate(importer);
-        let tree = tree.clone();
-        let Some(found) = search_path.find(import, &TreePath { tree, path })? else {
+        let Some(found) = search_path.find(import, &self.locate(importer))? else {
             return Ok(None);
         };
 
         if found.tree.id() == self.tree.id()
-            && let Some(top) = self.tree.real_path(&self.locate(Path::new("")).1)?
+            && let Some(top) = self.tree.real_path(&self.locate(Path::new("")).path)?
             && let Ok(inside) = found.path.strip_prefix(top)
         {
             return Ok(Some(inside.to_owned()));
@@ -265,49 +263,59 @@ impl AvroIndex {
     }
 
     /// Returns the tree that has a file, and its path there.
-    pub fn locate(&self, file: &Path) -> (&FileTree, PathBuf) {
+    pub fn locate(&self, file: &Path) -> TreePath {
         if let Some(staged) = self.left_out.get(file) {
-            return (staged, file.to_owned());
+            return TreePath {
+                tree: staged.clone(),
+                path: file.to_owned(),
+            };
         }
-        let (tree, path) = match self.outside.get(file) {
-            Some(outside) => (&outside.tree, outside.path.clone()),
-            None => (&self.tree, self.top.join(file)),
+
+        let (tree, mut path) = match self.outside.get(file) {
+            Some(outside) => (outside.tree.clone(), outside.path.clone()),
+            None => (self.tree.clone(), self.top.join(file)),
         };
         if tree.is_disk() {
-            return (tree, relative_to_here(&path));
+            path = relative_to_here(&path);
         }
-        (tree, path)
+        TreePath { tree, path }
     }
 
-    /// Reads a file for the schema `user`.
-    pub fn import(&self, file: &Path, user: &Origin) -> Result<(Origin, Vec<u8>)> {
+    /// Returns the name that positions in a file have.
+    pub fn editable(&self, file: &Path) -> Origin {
+        let TreePath { tree, path } = self.locate(file);
+        tree.editable(&path)
+    }
+
+    /// Whether errors must not show the text of a file.
+    pub fn is_confidential(&self, file: &Path) -> Result<bool> {
+        let TreePath { tree, path } = self.locate(file);
+        tree.is_confidential(&path, InputType::Avro)
+    }
+
+    /// Reads a file for the schema `user`. Fails if files were imported too often.
+    pub fn import(&self, file: &Path, user: &Origin) -> Result<AvroFile> {
         if self.import_count.get() >= MAX_IMPORTS {
             let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
             let error = InputError::new(ErrorKind::TooLarge, user, message);
             return Err(error.help("check fewer at a time"));
         }
         self.import_count.update(|count| count + 1);
-
-        let (tree, path) = self.locate(file);
-        Ok((tree.editable(&path), self.read(file)?))
+        self.open(file)
     }
 
-    /// Reads a file, in its form and with the name that positions in it have.
+    /// Reads a file in its form.
     pub fn open(&self, file: &Path) -> Result<AvroFile> {
-        let (tree, path) = self.locate(file);
+        let text = self.read(file)?;
         let form = self.files[file].form;
-        Ok(AvroFile::in_form(
-            form,
-            tree.editable(&path),
-            self.read(file)?,
-        ))
+        Ok(AvroFile::in_form(form, self.editable(file), text))
     }
 
     fn read(&self, file: &Path) -> Result<Vec<u8>> {
         if let Some(text) = self.small_texts.get(file) {
             return Ok(text.clone());
         }
-        let (tree, path) = self.locate(file);
+        let TreePath { tree, path } = self.locate(file);
         tree.refuse_escaping_links(&path)?;
         tree.read(&path, self.max_size)
     }

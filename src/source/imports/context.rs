@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::avro_index::AvroIndex;
 use crate::model::Result;
 use crate::source::history::{AvroCollection, AvroDirectory};
-use crate::source::request::{Demand, Inputs, UnionFiles};
+use crate::source::request::Inputs;
 use crate::source::system::{Cache, cached, is_avro};
 use crate::source::tree::{FileTree, FileTreeId, Repositories, Repository, Snapshot};
 
@@ -14,7 +14,6 @@ use crate::source::tree::{FileTree, FileTreeId, Repositories, Repository, Snapsh
 pub struct LoadContext<'a> {
     pub inputs: &'a Inputs,
     pub repositories: Repositories,
-    pub unions: UnionFiles,
     avro_indexes: Cache<AvroIndexKey, Rc<AvroIndex>>,
 }
 
@@ -43,16 +42,7 @@ impl<'a> LoadContext<'a> {
         Self {
             inputs,
             repositories: Repositories::new(&inputs.environment),
-            unions: UnionFiles::default(),
             avro_indexes: Cache::default(),
-        }
-    }
-
-    /// Makes the context of a check or an audit.
-    pub fn for_demand(inputs: &'a Inputs, demand: Demand<'_>) -> Self {
-        Self {
-            unions: demand.unions,
-            ..Self::new(inputs)
         }
     }
 

@@ -9,14 +9,7 @@ use super::tree::highest_importable_directory;
 use crate::model::Result;
 use crate::source::request::Inputs;
 use crate::source::system::{disk, is_in_git_directory};
-use crate::source::tree::{FileTree, refuse_escaping_links};
-
-/// A file or directory, and the tree that has it.
-#[derive(Clone, Debug)]
-pub(super) struct TreePath {
-    pub(super) tree: FileTree,
-    pub(super) path: PathBuf,
-}
+use crate::source::tree::{FileTree, TreePath, refuse_escaping_links};
 
 /// Where the IDL files of one directory can import from.
 pub(super) struct IdlSearchPath {
@@ -31,9 +24,8 @@ impl IdlSearchPath {
     pub(super) fn new(tree: &FileTree, directory: &Path, inputs: &Inputs) -> Result<Self> {
         let mut allowed = Vec::new();
         if tree.is_disk() {
-            allowed.extend(disk::real(&highest_importable_directory(
-                directory, inputs,
-            ))?);
+            let top = highest_importable_directory(directory, inputs);
+            allowed.extend(disk::real(&top)?);
         }
 
         let mut directories = Vec::new();

@@ -148,8 +148,8 @@ impl<'a> ImportResolver<'a> {
         }
     }
 
-    /// Returns a place if a file is there, and not behind a link. The place may be from the resolver
-    /// of another version.
+    /// Returns a place if a file is there, and not behind a link. The place may be from the
+    /// resolver of another version.
     pub fn existing_file(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
         if place.tree >= self.trees.len() {
             return Ok(None);
@@ -441,8 +441,8 @@ impl<'a> ImportResolver<'a> {
         Ok(self.file_index.get_or_init(|| index).as_deref())
     }
 
-    /// Decides whether the text of a file is read from disk or from its tree. `path` is the result of
-    /// [`ImportTree::path_to_read`] for the file.
+    /// Decides whether the text of a file is read from disk or from its tree. `path` is the result
+    /// of [`ImportTree::path_to_read`] for the file.
     fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<FileLocation<'_>> {
         let tree = &self.trees[file.tree];
 

@@ -16,7 +16,7 @@ use crate::source::request::{Demand, Inputs, Source};
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
 /// repository.
 pub fn load_history(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
-    let context = LoadContext::for_demand(inputs, demand);
+    let context = LoadContext::new(inputs);
     let mut history =
         ExistingReader::without_proposed(&context, demand.strategy).read(&inputs.against);
 
@@ -40,12 +40,12 @@ pub fn load_history(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
     }
 
     let histories = refuse_several_topics(&history.versions)
-        .and_then(|()| avro::split(&context, history, AvroInterest::History, demand.roots));
+        .and_then(|()| avro::split(&context, demand, history, AvroInterest::History));
     match histories {
         Ok(histories) => loaded.histories = histories,
         Err(error) => loaded.errors.push(error),
     }
-    if let Err(error) = decisions::add(&context, &mut loaded, None) {
+    if let Err(error) = decisions::add(&context, demand.find_rule, &mut loaded, None) {
         loaded.errors.push(error);
     }
     loaded

@@ -10,7 +10,7 @@ use super::{avro, decisions, memory};
 use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Unseen};
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::history::{BranchChanges, History, Input};
+use crate::source::history::{BranchChanges, History, Input, ProposedSchema};
 use crate::source::imports::LoadContext;
 use crate::source::plan::avro::AvroInterest;
 use crate::source::plan::{FollowedPath, Plan, Proposal, affected};
@@ -21,12 +21,13 @@ use crate::source::tree::{Snapshot, SnapshotId, TrackedPath};
 /// From this size on, it pays to read a file and its existing versions at the same time.
 const LARGE_FILE_BYTES: u64 = 100_000;
 
-/// The same for the files of a directory. It is more, because a second thread has to list them again.
+/// The same for the files of a directory. It is more, because a second thread has to list them
+/// again.
 const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
 /// Loads the schemas of a check.
 pub fn load(inputs: &Inputs, demand: Demand<'_>, branch: &BranchChanges) -> Loaded {
-    let context = LoadContext::for_demand(inputs, demand);
+    let context = LoadContext::new(inputs);
     let plan = match Plan::new(&context) {
         Ok(plan) => plan,
         Err(error) => {
@@ -84,12 +85,8 @@ impl CheckLoader<'_> {
         match self.plan.proposal(self.context, source)? {
             Proposal::Schema => {
                 if let Some(history) = self.history_of(source)? {
-                    let histories = avro::split(
-                        self.context,
-                        history,
-                        AvroInterest::Changes,
-                        self.demand.roots,
-                    )?;
+                    let histories =
+                        avro::split(self.context, self.demand, history, AvroInterest::Changes)?;
                     self.loaded.histories.extend(histories);
                 }
                 Ok(())
@@ -143,7 +140,7 @@ impl CheckLoader<'_> {
 
         let mut history = existing;
         history.compared_with = self.compared_with(&history.versions);
-        history.may_be_first |= self.plan.against.is_empty();
+        history.may_lack_existing |= self.plan.against.is_empty();
         history.memory = recalled.earlier;
         history.unseen.extend(recalled.unseen);
         history.versions.push(proposed);
@@ -161,13 +158,12 @@ impl CheckLoader<'_> {
         let Some(revision) = self.plan.against.last().and_then(Source::bare_revision) else {
             return Ok(proposed);
         };
-        let had_files = existing.versions.last().and_then(Input::files).is_some();
+        if existing.versions.last().and_then(Input::files).is_none() {
+            return Ok(proposed);
+        }
         let Some(error) = proposed.why_no_sources() else {
             return Ok(proposed);
         };
-        if !had_files {
-            return Ok(proposed);
-        }
 
         let tracked = TrackedPath::find(source, &self.context.repositories)?;
         if let Some(help) = tracked.help_if_moved_away(revision)? {
@@ -205,7 +201,7 @@ impl CheckLoader<'_> {
 
     /// Adds a history for each Avro type at a path that has to be compared.
     fn add_avro_types(&mut self, followed: &FollowedPath, interest: AvroInterest) -> Result<()> {
-        let found = avro::in_git(self.context, followed, interest)?;
+        let found = avro::in_git(self.context, self.demand, followed, interest)?;
         self.claims.extend(found.claims);
         self.base = followed.snapshots.last().map(Snapshot::id);
         self.unseen.extend_from_slice(&followed.unseen);
@@ -283,9 +279,9 @@ impl CheckLoader<'_> {
         };
 
         let existing = &mut sides.existing;
-        existing
-            .unseen
-            .extend(affected.and_then(|affected| affected.unseen));
+        if let Some(affected) = affected {
+            existing.unseen.extend(affected.unseen);
+        }
         self.loaded.log.append(&mut existing.log);
         self.loaded.record_files(existing);
         if is_shared {
@@ -300,16 +296,14 @@ impl CheckLoader<'_> {
         chosen: Option<&OldNew<ChosenFiles>>,
     ) -> BothSides {
         let proposed = proposed::read_one(self.context, source, chosen.map(|files| &files.new));
-        // A live registry is asked about the type that is compared.
-        let asked_about = match self.demand.roots {
-            [root] => &proposed.with_named_avro_root(root),
-            _ => &proposed,
-        };
         let reader = ExistingReader {
             context: self.context,
             strategy: self.demand.strategy,
             proposed: Some(source),
-            proposed_input: Some(asked_about),
+            proposed_schema: Some(ProposedSchema {
+                input: &proposed,
+                roots: self.demand.roots,
+            }),
             chosen: chosen.map(|files| &files.old),
         };
         let existing = reader.read(&self.plan.against);
@@ -330,7 +324,7 @@ impl CheckLoader<'_> {
                 context: &LoadContext::new(inputs),
                 strategy,
                 proposed: Some(source),
-                proposed_input: None,
+                proposed_schema: None,
                 chosen: chosen.map(|files| &files.old),
             };
             reader.read(against)
@@ -363,7 +357,9 @@ impl CheckLoader<'_> {
             history.unseen = all.unique().cloned().collect();
         }
 
-        if let Err(error) = decisions::add(self.context, &mut self.loaded, self.base.as_ref()) {
+        let find_rule = self.demand.find_rule;
+        let base = self.base.as_ref();
+        if let Err(error) = decisions::add(self.context, find_rule, &mut self.loaded, base) {
             self.loaded.errors.push(error);
         }
         self.loaded
@@ -384,7 +380,7 @@ impl CheckLoader<'_> {
         let first_source = self.plan.proposed.first();
         let origin = first_source.map_or(Origin::Stdin, Source::origin);
         let without_schemas = History {
-            may_be_first: true,
+            may_lack_existing: true,
             compared_with: self.plan.compared_with.clone(),
             base: self.base.clone(),
             ..Input::empty(origin).into()

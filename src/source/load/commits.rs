@@ -58,7 +58,7 @@ impl CommitReader<'_> {
         match snapshots.last() {
             Some(latest) if self.choice == PathChoice::Followed => self.note_surprises(latest)?,
             Some(_) => {}
-            None => self.history.may_be_first = true,
+            None => self.history.may_lack_existing = true,
         }
 
         let mut lacking = Vec::new();
@@ -186,7 +186,7 @@ impl CommitReader<'_> {
 
     /// Leaves out a commit from before the first schema was added.
     fn skip_before_first_schema(&mut self, input: &Input, age: CommitAge) {
-        self.history.may_be_first = true;
+        self.history.may_lack_existing = true;
         let name = input.version.origin.argument();
         self.history.skip(name, "has no schemas");
 
@@ -211,7 +211,7 @@ impl CommitReader<'_> {
                 self.history.changes.push(claim.against(existing));
             }
             CommitAge::Latest => {
-                self.history.may_be_first = true;
+                self.history.may_lack_existing = true;
                 self.history.changes.push(claim);
             }
         }
@@ -234,7 +234,7 @@ impl CommitReader<'_> {
             return Err(last.missing(&self.tracked.path));
         }
 
-        self.history.may_be_first = true;
+        self.history.may_lack_existing = true;
         self.history.notices.push(format!(
             "`{path}` is new: it does not exist in {}; \
              if it was moved, name its old path: `--against git:{}:OLD-PATH`",

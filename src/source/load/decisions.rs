@@ -13,11 +13,14 @@ use crate::model::{Decision, InputError, Result};
 use crate::source::history::{DecisionList, Decisions, History};
 use crate::source::imports::LoadContext;
 use crate::source::read::{decision, proposed};
-use crate::source::tree::{Child, FileTree, Snapshot, SnapshotId};
+use crate::source::request::RuleLookup;
+use crate::source::system::Child;
+use crate::source::tree::{FileTree, Snapshot, SnapshotId, TreePath};
 
 /// The files of the folder, and those that were read so far.
 struct DecisionFolder<'a> {
     context: &'a LoadContext<'a>,
+    find_rule: RuleLookup,
     tree: FileTree,
     /// Where the folder is on disk, or would be checked out.
     path: PathBuf,
@@ -34,10 +37,11 @@ struct DecisionFolder<'a> {
 /// `base` is the commit that the proposed schemas are compared with, if there is one.
 pub(super) fn add(
     context: &LoadContext<'_>,
+    find_rule: RuleLookup,
     loaded: &mut Loaded,
     base: Option<&SnapshotId>,
 ) -> Result<()> {
-    let Some(mut folder) = DecisionFolder::open(context)? else {
+    let Some(mut folder) = DecisionFolder::open(context, find_rule)? else {
         return Ok(());
     };
 
@@ -49,9 +53,8 @@ pub(super) fn add(
         history.decisions = folder.decisions_for(history)?;
     }
 
-    loaded
-        .notices
-        .extend(folder.notices_about_unstaged_files()?);
+    let notices = folder.notices_about_unstaged_files()?;
+    loaded.notices.extend(notices);
     loaded.errors.append(&mut folder.errors);
     let paths = folder.files.iter().map(|file| folder.path.join(&file.name));
     loaded.files.extend(paths);
@@ -60,11 +63,11 @@ pub(super) fn add(
 
 impl<'a> DecisionFolder<'a> {
     /// Lists the folder. Returns `None` if it has no files.
-    fn open(context: &'a LoadContext<'a>) -> Result<Option<Self>> {
+    fn open(context: &'a LoadContext<'a>, find_rule: RuleLookup) -> Result<Option<Self>> {
         let Some(source) = &context.inputs.decisions else {
             return Ok(None);
         };
-        let Some((tree, path)) = proposed::locate(context, source)? else {
+        let Some(TreePath { tree, path }) = proposed::locate(context, source)? else {
             return Ok(None);
         };
         let files = list(&tree, &path)?;
@@ -77,6 +80,7 @@ impl<'a> DecisionFolder<'a> {
             .and_then(|git| git.repository.display_path(&path));
         Ok(Some(Self {
             context,
+            find_rule,
             tree,
             path: on_disk.unwrap_or(path),
             files,
@@ -169,7 +173,7 @@ impl<'a> DecisionFolder<'a> {
         // Errors quote a line of the file.
         self.tree.refuse_links_to_secrets(&file.path)?;
         let bytes = self.tree.read(&file.path, self.context.inputs.max_size)?;
-        decision::parse(&bytes, &self.path.join(&file.name))
+        decision::parse(&bytes, &self.path.join(&file.name), self.find_rule)
     }
 
     /// If the next commit is checked, says which of the files that were used it is going to lack.

@@ -5,14 +5,14 @@ use std::rc::Rc;
 
 use super::commits::{CommitReader, PathChoice};
 use crate::model::{ErrorKind, InputError, Result, Strategy};
-use crate::source::history::{History, Input};
+use crate::source::history::{History, Input, ProposedSchema};
 use crate::source::imports::LoadContext;
 use crate::source::read::directory::{self, PathKind};
 use crate::source::read::{ChosenFiles, Reader, proposed};
 use crate::source::registry;
 use crate::source::request::{GitPath, InputType, Revision, Source};
 use crate::source::system::disk;
-use crate::source::tree::{FileTree, TrackedPath};
+use crate::source::tree::{FileTree, TrackedPath, TreePath};
 
 /// Reads existing versions. Which these are can depend on the proposed schema.
 #[derive(Clone, Copy)]
@@ -23,7 +23,7 @@ pub(super) struct ExistingReader<'a> {
     /// Where the proposed schema is. An audit has none.
     pub(super) proposed: Option<&'a Source>,
     /// The proposed schema itself. Only a live registry needs it, which is asked about it.
-    pub(super) proposed_input: Option<&'a Input>,
+    pub(super) proposed_schema: Option<ProposedSchema<'a>>,
     /// The sources that have to be read of the only existing version, unless all have to.
     pub(super) chosen: Option<&'a ChosenFiles>,
 }
@@ -38,7 +38,7 @@ impl<'a> ExistingReader<'a> {
             context,
             strategy,
             proposed: None,
-            proposed_input: None,
+            proposed_schema: None,
             chosen: None,
         }
     }
@@ -71,11 +71,12 @@ impl<'a> ExistingReader<'a> {
                 self.read_from_git(source, revision, path.as_ref())
             }
             Source::Registry(locator) => {
-                registry::fetch(self.context, locator, self.strategy, self.proposed_input)
+                registry::fetch(self.context, locator, self.strategy, self.proposed_schema)
             }
-            Source::Tree(path) => Ok(self
-                .reader(FileTree::Disk)
-                .schema(path, PathKind::Directory)),
+            Source::Tree(path) => {
+                let reader = self.reader(FileTree::Disk);
+                Ok(reader.schema(path, PathKind::Directory))
+            }
             Source::Stdin | Source::Memory { .. } => {
                 Ok(proposed::read(self.context, source, self.chosen))
             }
@@ -179,7 +180,7 @@ impl<'a> ExistingReader<'a> {
         let Some(source) = self.proposed else {
             return Vec::new();
         };
-        let Ok(Some((tree, path))) = proposed::locate(self.context, source) else {
+        let Ok(Some(TreePath { tree, path })) = proposed::locate(self.context, source) else {
             return Vec::new();
         };
         let children = tree.list(&path).unwrap_or_default();

@@ -7,7 +7,6 @@
 //! |---|---|
 //! | `loaded` | the result |
 //! | `commits`, `existing` | read the versions to compare with |
-//! | `protocol`, `avro_root` | report the edited messages of Avro IDL, and choose one of its types for a topic |
 //! | `avro` | makes a history of each Avro type |
 //! | `memory` | finds what git knows from other commits |
 //! | `decisions` | finds the accepted breaks that apply |
@@ -16,8 +15,6 @@
 mod loaded;
 mod commits;
 mod existing;
-mod protocol;
-mod avro_root;
 mod avro;
 mod memory;
 mod decisions;

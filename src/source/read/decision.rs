@@ -19,8 +19,9 @@ use toml_edit::{Array, ArrayOfTables, DocumentMut, InlineTable, Item, Table, val
 
 use crate::model::{
     AcceptedBreak, AcceptedChange, BYTE_ORDER_MARK, Decision, ErrorKind, InputError, Location,
-    Origin, Result, Rule,
+    Origin, Result,
 };
+use crate::source::request::RuleLookup;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -41,7 +42,7 @@ struct BreakKeys {
 }
 
 /// Parses the file at `path`. Fails with the first mistake, and its position.
-pub fn parse(bytes: &[u8], path: &Path) -> Result<Decision> {
+pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<Decision> {
     let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
     let origin = Origin::from(path);
     let mistake = |span: Option<Range<usize>>, message: &str| InputError {
@@ -58,7 +59,7 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Decision> {
 
     let mut breaks = Vec::new();
     for entry in keys.breaks {
-        let rule = Rule::named(entry.rule.get_ref());
+        let rule = find_rule(entry.rule.get_ref());
         breaks.push(AcceptedBreak {
             rule: rule.map_err(|message| mistake(Some(entry.rule.span()), &message))?,
             element: entry.element,

@@ -53,8 +53,8 @@ impl InputType {
             return Ok(Self::Avro);
         }
 
-        // A source with a syntax error can start with a brace, too, a template with two, and a merge
-        // conflict with `<<`.
+        // A source with a syntax error can start with a brace, too, a template with two, and a
+        // merge conflict with `<<`.
         let is_named_source = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
@@ -86,8 +86,8 @@ impl InputType {
     }
 }
 
-/// Returns the first two bytes of a text, apart from white space, byte order marks and the zero bytes
-/// of UTF-16.
+/// Returns the first two bytes of a text, apart from white space, byte order marks and the zero
+/// bytes of UTF-16.
 fn first_characters(bytes: &[u8]) -> Vec<u8> {
     const ENCODING_BYTES: &[u8] = b"\0\xef\xbb\xbf\xfe\xff";
 

@@ -13,8 +13,8 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::history::{History, Input};
 use crate::source::imports::{ImportResolver, IndexedPath, LoadContext, NamedFile};
 use crate::source::request::{InputType, Source};
-use crate::source::system::disk;
-use crate::source::tree::{Child, FileTree};
+use crate::source::system::{Child, disk};
+use crate::source::tree::FileTree;
 use crate::wording;
 
 /// How deeply the directories of one schema can be nested.

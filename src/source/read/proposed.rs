@@ -1,6 +1,6 @@
 //! Reads a source as a proposed schema. Then a directory is always one schema.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::directory::PathKind;
 use super::reader::{ChosenFiles, Reader};
@@ -10,7 +10,7 @@ use crate::source::imports::LoadContext;
 use crate::source::registry;
 use crate::source::request::{Revision, Source};
 use crate::source::system::disk;
-use crate::source::tree::{FileTree, LocatedPath, Repositories, TrackedPath};
+use crate::source::tree::{FileTree, LocatedPath, Repositories, TrackedPath, TreePath};
 
 /// Reads a source. Only a registry or its response has several versions.
 ///
@@ -27,17 +27,18 @@ pub fn read_one(context: &LoadContext<'_>, source: &Source, chosen: Option<&Chos
 
 /// Returns the tree that has the file or directory of a source, and its path there. Standard input
 /// and registries have none.
-pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<(FileTree, PathBuf)>> {
-    Ok(match source {
-        Source::Path(path) | Source::Tree(path) => Some((FileTree::Disk, path.clone())),
-        Source::Memory { files, path } => Some((FileTree::Memory(files.clone()), path.clone())),
+pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreePath>> {
+    let (tree, path) = match source {
+        Source::Path(path) | Source::Tree(path) => (FileTree::Disk, path.clone()),
+        Source::Memory { files, path } => (FileTree::Memory(files.clone()), path.clone()),
         Source::Git { .. } => {
             let TrackedPath { path, snapshot, .. } =
                 TrackedPath::find(source, &context.repositories)?;
-            Some((FileTree::of_snapshot(snapshot.as_ref()), path))
+            (FileTree::of_snapshot(snapshot.as_ref()), path)
         }
-        Source::Stdin | Source::Registry(_) => None,
-    })
+        Source::Stdin | Source::Registry(_) => return Ok(None),
+    };
+    Ok(Some(TreePath { tree, path }))
 }
 
 fn try_read(
@@ -49,7 +50,7 @@ fn try_read(
         // With this strategy, the registry is asked for all versions.
         return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);
     }
-    let Some((tree, path)) = locate(context, source)? else {
+    let Some(TreePath { tree, path }) = locate(context, source)? else {
         let bytes = disk::read_stdin(context.inputs.max_size)?;
         return Ok(Reader::new(context, FileTree::Disk, None).piped(bytes));
     };

@@ -14,7 +14,7 @@ use crate::source::history::{AvroCollection, AvroDirectory, Content, History, In
 use crate::source::imports::{ImportResolver, IndexedPath, InputSources, LoadContext, NamedFile};
 use crate::source::request::InputType;
 use crate::source::system::{is_avro, is_proto};
-use crate::source::tree::{FileTree, conceal};
+use crate::source::tree::{FileTree, TreePath, conceal};
 use crate::source::{imports, registry};
 use crate::wording;
 
@@ -157,26 +157,30 @@ impl Reader<'_> {
         version: &Arc<Version>,
     ) -> Result<Input, Vec<InputError>> {
         let form = AvroForm::detect(path.unwrap_or(Path::new("")), &bytes);
-        let mut collection = None;
+        if !form.is_collection() {
+            let content = self.avro_schema(bytes, path, version)?;
+            return Ok(Input::new(Arc::clone(version), Ok(content)));
+        }
 
-        let content = match path {
-            _ if !form.is_collection() => self.avro_schema(bytes, path, version)?,
-            Some(path) if !self.tree.is_disk() || path.is_file() => {
-                let (tree, path) = (self.tree.id(), path.to_owned());
-                let place = collection.insert(Arc::new(AvroCollection { tree, path }));
-                let file = self.context.avro_collection(place)?;
-                indexed_avro_content(self.context, &file, version)?
-            }
-            // A pipe has no directory from which it could import, and cannot be read again.
-            _ => {
-                let main = AvroFile::in_form(form, version.origin.clone(), bytes);
-                avro_content(main, Vec::new(), version)?
-            }
-        };
-        Ok(Input {
-            collection,
-            ..Input::new(Arc::clone(version), Ok(content))
-        })
+        if let Some(path) = path
+            && (!self.tree.is_disk() || path.is_file())
+        {
+            let collection = AvroCollection {
+                tree: self.tree.id(),
+                path: path.to_owned(),
+            };
+            let file = self.context.avro_collection(&collection)?;
+            let content = indexed_avro_content(self.context, &file, version)?;
+            return Ok(Input {
+                collection: Some(Arc::new(collection)),
+                ..Input::new(Arc::clone(version), Ok(content))
+            });
+        }
+
+        // A pipe has no directory from which it could import, and cannot be read again.
+        let main = AvroFile::in_form(form, version.origin.clone(), bytes);
+        let content = avro_content(main, Vec::new(), version)?;
+        Ok(Input::new(Arc::clone(version), Ok(content)))
     }
 
     fn avro_schema(
@@ -296,7 +300,7 @@ pub fn indexed_avro_file(
     file: &IndexedPath,
     number: Option<u64>,
 ) -> Input {
-    let (tree, path) = file.index.locate(&file.path);
+    let TreePath { tree, path } = file.index.locate(&file.path);
     let origin = tree.origin(&path);
     let version = Arc::new(Version { origin, number });
 
@@ -318,12 +322,9 @@ fn indexed_avro_content(
         Ok(document)
     });
 
-    let (tree, path) = file.index.locate(&file.path);
     match parsed {
         Ok(document) => Ok(Content::Avro(Arc::new(document))),
-        Err(_) if tree.is_confidential(&path, InputType::Avro)? => {
-            Err(conceal(&version.origin).into())
-        }
+        Err(_) if file.index.is_confidential(&file.path)? => Err(conceal(&version.origin).into()),
         Err(error) => Err(imports::conceal_in_imports(file, error)?.into()),
     }
 }

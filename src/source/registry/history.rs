@@ -18,8 +18,7 @@ use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
 use crate::pulsar::envelope;
 use crate::source::history::{Content, History, Input};
-use crate::source::imports;
-use crate::source::imports::{ImportResolver, InputSources, is_import_path};
+use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
 use crate::wording;
 
 /// A copy of a file that a registry has built in, and so does not list as a reference.
@@ -55,9 +54,8 @@ pub fn read<'r>(
         let versions = select_versions(&responses, origin, &mut history)?;
         let resolver = new_resolver()?;
         let built_in = [];
-        history.append(of_subject(
-            &versions, &responses, &built_in, origin, &resolver,
-        )?);
+        let subject = of_subject(&versions, &responses, &built_in, origin, &resolver)?;
+        history.append(subject);
         return Ok(history);
     }
 
@@ -125,7 +123,7 @@ pub(super) fn of_subject(
             for reference in missing {
                 history.changes.push(report_missing(reference, &version));
             }
-            history.may_be_first = true;
+            history.may_lack_existing = true;
             continue;
         }
 
@@ -164,7 +162,7 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
     };
     History {
         changes: vec![not_compared::change(origin.to_string(), message, help)],
-        may_be_first: true,
+        may_lack_existing: true,
         ..History::default()
     }
 }
@@ -176,11 +174,7 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
         if response.is_deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
             if response.subject.is_none() {
-                // Appending a history that restarts drops the versions collected so far.
-                history.append(History {
-                    restarts: true,
-                    ..History::default()
-                });
+                history.restart();
             }
             history.skip(with_version(origin, response.version), "deleted");
             continue;

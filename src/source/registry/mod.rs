@@ -13,7 +13,7 @@ pub(super) use history::read;
 pub(super) use response::ALL_VERSIONS;
 
 use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
-use crate::source::history::{History, Input};
+use crate::source::history::{History, ProposedSchema};
 use crate::source::http::{RequestFailure, Server};
 use crate::source::imports::LoadContext;
 use crate::source::request::{Inputs, Locator, Source};
@@ -27,7 +27,7 @@ pub(super) fn fetch(
     context: &LoadContext<'_>,
     locator: &Locator,
     strategy: Option<Strategy>,
-    proposed: Option<&Input>,
+    proposed: Option<ProposedSchema<'_>>,
 ) -> Result<History> {
     let origin = &locator.origin();
     if locator.is_pattern() && proposed.is_some() {
@@ -37,8 +37,11 @@ pub(super) fn fetch(
 
     let server = server_for(locator, context.inputs, origin)?;
     match locator {
-        Locator::Topic(topic) => pulsar::fetch_history(server, topic, origin, strategy, proposed)
-            .map_err(|failure| failure.into_input_error(origin)),
+        Locator::Topic(topic) => {
+            let proposed = proposed.map(|proposed| proposed.input);
+            pulsar::fetch_history(server, topic, origin, strategy, proposed)
+                .map_err(|failure| failure.into_input_error(origin))
+        }
         Locator::Subject(name) => {
             let subject = ConfluentSubject {
                 context,

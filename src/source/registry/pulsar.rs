@@ -62,7 +62,7 @@ pub(super) fn fetch_history(
     };
     let mut history =
         history::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
-    history.may_be_first = true;
+    history.may_lack_existing = true;
     if schemas.is_empty() {
         history.notices.push(format!("`{topic}` has no schema yet"));
     }

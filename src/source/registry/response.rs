@@ -13,10 +13,10 @@ use super::json::{RawObject, parse_json, schema_bytes};
 use crate::avro::{AvroDocument, AvroFile};
 use crate::model::Version;
 use crate::pulsar::{SchemaType, StoredSchema};
+use crate::wording;
 
 /// The member of a registry response that contains all versions.
 pub const ALL_VERSIONS: &str = "getSchemaResponses";
-use crate::wording;
 
 /// How many versions one response may contain.
 const MAX_VERSIONS: usize = 100_000;

@@ -1,7 +1,7 @@
 //! What a check or an audit needs from its inputs. That decides how much of them is read, and what
 //! counts as one schema.
 
-use crate::model::Strategy;
+use crate::model::{Rule, Strategy};
 
 /// The part of a question that loading depends on.
 #[derive(Clone, Copy)]
@@ -14,7 +14,12 @@ pub struct Demand<'a> {
     pub strategy: Option<Strategy>,
     /// What a union of named types in an `.avsc` file means.
     pub unions: UnionFiles,
+    /// Finds the rules that decisions name. Only the caller knows all of them.
+    pub find_rule: RuleLookup,
 }
+
+/// Returns the rule with an id, or a message that says that there is none.
+pub type RuleLookup = fn(&str) -> Result<&'static Rule, String>;
 
 /// What a check compares. That decides which files have to be read.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,10 +31,9 @@ pub enum Extent {
 }
 
 /// What an `.avsc` file means if it is a union of named types, and the user has not named it.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UnionFiles {
     /// It only lists some types, as for a code generator.
-    #[default]
     AreLists,
     /// It is a schema, as it is for a registry.
     AreSchemas,

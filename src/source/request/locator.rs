@@ -1,4 +1,5 @@
-//! The names of what registries store: Pulsar's topics, and the subjects of registries with Confluent's interface.
+//! The names of what registries store: Pulsar's topics, and the subjects of registries with
+//! Confluent's interface.
 
 use std::fmt;
 use std::str::FromStr;
@@ -14,8 +15,8 @@ pub enum Locator {
     Subject(String),
 }
 
-/// A topic in Pulsar. It is parsed from `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`, and a partition stands for
-/// its topic.
+/// A topic in Pulsar. It is parsed from `orders`, `shop/prod/orders` or
+/// `persistent://shop/prod/orders`, and a partition stands for its topic.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Topic {
     pub(crate) tenant: String,
@@ -39,10 +40,10 @@ impl Locator {
     }
 
     pub(crate) fn subject(name: &str) -> Result<Self, String> {
-        let error = || "expected the name of a subject".to_owned();
-        is_name(name)
-            .then(|| Self::Subject(name.to_owned()))
-            .ok_or_else(error)
+        if !is_name(name) {
+            return Err("expected the name of a subject".to_owned());
+        }
+        Ok(Self::Subject(name.to_owned()))
     }
 }
 
@@ -59,30 +60,36 @@ impl FromStr for Topic {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
-        let is_short = !text.contains('/');
-        let parts = path
-            .split('/')
-            .collect_array()
-            .or(is_short.then_some(["public", "default", text]));
-        let [tenant, namespace, name] = parts.unwrap_or_default();
-        let partitioned = name
-            .rsplit_once("-partition-")
-            .filter(|(_, index)| index.parse::<u32>().is_ok());
-        let parts = [
-            tenant,
-            namespace,
-            partitioned.map_or(name, |(topic, _)| topic),
-        ];
-        if !parts.into_iter().all(is_name) || !["persistent", "non-persistent"].contains(&domain) {
+        let is_persistent = match domain {
+            "persistent" => true,
+            "non-persistent" => false,
+            _ => return Err(EXPECTED.into()),
+        };
+
+        let (tenant, namespace, name) = match path.split('/').collect_tuple() {
+            Some(parts) => parts,
+            None if !text.contains('/') => ("public", "default", text),
+            None => return Err(EXPECTED.into()),
+        };
+        let name = without_partition(name);
+        if !is_name(tenant) || !is_name(namespace) || !is_name(name) {
             return Err(EXPECTED.into());
         }
-        let [tenant, namespace, name] = parts.map(str::to_owned);
+
         Ok(Self {
-            tenant,
-            namespace,
-            name,
-            is_persistent: domain == "persistent",
+            tenant: tenant.to_owned(),
+            namespace: namespace.to_owned(),
+            name: name.to_owned(),
+            is_persistent,
         })
+    }
+}
+
+/// Turns `orders-partition-12` into `orders`.
+fn without_partition(name: &str) -> &str {
+    match name.rsplit_once("-partition-") {
+        Some((topic, index)) if index.parse::<u32>().is_ok() => topic,
+        _ => name,
     }
 }
 
@@ -129,7 +136,7 @@ mod tests {
             assert_eq!(
                 text.parse::<Topic>()
                     .ok()
-                    .map(|it| it.to_string())
+                    .map(|topic| topic.to_string())
                     .as_deref(),
                 expected,
                 "{text}"

@@ -8,7 +8,7 @@ mod inputs;
 mod demand;
 
 pub use argument::{GitPath, Revision, Source};
-pub use demand::{Demand, Extent, UnionFiles};
+pub use demand::{Demand, Extent, RuleLookup, UnionFiles};
 pub use input_type::InputType;
 pub use inputs::Inputs;
 pub use locator::{Locator, Topic, is_name};

@@ -9,7 +9,8 @@ use crate::model::Result;
 
 pub type Cache<K, V> = RefCell<HashMap<K, V>>;
 
-/// The value for a key. `make` runs if there is none yet, and may use the cache itself. Errors are not remembered.
+/// The value for a key. `make` runs if there is none yet, and may use the cache itself. Errors are
+/// not remembered.
 pub fn cached<K, V: Clone>(
     cache: &Cache<K::Owned, V>,
     key: &K,

@@ -1,5 +1,5 @@
-//! Reads files, directories and standard input. Never reads more than the size limit, and never mistakes a path that cannot be
-//! read for one that does not exist.
+//! Reads files, directories and standard input. Never reads more than the size limit, and never
+//! mistakes a path that cannot be read for one that does not exist.
 
 use std::fs::{self, FileType};
 use std::io::{self, Read};
@@ -7,65 +7,78 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::max_size::MaxSize;
+use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// Reads a regular file, or a pipe that the shell opened, as in `<(git show main:order.proto)`. Other pipes, devices and
-/// directories are refused without opening them, because reading them could block.
+/// Reads a regular file, or a pipe that the shell opened, as in `<(git show main:order.proto)`.
+/// Other pipes, devices and directories are refused without opening them, because reading them
+/// could block.
 pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
     let metadata = fs::metadata(path).map_err(|why| failure(&why, path))?;
     let origin = Origin::from(path);
-    let is_from_shell = matches!(
-        path.parent().and_then(Path::to_str),
-        Some("/dev/fd" | "/proc/self/fd")
-    );
-    if !metadata.is_file() && !is_from_shell {
-        return Err(InputError::new(
-            ErrorKind::Unreadable,
-            &origin,
-            "is not a regular file",
-        ));
+    if !metadata.is_file() && !is_from_shell(path) {
+        let message = "is not a regular file";
+        return Err(InputError::new(ErrorKind::Unreadable, &origin, message));
     }
     max_size.check(metadata.len(), &origin)?;
+
     // Allocates exactly the size of the file, because many texts stay in memory.
     let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
-    let read = fs::File::open(path)
-        .and_then(|file| file.take(max_size.bytes() + 1).read_to_end(&mut bytes));
-    max_size.check(read.map_err(|why| failure(&why, path))? as u64, &origin)?;
+    let file = fs::File::open(path).map_err(|why| failure(&why, path))?;
+    file.take(max_size.bytes() + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|why| failure(&why, path))?;
+
+    // A pipe has no size, and a file may have grown.
+    max_size.check(bytes.len() as u64, &origin)?;
     Ok(bytes)
+}
+
+fn is_from_shell(path: &Path) -> bool {
+    let directory = path.parent().and_then(Path::to_str);
+    matches!(directory, Some("/dev/fd" | "/proc/self/fd"))
 }
 
 /// Reads standard input. Fails the second time.
 pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     static IS_READ: AtomicBool = AtomicBool::new(false);
-    let error = |kind, message: &str| Err(InputError::new(kind, &Origin::Stdin, message));
+
+    let origin = &Origin::Stdin;
     if IS_READ.swap(true, Ordering::Relaxed) {
-        return error(ErrorKind::Usage, "`-` can be used for one input only");
+        let message = "`-` can be used for one input only";
+        return Err(InputError::new(ErrorKind::Usage, origin, message));
     }
+
     let mut bytes = Vec::new();
-    match io::stdin()
-        .take(max_size.bytes() + 1)
-        .read_to_end(&mut bytes)
-    {
-        Err(why) => error(ErrorKind::Unreadable, &format!("cannot be read: {why}")),
-        Ok(size) if size as u64 > max_size.bytes() => Err(max_size.exceeded(&Origin::Stdin)),
-        Ok(_) if bytes.trim_ascii().is_empty() => {
-            error(ErrorKind::InvalidInput, "standard input is empty")
-        }
-        Ok(_) => Ok(bytes),
+    let mut stdin = io::stdin().take(max_size.bytes() + 1);
+    if let Err(why) = stdin.read_to_end(&mut bytes) {
+        let message = format!("cannot be read: {why}");
+        return Err(InputError::new(ErrorKind::Unreadable, origin, message));
     }
+
+    max_size.check(bytes.len() as u64, origin)?;
+    if bytes.trim_ascii().is_empty() {
+        let message = "standard input is empty";
+        return Err(InputError::new(ErrorKind::InvalidInput, origin, message));
+    }
+    Ok(bytes)
 }
 
-/// The paths in a directory, and whether each leads to a directory.
-pub fn list(directory: &Path) -> Result<Vec<(PathBuf, bool)>> {
+/// Returns what a directory contains, in no useful order.
+pub fn list(directory: &Path) -> Result<Vec<Child>> {
     let failed = |why| failure(&why, directory);
-    let mut paths = Vec::new();
+
+    let mut children = Vec::new();
     for entry in fs::read_dir(directory).map_err(failed)? {
         let entry = entry.map_err(failed)?;
-        let (file_type, path) = (entry.file_type().map_err(failed)?, entry.path());
-        let is_dir = file_type.is_dir() || file_type.is_symlink() && is_dir(&path)?;
-        paths.push((path, is_dir));
+        let file_type = entry.file_type().map_err(failed)?;
+
+        let path = entry.path();
+        let name = Child::name_of(&path);
+        let is_dir = file_type.is_dir() || (file_type.is_symlink() && is_dir(&path)?);
+        children.push(Child { name, path, is_dir });
     }
-    Ok(paths)
+    Ok(children)
 }
 
 pub fn exists(path: &Path) -> Result<bool> {

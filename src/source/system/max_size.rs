@@ -64,20 +64,34 @@ impl FromStr for MaxSize {
 
     /// Reads a number of bytes, which may have the suffix `K`, `M` or `G` in either case.
     fn from_str(text: &str) -> Result<Self, String> {
-        let suffix = text.chars().last().map(|last| last.to_ascii_uppercase());
-        let unit = UNITS.iter().find(|(known, _)| suffix == Some(*known));
-        let (digits, unit) = unit.map_or((text, 1), |(_, unit)| (&text[..text.len() - 1], *unit));
-        let number = digits
-            .parse::<u64>()
-            .ok()
-            .filter(|_| digits.bytes().all(|byte| byte.is_ascii_digit()));
-        let size = number.map(|number| Self(number.saturating_mul(unit)));
-        let size = size.filter(|size| size.0 > 0 && *size <= Self::LARGEST);
-        size.ok_or(format!(
-            "expected a number of bytes from 1 to {}, such as 65536 or 64K",
-            Self::LARGEST
-        ))
+        let expected = || {
+            let largest = Self::LARGEST;
+            format!("expected a number of bytes from 1 to {largest}, such as 65536 or 64K")
+        };
+
+        let (digits, unit) = split_unit(text);
+        // `parse` would also take a sign.
+        if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+            return Err(expected());
+        }
+        let number: u64 = digits.parse().map_err(|_| expected())?;
+
+        let size = Self(number.saturating_mul(unit));
+        if size.0 == 0 || size > Self::LARGEST {
+            return Err(expected());
+        }
+        Ok(size)
     }
+}
+
+/// Splits `64K` into `64` and the number of bytes that its suffix stands for.
+fn split_unit(text: &str) -> (&str, u64) {
+    for (suffix, unit) in UNITS {
+        if let Some(digits) = text.strip_suffix([suffix, suffix.to_ascii_lowercase()]) {
+            return (digits, unit);
+        }
+    }
+    (text, 1)
 }
 
 #[cfg(test)]

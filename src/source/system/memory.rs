@@ -8,6 +8,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::max_size::MaxSize;
+use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// Some files in memory, by their paths. A directory exists if a file is in it. Cheap to clone.
@@ -28,15 +29,16 @@ impl MemoryFiles {
         self.below(path).next().is_some()
     }
 
-    /// Returns the paths in a directory, and whether each is a directory itself.
-    pub(crate) fn list(&self, directory: &Path) -> Vec<(PathBuf, bool)> {
+    /// Returns what a directory contains.
+    pub(crate) fn list(&self, directory: &Path) -> Vec<Child> {
         let names = self.below(directory).filter_map(|path| path.iter().next());
 
         let mut children = Vec::new();
         for name in names.dedup() {
-            let child = directory.join(name);
-            let is_dir = self.is_dir(&child);
-            children.push((child, is_dir));
+            let path = directory.join(name);
+            let name = Child::name_of(&path);
+            let is_dir = self.is_dir(&path);
+            children.push(Child { name, path, is_dir });
         }
         children
     }

@@ -17,6 +17,7 @@ pub use environment::Environment;
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{
-    RepoPaths, absolute_path, is_avro, is_avro_idl, is_in_git_directory, is_proto, is_schema,
-    path_below, path_from_directory, relative_to, relative_to_here, repository_top, with_slashes,
+    Child, MAX_LINKS, RepoPaths, absolute_path, is_avro, is_avro_idl, is_in_git_directory,
+    is_proto, is_schema, path_below, path_from_directory, relative_to, relative_to_here,
+    repository_top, with_slashes,
 };

@@ -6,6 +6,27 @@ use std::path::{Component, Path, PathBuf};
 use super::environment::Environment;
 use crate::model::Origin;
 
+/// The maximum number of symbolic links in a path, as on Linux.
+pub const MAX_LINKS: usize = 40;
+
+/// A file or directory in a listing.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Child {
+    /// Differs from the end of `path` if that is not UTF-8.
+    pub name: String,
+    pub path: PathBuf,
+    /// Whether it is a directory, or a link to one.
+    pub is_dir: bool,
+}
+
+impl Child {
+    /// Returns the [`Self::name`] for a path.
+    pub fn name_of(path: &Path) -> String {
+        let name = path.file_name().unwrap_or_default();
+        name.to_string_lossy().into_owned()
+    }
+}
+
 /// The top of the repository or submodule that contains a directory on disk.
 pub fn repository_top(directory: &Path) -> Option<PathBuf> {
     let directory = absolute_path(directory)?;
@@ -20,7 +41,8 @@ pub fn repository_top(directory: &Path) -> Option<PathBuf> {
 pub struct RepoPaths {
     /// `None` outside of a repository.
     pub top: Option<PathBuf>,
-    /// In CI, the address under which the code host shows the files of the commit. It ends with `/`.
+    /// In CI, the address under which the code host shows the files of the commit. It ends with
+    /// `/`.
     pub address: Option<String>,
 }
 
@@ -34,8 +56,8 @@ impl RepoPaths {
         }
     }
 
-    /// Returns the path from the top of the repository, with `/` as the separator. A path outside of
-    /// the repository stays the same. `None` for standard input.
+    /// Returns the path from the top of the repository, with `/` as the separator. A path outside
+    /// of the repository stays the same. `None` for standard input.
     pub fn path(&self, origin: &Origin) -> Option<String> {
         if origin.is_in_git() {
             return Some(origin.path().to_owned());

@@ -11,11 +11,8 @@ use super::git::Repositories;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::request::InputType;
 use crate::source::system::{
-    Environment, disk, is_in_git_directory, is_schema, relative_to_here, repository_top,
+    Environment, MAX_LINKS, disk, is_in_git_directory, is_schema, relative_to_here, repository_top,
 };
-
-/// The maximum number of symbolic links in a path, as on Linux.
-const MAX_LINKS: usize = 40;
 
 /// Fails if a path on disk passes a link that git tracks, and that leads out of its repository or
 /// into `.git`. The path does not have to exist.

@@ -37,8 +37,8 @@ pub struct IndexedFile<'i> {
     pub path: &'i str,
 }
 
-/// For each directory, the indices of the two best files in it and below it. The second one is for a
-/// file that imports its own name.
+/// For each directory, the indices of the two best files in it and below it. The second one is for
+/// a file that imports its own name.
 type NearestFiles = HashMap<String, Vec<usize>>;
 
 impl FileIndex {

@@ -7,7 +7,7 @@ use super::confinement;
 use super::git::{Repositories, Snapshot, SnapshotId};
 use crate::model::{Origin, Result};
 use crate::source::request::InputType;
-use crate::source::system::{MaxSize, MemoryFiles, disk};
+use crate::source::system::{Child, MaxSize, MemoryFiles, disk};
 
 /// Where files are read from.
 #[derive(Clone, Debug)]
@@ -28,13 +28,11 @@ pub enum FileTreeId {
     Git(SnapshotId),
 }
 
-/// A file or directory in a listing.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Child {
-    /// Differs from the end of `path` if that is not UTF-8.
-    pub name: String,
+/// A file or directory, and the tree that has it.
+#[derive(Clone, Debug)]
+pub struct TreePath {
+    pub tree: FileTree,
     pub path: PathBuf,
-    pub is_dir: bool,
 }
 
 impl FileTree {
@@ -96,18 +94,11 @@ impl FileTree {
 
     /// Returns what a directory contains, sorted by name.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
-        let paths = match self {
+        let mut children = match self {
             Self::Disk => disk::list(directory)?,
             Self::Memory(files) => files.list(directory),
             Self::Git(snapshot) => snapshot.list(directory)?,
         };
-
-        let mut children = Vec::with_capacity(paths.len());
-        for (path, is_dir) in paths {
-            let name = path.file_name().unwrap_or_default();
-            let name = name.to_string_lossy().into_owned();
-            children.push(Child { name, path, is_dir });
-        }
         children.sort_unstable();
         Ok(children)
     }

@@ -9,9 +9,9 @@ mod git;
 mod confinement;
 mod file_tree;
 
-pub use confinement::{conceal, refuse_escaping_links, refuse_links_to_secrets};
+pub use confinement::{conceal, refuse_escaping_links};
 pub use file_index::{FileIndex, directories};
-pub use file_tree::{Child, FileTree, FileTreeId};
+pub use file_tree::{FileTree, FileTreeId, TreePath};
 pub use git::{
     BranchTip, ChangedFile, ChangedPath, CheckedRevision, ComparisonBase, LocatedPath,
     LoggedCommit, OtherBranches, Repositories, Repository, Snapshot, SnapshotId, TrackedPath,

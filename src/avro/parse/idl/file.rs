@@ -49,8 +49,9 @@ pub(in crate::avro::parse) fn parse(bytes: &[u8], start: usize) -> Result<Writte
     }
 }
 
-/// Turns bytes into a text with the same offsets. Avro's compiler does not mind a comment in another
-/// encoding, so each byte that is not UTF-8 becomes a character that is only allowed where any is.
+/// Turns bytes into a text with the same offsets. Avro's compiler does not mind a comment in
+/// another encoding, so each byte that is not UTF-8 becomes a character that is only allowed where
+/// any is.
 fn decode(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {
@@ -189,10 +190,8 @@ fn named_type(
 fn add_symbols(tokens: &mut IdlTokens<'_>, object: &mut IdlObject) -> Result<(), ParseError> {
     let offset = tokens.next.offset;
     tokens.expect("{")?;
-    object.set(
-        "symbols",
-        JsonNode::array(offset, tokens.list("}", symbol)?),
-    );
+    let symbols = tokens.list("}", symbol)?;
+    object.set("symbols", JsonNode::array(offset, symbols));
 
     if tokens.accept("=")? {
         object.set("default", tokens.take_name()?.into());

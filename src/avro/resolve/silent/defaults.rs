@@ -2,10 +2,9 @@
 //! cannot. A reader needs the default of a field exactly if the writer lacks that field.
 
 use super::{PRESENT, name_or_empty};
-use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::resolve::resolution::{RecordPairId, Resolution};
-use crate::avro::schema::{AvroField, AvroType};
+use crate::avro::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns a problem for each field that only the reader's record has in one of the `pairs`, and

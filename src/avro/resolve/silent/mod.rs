@@ -46,21 +46,17 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
     let leaf_types = leaves.iter().map(|leaf| resolution.schemas.types(leaf.ids));
 
     // The entry for the top level stands for the schemas as a whole, not for two records.
+    let reached = resolution.reached.iter().copied();
+    let records = reached.filter(|&pair| pair != TOP_LEVEL);
     let confused = unions::confused_pairs(resolution);
-    let records = resolution
-        .reached
-        .iter()
-        .copied()
-        .filter(|&pair| pair != TOP_LEVEL);
-    let unconfused = records.clone().filter(|pair| !confused.contains(pair));
 
     let mut found = SilentProblems::default();
     found.add(symbols::unknown_symbols(leaf_types.clone(), direction));
-    found.add(
-        leaves
-            .iter()
-            .filter_map(|leaf| values::changed_value(leaf, resolution, direction)),
-    );
+
+    let changed_values = leaves
+        .iter()
+        .filter_map(|leaf| values::changed_value(leaf, resolution, direction));
+    found.add(changed_values);
 
     // An old reader that replaces a new symbol by its enum's default works as intended. That is
     // only a problem if a new reader does it to a symbol that was removed.
@@ -68,17 +64,17 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
         found.add(symbols::replaced_symbols(leaf_types, direction));
     }
 
-    found.add(names::other_records(
-        records, &confused, resolution, direction,
-    ));
-    found.add(
-        leaves
-            .iter()
-            .filter_map(|leaf| names::renamed_type(leaf.ids, resolution, direction)),
-    );
-    found.add(defaults::unusable_defaults(
-        unconfused, resolution, direction,
-    ));
+    let other_records = names::other_records(records.clone(), &confused, resolution, direction);
+    found.add(other_records);
+
+    let renamed_types = leaves
+        .iter()
+        .filter_map(|leaf| names::renamed_type(leaf.ids, resolution, direction));
+    found.add(renamed_types);
+
+    let unconfused = records.filter(|pair| !confused.contains(pair));
+    let unusable_defaults = defaults::unusable_defaults(unconfused, resolution, direction);
+    found.add(unusable_defaults);
     found
 }
 

@@ -79,9 +79,8 @@ pub(super) fn renamed_type(
 
     let element = values.in_new_version(direction).to_owned();
     let change = Change::new(property, values.versions(direction));
-    let mut problem = Problem::new(kind, element, change, type_offsets(types), direction);
-    problem
-        .causes
-        .extend(ChangeKey::names_of(ids.in_new_version(direction)));
-    Some(problem)
+    Some(Problem {
+        causes: ChangeKey::names_of(ids.in_new_version(direction)).into(),
+        ..Problem::new(kind, element, change, type_offsets(types), direction)
+    })
 }

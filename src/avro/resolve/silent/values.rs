@@ -17,50 +17,44 @@ pub(super) fn changed_value(
     direction: Direction,
 ) -> Option<Problem> {
     let types = resolution.schemas.types(leaf.ids);
-    let meanings = types.map(value_meaning);
-
-    let (kind, change) = if let Some(writer) = &meanings.writer
-        && let Some(reader) = &meanings.reader
-        && writer.unit != reader.unit
-    {
-        let descriptions = WriterReader {
-            writer: writer.description.as_str(),
-            reader: reader.description.as_str(),
-        };
-        let property = Property::option("logicalType");
-        (
-            ProblemKind::Scale,
-            Change::new(property, descriptions.versions(direction)),
-        )
+    let (kind, change) = if let Some(change) = changed_unit(types, direction) {
+        (ProblemKind::Scale, change)
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
         let keywords = types.map(|avro_type| avro_type.kind.keyword());
-        (
-            ProblemKind::Inexact,
-            Change::new(Property::Type, keywords.versions(direction)),
-        )
+        let change = Change::new(Property::Type, keywords.versions(direction));
+        (ProblemKind::Inexact, change)
     } else {
         return None;
     };
-
-    let element = element_name(leaf, resolution, direction);
-    let offsets = offsets(leaf, resolution);
-    let mut problem = Problem::new(kind, element, change, offsets, direction);
 
     let declaration = match types.in_new_version(direction).name {
         Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
         None => resolution.new_declaration(leaf.site, direction)?,
     };
-    problem
-        .causes
-        .push(ChangeKey::new(declaration, Property::Type));
+    let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
     if kind == ProblemKind::Scale {
         for key in ["logicalType", "precision", "scale"] {
-            problem
-                .causes
-                .push(ChangeKey::new(declaration, Property::option(key)));
+            causes.push(ChangeKey::new(declaration, Property::option(key)));
         }
     }
-    Some(problem)
+
+    let element = element_name(leaf, resolution, direction);
+    let offsets = offsets(leaf, resolution);
+    Some(Problem {
+        causes,
+        ..Problem::new(kind, element, change, offsets, direction)
+    })
+}
+
+/// Returns the change between two types whose scale or unit differs.
+fn changed_unit(types: WriterReader<&AvroType>, direction: Direction) -> Option<Change> {
+    let meanings = types.map(value_meaning).both()?;
+    if meanings.writer.unit == meanings.reader.unit {
+        return None;
+    }
+    let descriptions = meanings.map(|meaning| meaning.description);
+    let property = Property::option("logicalType");
+    Some(Change::new(property, descriptions.versions(direction)))
 }
 
 /// Returns the byte offsets of a pair of types. A primitive that is only written as a word has no

@@ -13,7 +13,6 @@ mod reach;
 use std::path::PathBuf;
 
 use survey::{Age, Survey};
-use trees::TreeDirectory;
 
 use crate::model::{OldNew, Result, Unseen, UnseenPart};
 use crate::protobuf::{Exclusions, FileSelection};
@@ -64,8 +63,9 @@ fn try_to_choose(
     let mut unseen = None;
     let mut needs_unscanned = false;
     if has_changes && unscanned_count > 0 {
-        if let Some(repository) = directories.old.repository() {
-            unseen = repository.unseen_if_partial(UnseenPart::Files(unscanned_count))?;
+        if let Some(snapshot) = directories.old.tree.snapshot() {
+            let what = UnseenPart::Files(unscanned_count);
+            unseen = snapshot.repository.unseen_if_partial(what)?;
         }
         needs_unscanned = unseen.is_none();
     }
@@ -76,7 +76,7 @@ fn try_to_choose(
     }
 
     let exclusions = Exclusions(&context.inputs.exclude);
-    let OldNew { old, new } = directories.map(|TreeDirectory { path, .. }| path);
+    let OldNew { old, new } = directories.map(|directory| directory.path);
     let chosen = OldNew {
         old: chosen_files(Age::Old, old, &survey, &is_chosen, exclusions),
         new: chosen_files(Age::New, new, &survey, &is_chosen, exclusions),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::trees::{GitChanges, TreeDirectory};
+use super::trees::GitChanges;
 use crate::model::{OldNew, Origin, Result};
 use crate::parallel;
 use crate::protobuf::link::import_root;
@@ -17,6 +17,7 @@ use crate::protobuf::{Exclusions, SourceText};
 use crate::source::imports::{ImportResolver, LoadContext, NamedFile, TreePlace};
 use crate::source::read::directory;
 use crate::source::system::{MaxSize, is_proto};
+use crate::source::tree::TreePath;
 
 /// How many files are scanned before their imports are resolved, and their texts are dropped.
 const BATCH_SIZE: usize = 512;
@@ -75,15 +76,16 @@ impl SurveyedFile {
 }
 
 impl Survey {
-    /// Scans two directories. Returns `None` if one of them has no sources, or a submodule has changed.
+    /// Scans two directories. Returns `None` if one of them has no sources, or a submodule has
+    /// changed.
     ///
     /// Fails if the files cannot be listed, or are larger than the limit for one input.
     pub(super) fn new(
         context: &LoadContext<'_>,
-        directories: &OldNew<TreeDirectory>,
+        directories: &OldNew<TreePath>,
     ) -> Result<Option<Self>> {
         let resolver =
-            |TreeDirectory { tree, path }: &TreeDirectory| ImportResolver::new(context, tree, path);
+            |TreePath { tree, path }: &TreePath| ImportResolver::new(context, tree, path);
         let mut surveyor = Surveyor {
             resolvers: OldNew {
                 old: resolver(&directories.old)?,
@@ -122,8 +124,8 @@ struct Surveyor<'a> {
 impl Surveyor<'_> {
     /// Adds the sources of both directories, and pairs them by their names. Returns whether both
     /// have some.
-    fn add_own_files(&mut self, directories: &OldNew<TreeDirectory>) -> Result<bool> {
-        let list = |resolver: &ImportResolver<'_>, directory: &TreeDirectory| -> Result<_> {
+    fn add_own_files(&mut self, directories: &OldNew<TreePath>) -> Result<bool> {
+        let list = |resolver: &ImportResolver<'_>, directory: &TreePath| -> Result<_> {
             let files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
             resolver.prepare_to_read(&files)?;
             Ok(files)
@@ -170,8 +172,8 @@ impl Surveyor<'_> {
         index
     }
 
-    /// Scans all files, and those that they import. `origin` is what an error about their total size
-    /// names.
+    /// Scans all files, and those that they import. `origin` is what an error about their total
+    /// size names.
     fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
         let mut scans: Vec<FileScan> = Vec::new();
         let mut batch = 0..0;

@@ -1,6 +1,5 @@
 //! Finds the two directories of a check, if each of its sides is one.
 
-use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use foldhash::HashSet;
@@ -9,30 +8,7 @@ use crate::model::{OldNew, Result};
 use crate::source::imports::LoadContext;
 use crate::source::read::{directory, proposed};
 use crate::source::request::Source;
-use crate::source::tree::{ChangedPath, FileTree, Repository, TrackedPath};
-
-/// A directory in any tree.
-pub(super) struct TreeDirectory {
-    pub(super) tree: FileTree,
-    pub(super) path: PathBuf,
-}
-
-impl TreeDirectory {
-    /// Returns `None` if there is no directory at the path.
-    fn new(tree: FileTree, path: &Path) -> Result<Option<Self>> {
-        tree.refuse_escaping_links(path)?;
-        if !tree.is_dir(path)? {
-            return Ok(None);
-        }
-        let path = path.to_owned();
-        Ok(Some(Self { tree, path }))
-    }
-
-    /// Returns the repository of its commit or index, if it is in git.
-    pub(super) fn repository(&self) -> Option<&Rc<Repository>> {
-        Some(&self.tree.snapshot()?.repository)
-    }
-}
+use crate::source::tree::{ChangedPath, FileTree, TrackedPath, TreePath};
 
 /// Returns the directories of both versions, or `None` if one is anything else, such as a file or a
 /// list of versions.
@@ -40,7 +16,7 @@ pub(super) fn find(
     context: &LoadContext<'_>,
     proposed: &Source,
     existing: &Source,
-) -> Result<Option<OldNew<TreeDirectory>>> {
+) -> Result<Option<OldNew<TreePath>>> {
     let Some(new) = proposed_directory(context, proposed)? else {
         return Ok(None);
     };
@@ -58,9 +34,9 @@ pub(super) fn find(
     Ok(Some(OldNew { old, new }))
 }
 
-fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeDirectory>> {
+fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreePath>> {
     match proposed::locate(context, source)? {
-        Some((tree, path)) => TreeDirectory::new(tree, &path),
+        Some(place) => if_directory(place),
         None => Ok(None),
     }
 }
@@ -69,7 +45,7 @@ fn existing_directory(
     context: &LoadContext<'_>,
     proposed: &Source,
     source: &Source,
-) -> Result<Option<TreeDirectory>> {
+) -> Result<Option<TreePath>> {
     let Source::Git { revision, path, .. } = source else {
         return proposed_directory(context, source);
     };
@@ -88,11 +64,21 @@ fn existing_directory(
     }
 
     // Without a path of its own, a revision follows the proposed directory to where it was.
-    let old_paths = match path {
-        Some(_) => vec![tracked.path],
-        None => tracked.old_paths(&snapshots)?,
+    let path = match path {
+        Some(_) => tracked.path,
+        None => tracked.old_paths(&snapshots)?.remove(0),
     };
-    TreeDirectory::new(FileTree::Git(snapshot.clone()), &old_paths[0])
+    let tree = FileTree::Git(snapshot.clone());
+    if_directory(TreePath { tree, path })
+}
+
+/// Returns a place unless it has no directory.
+fn if_directory(place: TreePath) -> Result<Option<TreePath>> {
+    place.tree.refuse_escaping_links(&place.path)?;
+    if !place.tree.is_dir(&place.path)? {
+        return Ok(None);
+    }
+    Ok(Some(place))
 }
 
 /// What git knows about the differences between two directories.
@@ -106,10 +92,7 @@ pub(super) enum GitChanges {
 }
 
 impl GitChanges {
-    pub(super) fn new(
-        context: &LoadContext<'_>,
-        directories: &OldNew<TreeDirectory>,
-    ) -> Result<Self> {
+    pub(super) fn new(context: &LoadContext<'_>, directories: &OldNew<TreePath>) -> Result<Self> {
         let OldNew { old, new } = directories;
         let Some(old) = old.tree.snapshot() else {
             return Ok(Self::Unknown);

@@ -25,7 +25,7 @@ pub fn pairs<'a>(versions: OldNew<&'a AvroContents>, inputs: &Inputs) -> Vec<Col
 
     let mut pairs = pair_by(&mut left, |file| Some(file.path));
     pairs.extend(pair_by(&mut left, |file| {
-        file.outline.header.as_ref()?.protocol.as_deref()
+        Some(&file.outline.protocol()?.name)
     }));
     pairs.extend(left.old.into_iter().map(OldNew::only_old));
     pairs.extend(left.new.into_iter().map(OldNew::only_new));

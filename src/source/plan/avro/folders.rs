@@ -3,40 +3,11 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
-use std::path::Path;
 
 use foldhash::HashMap;
 
 use super::units::AvroUnit;
-
-/// The folders around a file, of which some may be only a version, such as `v7` or `7/1`.
-#[derive(Default)]
-pub struct VersionFolder<'a> {
-    /// The names of the folders that are no version.
-    layout: Vec<&'a OsStr>,
-    /// The numbers in the others, the most significant one first.
-    pub numbers: Vec<u64>,
-}
-
-impl<'a> VersionFolder<'a> {
-    /// Takes the path of a file apart.
-    pub fn around(file: &'a Path) -> Self {
-        let mut folder = Self::default();
-        for name in file.parent().into_iter().flatten() {
-            match name.to_str().and_then(version_numbers) {
-                Some(numbers) => folder.numbers.extend(numbers),
-                None => folder.layout.push(name),
-            }
-        }
-        folder
-    }
-}
-
-fn version_numbers(name: &str) -> Option<Vec<u64>> {
-    let digits = name.strip_prefix(['v', 'V']).unwrap_or(name);
-    let parts = digits.split(['-', '_', '.', 'T']);
-    parts.map(|part| part.parse().ok()).collect()
-}
+use super::version_folder::VersionFolder;
 
 /// What the types in two version folders must have in common.
 #[derive(Clone, Copy, PartialEq, Eq)]

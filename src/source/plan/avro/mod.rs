@@ -5,16 +5,18 @@
 //! the help of `folders`, and `changes` tells which of them changed. `collections` pairs IDL files
 //! and protocols, for what they have besides types.
 
+mod version_folder;
 mod units;
 mod folders;
 mod pairing;
 mod changes;
 mod collections;
 
+use foldhash::{HashMap, HashSet};
+
 use changes::AvroChanges;
 pub use collections::{CollectionPair, pairs as pair_collections};
 use folders::{FolderLikeness, FolderVersions};
-use foldhash::{HashMap, HashSet};
 pub use pairing::AvroChain;
 pub use units::{
     AvroContents, AvroDefinition, AvroScope, AvroUnit, PairedFile, list as list_units,

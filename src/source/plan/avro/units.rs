@@ -6,7 +6,7 @@ use std::rc::Rc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::folders::VersionFolder;
+use super::version_folder::VersionFolder;
 use crate::avro::{AvroOutline, AvroShape};
 use crate::source::imports::AvroIndex;
 use crate::source::request::{Inputs, UnionFiles};
@@ -241,10 +241,8 @@ fn whole_paths<'a>(
         }
         if file.outline.has_schema_statement() {
             let types = &file.outline.whole.uses;
-            if stated_types
-                .insert(file.path, types)
-                .is_some_and(|before| before != types)
-            {
+            let before = stated_types.insert(file.path, types);
+            if before.is_some_and(|before| before != types) {
                 whole.insert(file.path);
             }
         }

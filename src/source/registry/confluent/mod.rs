@@ -14,12 +14,11 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use self::question::NoVerdict;
-use super::history;
-use super::history::BuiltInFile;
+use super::history::{self, BuiltInFile};
 use super::response::{Reference, Response, parse_confluent_text};
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
 use crate::protobuf::rules::not_compared;
-use crate::source::history::{History, Input};
+use crate::source::history::{History, Input, ProposedSchema};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::{ImportResolver, LoadContext};
 use crate::source::request::is_name;
@@ -101,7 +100,7 @@ impl ConfluentSubject<'_> {
     pub(super) fn fetch_history(
         &self,
         chosen_strategy: Option<Strategy>,
-        proposed: Option<&Input>,
+        proposed: Option<ProposedSchema<'_>>,
     ) -> Result<History> {
         let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
 
@@ -123,17 +122,18 @@ impl ConfluentSubject<'_> {
         };
 
         let fetched = self.fetch_with_references(self.name, &numbers)?;
-        let versions = select_versions(&fetched.responses, self.name, &numbers);
-        let mut history = self.read_versions(&versions, &fetched.responses, proposed)?;
+        let versions = responses_with_numbers(&fetched.responses, self.name, &numbers);
+        let input = proposed.map(|proposed| proposed.input);
+        let mut history = self.read_versions(&versions, &fetched.responses, input)?;
         history.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
             // Schemas in other languages are left out, so the history may well be empty.
-            history.may_be_first = true;
+            history.may_lack_existing = true;
             history.changes.extend(fetched.unsupported);
         }
 
         if let Some(proposed) = proposed
-            && let proposed = &proposed.with_avro_root_like(history.versions.last())
+            && let proposed = &proposed.to_register(history.versions.last())
             && proposed.content.is_ok()
             && let Some(latest) = versions.last()
         {
@@ -198,8 +198,9 @@ impl ConfluentSubject<'_> {
         Ok(of_registry.compatibility_level.unwrap_or_default())
     }
 
-    /// Fetches the versions of a subject with these numbers, and then all that they reference, directly or
-    /// indirectly. Each is fetched once, so cycles end. References that do not exist are left out.
+    /// Fetches the versions of a subject with these numbers, and then all that they reference,
+    /// directly or indirectly. Each is fetched once, so cycles end. References that do not exist
+    /// are left out.
     ///
     /// Fails if the schemas are too many, or too large together.
     fn fetch_with_references(
@@ -325,7 +326,7 @@ pub(super) fn matching_subjects(
 
 /// Returns the responses that belong to a subject and have one of the `numbers`. This leaves out
 /// the responses that were only fetched as references.
-fn select_versions<'r>(
+fn responses_with_numbers<'r>(
     responses: &'r [Response],
     subject: &str,
     numbers: &BTreeSet<u64>,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::super::response::{Reference, Response};
-use super::{ConfluentSubject, inherit_context, is_built_in, select_versions};
+use super::{ConfluentSubject, inherit_context, is_built_in, responses_with_numbers};
 use crate::avro::AvroDocument;
 use crate::confluent::{self, LiveReason, LiveRefusal, LiveVerdict};
 use crate::model::{InputError, OldNew, Result};
@@ -97,7 +97,8 @@ impl ConfluentSubject<'_> {
         }))
     }
 
-    /// Returns the one of the `numbers` whose version equals the `proposed` schema, if there is one.
+    /// Returns the one of the `numbers` whose version equals the `proposed` schema, if there is
+    /// one.
     fn find_version(&self, proposed: &Input, numbers: &BTreeSet<u64>) -> Result<Option<u64>> {
         let versions = self.fetch_versions(self.name, numbers, proposed)?;
         let same = versions
@@ -223,10 +224,9 @@ impl ConfluentSubject<'_> {
         proposed: &Input,
     ) -> Result<Vec<Input>> {
         let responses = self.fetch_with_references(subject, numbers)?.responses;
-        let versions = select_versions(&responses, subject, numbers);
-        Ok(self
-            .read_versions(&versions, &responses, Some(proposed))?
-            .versions)
+        let versions = responses_with_numbers(&responses, subject, numbers);
+        let history = self.read_versions(&versions, &responses, Some(proposed))?;
+        Ok(history.versions)
     }
 
     /// Sends a compatibility request for this subject, which changes nothing in the registry.
@@ -256,8 +256,6 @@ fn only_source(input: &Input) -> Option<(&File, String)> {
         return None;
     };
     let file = &files.pool()[id];
-    Some((
-        file,
-        String::from_utf8_lossy(&files.text(&file.name)?).into_owned(),
-    ))
+    let text = String::from_utf8_lossy(&files.text(&file.name)?).into_owned();
+    Some((file, text))
 }

@@ -12,13 +12,10 @@
 //! | `discovery` | finds the repository that contains a path |
 //! | `snapshot`, `listing` | the files of a commit, of the index or of the work tree |
 //! | `changes` | how these files differ |
-//! | `revision`, `tags`, `release` | find the commits that a revision names |
-//! | `tracked` | follows a proposed schema through these commits |
-//! | `submodules_and_links` | the submodules and symbolic links that changed |
-//! | `log` | the commits that changed some files, and what else they changed |
-//! | `base`, `ci` | find the commit to compare with if the user names none |
-//! | `fork` | finds where the checked branch left another one |
 //! | `fetch` | the commands that get what a clone lacks |
+//! | `log` | the commits that changed some files, and what else they changed |
+//! | `commits` | finds the commits that a revision names, or that are meant without one |
+//! | `tracked` | follows a proposed schema through these commits |
 
 mod command;
 mod objects;
@@ -28,18 +25,12 @@ mod snapshot;
 mod listing;
 mod changes;
 mod fetch;
-mod release;
-mod ci;
-mod fork;
-mod tags;
-mod revision;
-mod tracked;
-mod submodules_and_links;
 mod log;
-mod base;
+mod commits;
+mod tracked;
 
-pub use base::{BranchTip, CheckedRevision, ComparisonBase, OtherBranches};
 pub use changes::ChangedPath;
+pub use commits::{BranchTip, CheckedRevision, ComparisonBase, OtherBranches};
 pub use discovery::{LocatedPath, Repositories};
 pub use log::{ChangedFile, LoggedCommit};
 pub use repository::Repository;

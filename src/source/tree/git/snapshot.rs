@@ -11,10 +11,7 @@ use super::discovery::Repositories;
 use super::objects::{EntryKind, Folder, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::system::{MaxSize, with_slashes};
-
-/// The maximum number of symbolic links in a path, as on Linux.
-const MAX_LINKS: usize = 40;
+use crate::source::system::{Child, MAX_LINKS, MaxSize, with_slashes};
 
 /// Symbolic links whose targets have more bytes are broken, as on Linux.
 const MAX_LINK_LENGTH: usize = 4096;
@@ -147,13 +144,14 @@ impl Snapshot {
         Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Link))
     }
 
-    /// Returns the paths in a folder, and whether each leads to a folder.
-    pub fn list(&self, path: &Path) -> Result<Vec<(PathBuf, bool)>> {
+    /// Returns what a folder contains.
+    pub fn list(&self, folder: &Path) -> Result<Vec<Child>> {
         let mut children = Vec::new();
-        for name in self.folder_at(path)?.keys() {
-            let child = path.join(name);
-            let is_dir = self.is_dir(&child)?;
-            children.push((child, is_dir));
+        for entry in self.folder_at(folder)?.keys() {
+            let path = folder.join(entry);
+            let name = Child::name_of(&path);
+            let is_dir = self.is_dir(&path)?;
+            children.push(Child { name, path, is_dir });
         }
         Ok(children)
     }

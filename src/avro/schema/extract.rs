@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use foldhash::HashMap;
 use strum::VariantArray as _;
 
-use crate::avro::schema::{AvroSchema, Primitive, TypeId};
+use super::types::{AvroSchema, Primitive, TypeId};
 
 impl AvroSchema {
     /// Returns the schema that has the type with this full name at its top level, if there is one.

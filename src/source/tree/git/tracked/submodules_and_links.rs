@@ -9,13 +9,7 @@ use std::rc::Rc;
 
 use foldhash::HashSet;
 
-use super::changes::ChangedPath;
-use super::discovery::Repositories;
-use super::fetch::shell_quote;
-use super::objects::{EntryKind, short_id};
-use super::repository::Repository;
-use super::snapshot::Snapshot;
-use super::tracked::TrackedPath;
+use super::TrackedPath;
 use crate::model::{ErrorKind, InputError, OldNew, Result, StatedClaim};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
@@ -23,6 +17,12 @@ use crate::source::request::Inputs;
 use crate::source::system::{
     MaxSize, disk, is_in_git_directory, is_proto, is_schema, with_slashes,
 };
+use crate::source::tree::git::changes::ChangedPath;
+use crate::source::tree::git::discovery::Repositories;
+use crate::source::tree::git::fetch::shell_quote;
+use crate::source::tree::git::objects::{EntryKind, short_id};
+use crate::source::tree::git::repository::Repository;
+use crate::source::tree::git::snapshot::Snapshot;
 
 impl TrackedPath {
     /// Reports the submodules and symbolic links that lead to other schemas than they did in `old`.
@@ -67,8 +67,8 @@ impl TrackedPath {
         Ok(changes)
     }
 
-    /// Fails unless a link leads to something in the repository. The schema that it stands for would
-    /// otherwise look as if it were deleted.
+    /// Fails unless a link leads to something in the repository. The schema that it stands for
+    /// would otherwise look as if it were deleted.
     fn ensure_leads_inside(&self, link: &Path) -> Result<()> {
         if self
             .real_path(link)?

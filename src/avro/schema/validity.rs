@@ -3,7 +3,7 @@
 //! Such schemas exist, and have data. So they can be compared, but not registered everywhere.
 
 use super::defaults::{DefaultChecker, DefaultCriterion};
-use super::schema::AvroSchema;
+use super::types::AvroSchema;
 use crate::wording::{shorten, shorten_value};
 
 /// Limits the memory. One is enough to make a schema invalid.

@@ -3,8 +3,8 @@
 
 use foldhash::HashSet;
 
-use super::json::{JsonMember, JsonValue};
-use super::schema::{AvroField, AvroKind, AvroSchema, AvroType, FieldOrder, TypeId, namespace_of};
+use super::types::{AvroField, AvroKind, AvroSchema, AvroType, FieldOrder, TypeId, namespace_of};
+use crate::avro::json::{JsonMember, JsonValue};
 use crate::wording::simple_name;
 
 impl AvroSchema {
@@ -16,12 +16,12 @@ impl AvroSchema {
     }
 
     /// Returns a type as JSON that has only the full names of the named types.
-    pub(super) fn type_to_json(&self, id: TypeId) -> String {
+    pub(in crate::avro) fn type_to_json(&self, id: TypeId) -> String {
         self.write(JsonPiece::Type(id), |_| false)
     }
 
     /// Does the same for a field.
-    pub(super) fn field_to_json(&self, field: &AvroField) -> String {
+    pub(in crate::avro) fn field_to_json(&self, field: &AvroField) -> String {
         self.write(JsonPiece::Field(field), |_| false)
     }
 

@@ -11,13 +11,13 @@
 use itertools::Itertools;
 
 use super::ci::CiBuild;
-use super::fetch::{FetchDepth, fetch_branch_command, shell_quote};
-use super::objects::short_id;
 use super::release::Release;
-use super::repository::Repository;
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{InputError, Result, Unseen, UnseenCause, UnseenPart};
 use crate::source::system::disk;
+use crate::source::tree::git::fetch::{FetchDepth, fetch_branch_command, shell_quote};
+use crate::source::tree::git::objects::short_id;
+use crate::source::tree::git::repository::Repository;
 
 /// What the proposed schemas are compared with.
 #[derive(Debug)]

@@ -5,8 +5,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::json::{JsonMember, JsonNode, JsonValue};
-use super::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
+use super::types::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
+use crate::avro::json::{JsonMember, JsonNode, JsonValue};
 
 /// The limit for nested values and types, including the default values of fields that the JSON
 /// text leaves out.
@@ -20,7 +20,7 @@ const MAX_RECORD_RESULTS: usize = 1_000_000;
 
 /// What a default value has to fulfill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum DefaultCriterion {
+pub(in crate::avro) enum DefaultCriterion {
     /// Avro for Java can encode it. A reader needs that for a field that the writer lacks.
     CanBeWritten,
     /// It has the JSON type that its Avro type calls for. Registration and aliases need that.
@@ -33,7 +33,7 @@ pub(super) enum DefaultCriterion {
 /// Checks the default values of one schema against one criterion.
 ///
 /// The limits on time and memory apply to all checks together. Beyond them, nothing is valid.
-pub(super) struct DefaultChecker<'a> {
+pub(in crate::avro) struct DefaultChecker<'a> {
     schema: &'a AvroSchema,
     criterion: DefaultCriterion,
     /// Whether a JSON value is valid for a record, for each combination that has been checked.
@@ -44,9 +44,9 @@ pub(super) struct DefaultChecker<'a> {
     /// To apply aliases, Avro rebuilds a schema record by record (section 5 of the contract). These
     /// are the records that it has started but not finished. A default cannot contain a value of
     /// one of them.
-    pub(super) unfinished_records: HashSet<TypeId>,
+    pub unfinished_records: HashSet<TypeId>,
     /// Whether a default contained a value of one of the `unfinished_records`.
-    pub(super) found_unfinished_record: bool,
+    pub found_unfinished_record: bool,
 }
 
 /// A JSON value, and the record that it is checked against.
@@ -57,7 +57,7 @@ struct RecordValueKey {
 }
 
 impl<'a> DefaultChecker<'a> {
-    pub(super) fn new(schema: &'a AvroSchema, criterion: DefaultCriterion) -> Self {
+    pub fn new(schema: &'a AvroSchema, criterion: DefaultCriterion) -> Self {
         Self {
             schema,
             criterion,
@@ -70,7 +70,7 @@ impl<'a> DefaultChecker<'a> {
     }
 
     /// Returns whether a field has a default, and that is not valid.
-    pub(super) fn has_invalid_default(&mut self, field: &AvroField) -> bool {
+    pub fn has_invalid_default(&mut self, field: &AvroField) -> bool {
         match &field.default {
             Some(default) => !self.is_valid(default, field.type_id),
             None => false,
@@ -78,7 +78,7 @@ impl<'a> DefaultChecker<'a> {
     }
 
     /// Returns whether a type can have this default value, and `false` if a limit is exceeded.
-    pub(super) fn is_valid(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
+    pub fn is_valid(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         self.work += 1;
         if self.is_over_limit() {
             return false;

@@ -1,4 +1,4 @@
-//! The parsed form of an Avro schema.
+//! A schema, its types and their fields.
 //!
 //! A record can contain itself, so the types of a schema form a graph rather than a tree. They are
 //! kept in one list, and refer to each other by index.
@@ -8,31 +8,31 @@ use std::sync::Arc;
 use itertools::Itertools;
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
-use super::error::ParseError;
-use super::json::{JsonMember, JsonNode};
+use crate::avro::error::ParseError;
+use crate::avro::json::{JsonMember, JsonNode};
 use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 
 /// A parsed schema. It remembers the position of each declaration in its text.
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
-    pub(super) types: Vec<AvroType>,
+    pub(in crate::avro) types: Vec<AvroType>,
     /// The type at the top level.
-    pub(super) root: TypeId,
+    pub(in crate::avro) root: TypeId,
     /// Whether this is the schema as readers of JSON use it. See [`Self::for_json`].
-    pub(super) is_json: bool,
+    pub(in crate::avro) is_json: bool,
     /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
     pub hyphen_error: Option<ParseError>,
 }
 
 /// An index into [`AvroSchema::types`].
-pub(super) type TypeId = usize;
+pub(in crate::avro) type TypeId = usize;
 
 impl AvroSchema {
     /// Returns the schema as readers of JSON use it: they know neither aliases nor the defaults of
     /// enums.
     #[must_use]
-    pub fn for_json(&self) -> Self {
+    pub(in crate::avro) fn for_json(&self) -> Self {
         let mut schema = self.clone();
         schema.is_json = true;
         for avro_type in &mut schema.types {
@@ -54,7 +54,7 @@ impl AvroSchema {
     }
 
     /// Describes a type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
-    pub(super) fn describe(&self, id: TypeId) -> String {
+    pub(in crate::avro) fn describe(&self, id: TypeId) -> String {
         let avro_type = &self.types[id];
         match &avro_type.kind {
             AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
@@ -69,7 +69,7 @@ impl AvroSchema {
     }
 
     /// Returns the named types that a type is or contains, without looking into records.
-    pub(super) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
+    pub(in crate::avro) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
         let mut named = Vec::new();
         let mut pending = vec![id];
         while let Some(id) = pending.pop() {
@@ -80,16 +80,37 @@ impl AvroSchema {
         }
         named
     }
+
+    /// Replaces the root and each part of a type with the id that `new_id` returns for it.
+    pub(in crate::avro) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
+        self.root = new_id(self.root);
+        for avro_type in &mut self.types {
+            match &mut avro_type.kind {
+                AvroKind::Array(part) | AvroKind::Map(part) => *part = new_id(*part),
+                AvroKind::Union(members) => {
+                    for member in members {
+                        *member = new_id(*member);
+                    }
+                }
+                AvroKind::Record(fields) => {
+                    for field in fields {
+                        field.type_id = new_id(field.type_id);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
 }
 
 impl<'a> OldNew<&'a AvroSchema> {
     /// Looks up a type in each of the versions.
-    pub(super) fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
+    pub(in crate::avro) fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
         self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 
     /// Returns the name under which a change of the type at the top level is reported.
-    pub(super) fn top_level_name(self) -> String {
+    pub(in crate::avro) fn top_level_name(self) -> String {
         if self.old.is_union() || self.new.is_union() {
             return "top-level union".to_owned();
         }
@@ -99,14 +120,14 @@ impl<'a> OldNew<&'a AvroSchema> {
 
 impl<'a> WriterReader<&'a AvroSchema> {
     /// Looks up a type in each of the schemas.
-    pub(super) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
+    pub(in crate::avro) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
         self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 }
 
 /// Something in one version of a schema that can be edited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum AvroDeclaration {
+pub(in crate::avro) enum AvroDeclaration {
     /// The schema as a whole. It has a type, as a field does.
     Schema,
     /// A record, an enum or a fixed type.
@@ -119,34 +140,34 @@ pub(super) enum AvroDeclaration {
 
 /// One of the types in a schema.
 #[derive(Clone, Debug)]
-pub(super) struct AvroType {
+pub(in crate::avro) struct AvroType {
     /// The byte offset of the type's name or, if it has none, of the type itself.
-    pub(super) offset: usize,
+    pub offset: usize,
     /// The keys that mean nothing to the parser, including those of logical types.
-    pub(super) properties: Box<[JsonMember]>,
+    pub properties: Box<[JsonMember]>,
     /// The keys that Avro reserves, but does not compare: `doc`, and those that this kind of type
     /// has no use for. Two types are equal whatever they have here.
-    pub(super) remarks: Box<[JsonMember]>,
+    pub remarks: Box<[JsonMember]>,
     /// Whether it is a record that is written as `error`. Equal types can differ in that, too.
-    pub(super) is_error: bool,
+    pub is_error: bool,
     /// Only records, enums and fixed types have a name.
-    pub(super) name: Option<DeclaredName>,
-    pub(super) kind: AvroKind,
+    pub name: Option<DeclaredName>,
+    pub kind: AvroKind,
 }
 
 impl AvroType {
     /// Returns the name with its namespace, such as `shop.Order`.
-    pub(super) fn full_name(&self) -> Option<&str> {
+    pub fn full_name(&self) -> Option<&str> {
         self.name.as_ref().map(|name| &*name.full)
     }
 
     /// Returns the name without its namespace, such as `Order`.
-    pub(super) fn short_name(&self) -> Option<&str> {
+    pub fn short_name(&self) -> Option<&str> {
         self.full_name().map(simple_name)
     }
 
     /// Returns whether the type has this full name as an alias.
-    pub(super) fn has_alias(&self, full_name: &str) -> bool {
+    pub fn has_alias(&self, full_name: &str) -> bool {
         let Some(name) = &self.name else {
             return false;
         };
@@ -154,12 +175,12 @@ impl AvroType {
     }
 
     /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
-    pub(super) fn label(&self) -> &str {
+    pub fn label(&self) -> &str {
         self.full_name().unwrap_or(self.kind.keyword())
     }
 
     /// Returns whether the two are different primitives, and a reader converts this one to its own.
-    pub(super) fn promotes_to(&self, reader: &Self) -> bool {
+    pub fn promotes_to(&self, reader: &Self) -> bool {
         match (&self.kind, &reader.kind) {
             (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => {
                 writer.promotes_to(*reader)
@@ -169,7 +190,7 @@ impl AvroType {
     }
 
     /// Returns the value of a key such as `logicalType`.
-    pub(super) fn property(&self, key: &str) -> Option<&JsonNode> {
+    pub fn property(&self, key: &str) -> Option<&JsonNode> {
         let property = self.properties.iter().find(|member| *member.key == *key)?;
         Some(&property.node)
     }
@@ -177,17 +198,17 @@ impl AvroType {
 
 /// The name of a record, enum or fixed type, and its aliases.
 #[derive(Clone, Debug)]
-pub(super) struct DeclaredName {
+pub(in crate::avro) struct DeclaredName {
     /// The name with its namespace. Shared, because renaming can give many types the same name.
-    pub(super) full: Arc<str>,
+    pub full: Arc<str>,
     /// The other full names under which a reader accepts this type.
-    pub(super) aliases: Box<[Box<str>]>,
+    pub aliases: Box<[Box<str>]>,
 }
 
 /// What kind of type it is, and what it is made of.
 #[derive(Clone, Debug, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
-pub(super) enum AvroKind {
+pub(in crate::avro) enum AvroKind {
     Primitive(Primitive),
     /// An array, with the type of its items.
     Array(TypeId),
@@ -209,29 +230,29 @@ pub(super) enum AvroKind {
 
 impl AvroKind {
     /// Returns the word for this kind in a schema, such as `int`, `array` or `record`.
-    pub(super) fn keyword(&self) -> &'static str {
+    pub fn keyword(&self) -> &'static str {
         match self {
             Self::Primitive(primitive) => primitive.name(),
             _ => self.into(),
         }
     }
 
-    pub(super) fn is_record(&self) -> bool {
+    pub fn is_record(&self) -> bool {
         matches!(self, Self::Record(_))
     }
 
-    pub(super) fn is_union(&self) -> bool {
+    pub fn is_union(&self) -> bool {
         matches!(self, Self::Union(_))
     }
 
     /// Returns the names of the fields of a record, or the symbols of an enum.
-    pub(super) fn member_names(&self) -> impl Iterator<Item = &str> {
+    pub fn member_names(&self) -> impl Iterator<Item = &str> {
         let fields = self.fields().iter().map(|field| &*field.name);
         fields.chain(self.symbols().iter().map(|symbol| &**symbol))
     }
 
     /// Returns the fields of a record. Other kinds have none.
-    pub(super) fn fields(&self) -> &[AvroField] {
+    pub fn fields(&self) -> &[AvroField] {
         match self {
             Self::Record(fields) => fields,
             _ => &[],
@@ -239,7 +260,7 @@ impl AvroKind {
     }
 
     /// Returns the members of a union. Other kinds have none.
-    pub(super) fn members(&self) -> &[TypeId] {
+    pub fn members(&self) -> &[TypeId] {
         match self {
             Self::Union(members) => members,
             _ => &[],
@@ -247,7 +268,7 @@ impl AvroKind {
     }
 
     /// Returns the symbols of an enum. Other kinds have none.
-    pub(super) fn symbols(&self) -> &[Box<str>] {
+    pub fn symbols(&self) -> &[Box<str>] {
         match self {
             Self::Enum { symbols, .. } => symbols,
             _ => &[],
@@ -255,7 +276,7 @@ impl AvroKind {
     }
 
     /// Returns the default of an enum, if this is an enum and has one.
-    pub(super) fn default_symbol(&self) -> Option<&str> {
+    pub fn default_symbol(&self) -> Option<&str> {
         match self {
             Self::Enum { default, .. } => default.as_deref(),
             _ => None,
@@ -263,7 +284,7 @@ impl AvroKind {
     }
 
     /// Returns the size of a fixed type in bytes, and `None` for other kinds.
-    pub(super) fn fixed_size(&self) -> Option<u32> {
+    pub fn fixed_size(&self) -> Option<u32> {
         match self {
             Self::Fixed(size) => Some(*size),
             _ => None,
@@ -271,13 +292,13 @@ impl AvroKind {
     }
 
     /// Describes a fixed type by its size, as in `fixed(16)`.
-    pub(super) fn describe_size(&self) -> String {
+    pub fn describe_size(&self) -> String {
         format!("fixed({})", self.fixed_size().unwrap_or_default())
     }
 
     /// Returns the types that this one directly contains, in text order: the contents of an array
     /// or map, the members of a union, or the types of a record's fields.
-    pub(super) fn parts(&self) -> impl Iterator<Item = TypeId> {
+    pub fn parts(&self) -> impl Iterator<Item = TypeId> {
         let contents = match self {
             Self::Array(part) | Self::Map(part) => std::slice::from_ref(part),
             _ => self.members(),
@@ -290,7 +311,7 @@ impl AvroKind {
 /// A type that is built into Avro, and is not made of others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
-pub(super) enum Primitive {
+pub(in crate::avro) enum Primitive {
     Null,
     Boolean,
     Int,
@@ -302,12 +323,12 @@ pub(super) enum Primitive {
 }
 
 impl Primitive {
-    pub(super) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         self.into()
     }
 
     /// Returns whether a reader with a different type converts values of this type to its own.
-    pub(super) fn promotes_to(self, reader: Self) -> bool {
+    pub fn promotes_to(self, reader: Self) -> bool {
         match self {
             Self::Int => matches!(reader, Self::Long | Self::Float | Self::Double),
             Self::Long => matches!(reader, Self::Float | Self::Double),
@@ -321,32 +342,32 @@ impl Primitive {
 
 /// A field of a record.
 #[derive(Clone, Debug)]
-pub(super) struct AvroField {
+pub(in crate::avro) struct AvroField {
     /// The byte offset of the field's name.
-    pub(super) offset: usize,
-    pub(super) name: Arc<str>,
-    pub(super) aliases: Box<[Box<str>]>,
-    pub(super) type_id: TypeId,
+    pub offset: usize,
+    pub name: Arc<str>,
+    pub aliases: Box<[Box<str>]>,
+    pub type_id: TypeId,
     /// The value that a reader uses if the writer lacks the field. It may not fit the type.
-    pub(super) default: Option<JsonNode>,
-    pub(super) order: FieldOrder,
+    pub default: Option<JsonNode>,
+    pub order: FieldOrder,
     /// The keys that mean nothing to the parser.
-    pub(super) properties: Box<[JsonMember]>,
+    pub properties: Box<[JsonMember]>,
     /// Its `doc`, if it has one. Two fields are equal whatever they have here.
-    pub(super) remarks: Box<[JsonMember]>,
+    pub remarks: Box<[JsonMember]>,
 }
 
 /// How a field affects the sort order of records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, Display)]
 #[strum(ascii_case_insensitive, serialize_all = "lowercase")]
-pub(super) enum FieldOrder {
+pub(in crate::avro) enum FieldOrder {
     Ascending,
     Descending,
     Ignore,
 }
 
 /// Returns what precedes the last dot of a full name. That is empty if there is no dot.
-pub(super) fn namespace_of(full_name: &str) -> &str {
+pub(in crate::avro) fn namespace_of(full_name: &str) -> &str {
     match full_name.rsplit_once('.') {
         Some((namespace, _)) => namespace,
         None => "",

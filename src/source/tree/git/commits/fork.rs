@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use super::objects::short_id;
-use super::repository::Repository;
-use super::snapshot::Snapshot;
 use crate::model::Result;
 use crate::source::system::disk;
+use crate::source::tree::git::objects::short_id;
+use crate::source::tree::git::repository::Repository;
+use crate::source::tree::git::snapshot::Snapshot;
 
 impl Repository {
     /// Returns the last commit that `other` has in common with the `checked` commit, where `None`

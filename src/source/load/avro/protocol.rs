@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::avro::{AvroFile, AvroHeader, AvroMessage};
+use crate::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
 use crate::model::{Description, OldNew, Result, StatedClaim};
 use crate::protobuf::rules::{added, edited, not_compared};
 use crate::source::plan::avro::{CollectionPair, PairedFile};
@@ -30,7 +30,7 @@ pub(super) fn claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
     }
 
     let headers = files.map(|file| file?.outline.header.as_deref());
-    let mut found = message_claims(headers);
+    let mut found = message_claims(headers.map(|header| header?.protocol()));
     if let Some(headers) = headers.both() {
         found.extend(header_claim(headers, &with_slashes(latest.file)));
     }
@@ -57,42 +57,54 @@ fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
 
 /// Claims an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
 fn header_claim(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderClaim> {
-    let OldNew { old, new } = headers;
-    if old.protocol == new.protocol && old.attributes == new.attributes {
-        return None;
-    }
-
-    let (element, message) = match (&old.protocol, &new.protocol) {
-        (Some(old), Some(new)) if old != new => {
-            (&**new, format!("protocol `{old}` is now called `{new}`"))
+    let claim = match (headers.old, headers.new) {
+        (AvroHeader::Empty, AvroHeader::Empty) => return None,
+        (AvroHeader::Schema { json: old, .. }, AvroHeader::Schema { json: new, .. })
+            if old == new =>
+        {
+            return None;
         }
-        (Some(_), Some(new)) => (
-            &**new,
-            format!("the documentation or the annotations of protocol `{new}` changed"),
-        ),
-        _ => (
+        (AvroHeader::Protocol(old), AvroHeader::Protocol(new)) => {
+            protocol_claim(OldNew { old, new })?
+        }
+        _ => edit_claim(
             file,
             format!("the `schema` or `protocol` of `{file}` changed"),
         ),
     };
-    Some(HeaderClaim {
-        claim: StatedClaim::stated(&edited::RULE, element, Description::new(message, "")),
-        offsets: headers.map(|header| Some(header.offset)),
-    })
+    let offsets = headers.map(|header| Some(header.offset()));
+    Some(HeaderClaim { claim, offsets })
 }
 
-fn message_claims(headers: OldNew<Option<&AvroHeader>>) -> Vec<HeaderClaim> {
-    let protocols = headers.map(|header| header?.protocol.as_deref());
-    let Some(protocol) = protocols.new.or(protocols.old) else {
+fn protocol_claim(protocols: OldNew<&AvroProtocol>) -> Option<StatedClaim> {
+    let OldNew { old, new } = protocols.map(|protocol| &protocol.name);
+    let message = if old != new {
+        format!("protocol `{old}` is now called `{new}`")
+    } else if protocols.old.attributes != protocols.new.attributes {
+        format!("the documentation or the annotations of protocol `{new}` changed")
+    } else {
+        return None;
+    };
+    Some(edit_claim(new, message))
+}
+
+fn edit_claim(element: &str, message: String) -> StatedClaim {
+    StatedClaim::stated(&edited::RULE, element, Description::new(message, ""))
+}
+
+fn message_claims(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderClaim> {
+    let Some(latest) = protocols.new.or(protocols.old) else {
         return Vec::new();
     };
-    let existing = headers.old.into_iter().chain(headers.new);
-    let names: BTreeSet<&String> = existing.flat_map(|header| header.messages.keys()).collect();
+    let mut names = BTreeSet::new();
+    for protocol in protocols.old.into_iter().chain(protocols.new) {
+        names.extend(protocol.messages.keys());
+    }
 
     let mut claims = Vec::new();
     for name in names {
-        let messages = headers.map(|header| header?.messages.get(name));
-        if let Some(claim) = message_claim(&format!("{protocol}.{name}"), messages) {
+        let messages = protocols.map(|protocol| protocol?.messages.get(name));
+        if let Some(claim) = message_claim(&format!("{}.{name}", latest.name), messages) {
             let offsets = messages.map(|message| Some(message?.offset));
             claims.push(HeaderClaim { claim, offsets });
         }
@@ -110,8 +122,7 @@ fn message_claim(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<S
         (Some(old), Some(new)) if old.signature != new.signature => "changed",
         (Some(old), Some(new)) if old.docs != new.docs => {
             let message = format!("the documentation of message `{name}` changed");
-            let description = Description::new(message, "");
-            return Some(StatedClaim::stated(&edited::RULE, name, description));
+            return Some(edit_claim(name, message));
         }
         (Some(_), Some(_)) => return None,
     };

@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 
-use super::fetch::FetchDepth;
-use super::objects::short_id;
-use super::repository::Repository;
-use super::snapshot::Snapshot;
 use super::tags::{self, Releases};
 use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenPart};
 use crate::source::request::Revision;
+use crate::source::tree::git::fetch::FetchDepth;
+use crate::source::tree::git::objects::short_id;
+use crate::source::tree::git::repository::Repository;
+use crate::source::tree::git::snapshot::Snapshot;
 
 /// The maximum number of commits that a revision can name.
 const MAX_VERSIONS: usize = 10_000;
@@ -28,6 +28,63 @@ pub struct NamedCommits {
 }
 
 impl NamedCommits {
+    /// Returns the commits that a revision names. Of a range, only those that changed `path` are
+    /// included.
+    ///
+    /// `checked_commit` is the commit that they will be compared with, if any. It only matters for
+    /// a pattern such as `v*`: if that commit is a release, only earlier releases are returned.
+    pub fn find(
+        repository: &Rc<Repository>,
+        revision: &Revision,
+        path: &Path,
+        checked_commit: Option<&str>,
+    ) -> Result<Self> {
+        let commits = match revision {
+            Revision::Index => Self::only(Snapshot::of_index(repository)?),
+            Revision::Commit(name) if name == "HEAD" && repository.is_unborn()? => {
+                Self::none("the repository has no commit yet".to_owned())
+            }
+            Revision::Commit(name) => Self::only(repository.snapshot(name)?),
+            Revision::MergeBase(one, other) => {
+                let commit = merge_base(repository, name_or_head(one), name_or_head(other))?;
+                let name = repository.abbreviate(&commit)?;
+                Self::only(repository.snapshot_named(&name, &commit)?)
+            }
+            Revision::Range(from, to) => Self {
+                snapshots: snapshots_in_range(
+                    repository,
+                    name_or_head(from),
+                    name_or_head(to),
+                    path,
+                )?,
+                notice: None,
+                unseen: repository.unseen_if_shallow(UnseenPart::Commits(revision.to_string()))?,
+            },
+            Revision::Tags { first, pattern } => {
+                match tags::releases(repository, first.as_deref(), pattern, checked_commit)? {
+                    Releases::Found(snapshots) => Self {
+                        snapshots,
+                        notice: None,
+                        // Nothing tells whether a shallow clone has fetched all tags.
+                        unseen: repository.unseen_if_shallow(UnseenPart::Tags)?,
+                    },
+                    Releases::NoneYet(reason) => {
+                        Self::none(format!("there is nothing to compare: {reason}"))
+                    }
+                }
+            }
+        };
+
+        if commits.snapshots.len() > MAX_VERSIONS {
+            // The error is about the revision as a whole, so it names no file.
+            let no_path = String::new();
+            let origin = revision.origin(no_path);
+            let message = format!("matches more than {MAX_VERSIONS} versions");
+            return Err(InputError::new(ErrorKind::TooLarge, &origin, message));
+        }
+        Ok(commits)
+    }
+
     fn only(snapshot: Snapshot) -> Self {
         Self {
             snapshots: vec![snapshot],
@@ -44,60 +101,8 @@ impl NamedCommits {
     }
 }
 
-/// Returns the commits that a revision names. Of a range, only those that changed `path` are
-/// included.
-///
-/// `checked_commit` is the commit that they will be compared with, if any. It only matters for a
-/// pattern such as `v*`: if that commit is a release, only earlier releases are returned.
-pub(super) fn commits(
-    repository: &Rc<Repository>,
-    revision: &Revision,
-    path: &Path,
-    checked_commit: Option<&str>,
-) -> Result<NamedCommits> {
-    let commits = match revision {
-        Revision::Index => NamedCommits::only(Snapshot::of_index(repository)?),
-        Revision::Commit(name) if name == "HEAD" && repository.is_unborn()? => {
-            NamedCommits::none("the repository has no commit yet".to_owned())
-        }
-        Revision::Commit(name) => NamedCommits::only(repository.snapshot(name)?),
-        Revision::MergeBase(one, other) => {
-            let commit = merge_base(repository, name_or_head(one), name_or_head(other))?;
-            let name = repository.abbreviate(&commit)?;
-            NamedCommits::only(repository.snapshot_named(&name, &commit)?)
-        }
-        Revision::Range(from, to) => NamedCommits {
-            snapshots: snapshots_in_range(repository, name_or_head(from), name_or_head(to), path)?,
-            notice: None,
-            unseen: repository.unseen_if_shallow(UnseenPart::Commits(revision.to_string()))?,
-        },
-        Revision::Tags { first, pattern } => {
-            match tags::releases(repository, first.as_deref(), pattern, checked_commit)? {
-                Releases::Found(snapshots) => NamedCommits {
-                    snapshots,
-                    notice: None,
-                    // Nothing tells whether a shallow clone has fetched all tags.
-                    unseen: repository.unseen_if_shallow(UnseenPart::Tags)?,
-                },
-                Releases::NoneYet(reason) => {
-                    NamedCommits::none(format!("there is nothing to compare: {reason}"))
-                }
-            }
-        }
-    };
-
-    if commits.snapshots.len() > MAX_VERSIONS {
-        // The error is about the revision as a whole, so it names no file.
-        let no_path = String::new();
-        let origin = revision.origin(no_path);
-        let message = format!("matches more than {MAX_VERSIONS} versions");
-        return Err(InputError::new(ErrorKind::TooLarge, &origin, message));
-    }
-    Ok(commits)
-}
-
 /// Fills in a name that was left out before or after the dots, as in `main...`.
-pub(super) fn name_or_head(name: &str) -> &str {
+pub fn name_or_head(name: &str) -> &str {
     if name.is_empty() { "HEAD" } else { name }
 }
 

@@ -1,17 +1,20 @@
 //! Follows a file or directory through git. A moved schema must not be mistaken for a new one,
 //! which always passes.
+//!
+//! Start at [`TrackedPath`]. `submodules_and_links` reports the changes that it does not follow.
+
+mod submodules_and_links;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::changes::RenamedFile;
+use super::commits::{NamedCommits, name_or_head};
 use super::discovery::{LocatedPath, Repositories};
 use super::fetch::is_commit_id;
 use super::listing::Listing;
 use super::repository::Repository;
-use super::revision;
-use super::revision::{NamedCommits, name_or_head};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::request::{GitPath, Inputs, Revision, Source};
@@ -72,7 +75,7 @@ impl TrackedPath {
     }
 
     /// Returns the top directory of a repository's work tree.
-    pub(super) fn whole_work_tree(repository: &Rc<Repository>) -> Self {
+    fn whole_work_tree(repository: &Rc<Repository>) -> Self {
         Self {
             repository: Rc::clone(repository),
             path: PathBuf::new(),
@@ -87,7 +90,7 @@ impl TrackedPath {
         // This snapshot is the proposal itself, so it is not compared with a checked commit.
         let checked_commit = None;
         let NamedCommits { snapshots, .. } =
-            revision::commits(&self.repository, revision, &self.path, checked_commit)?;
+            NamedCommits::find(&self.repository, revision, &self.path, checked_commit)?;
 
         if let [snapshot] = snapshots.as_slice() {
             return Ok(snapshot.clone());
@@ -100,7 +103,7 @@ impl TrackedPath {
     /// Returns the commits that a revision names as the history of this path.
     pub fn history(&self, revision: &Revision) -> Result<NamedCommits> {
         let checked = self.checked_commit.as_deref();
-        revision::commits(&self.repository, revision, &self.path, checked)
+        NamedCommits::find(&self.repository, revision, &self.path, checked)
     }
 
     /// Lists the files of the whole snapshot or work tree that this path is in.

@@ -7,7 +7,7 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use super::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use super::types::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 
 /// Limits the memory for records that contain each other in many combinations. Beyond this many
 /// pairs, types count as different.
@@ -20,7 +20,7 @@ impl AvroSchema {
     }
 
     /// Returns whether two definitions in this schema are equal.
-    pub(super) fn are_equal_types(&self, left: TypeId, right: TypeId) -> bool {
+    pub(in crate::avro) fn are_equal_types(&self, left: TypeId, right: TypeId) -> bool {
         TypeRelation::equal(self, self).are_related(left, right)
     }
 }
@@ -30,7 +30,7 @@ impl AvroSchema {
 ///
 /// Types can contain themselves, so a pair is assumed to be related until a difference is found.
 /// Each pair is examined once, however often it is asked about.
-pub(super) struct TypeRelation<'a> {
+pub(in crate::avro) struct TypeRelation<'a> {
     left_schema: &'a AvroSchema,
     right_schema: &'a AvroSchema,
     /// Compares two types, apart from the types that they are made of.
@@ -75,7 +75,7 @@ impl<'a> TypeRelation<'a> {
     }
 
     /// Creates the relation that holds for alike types.
-    pub(super) fn alike(left_schema: &'a AvroSchema, right_schema: &'a AvroSchema) -> Self {
+    pub fn alike(left_schema: &'a AvroSchema, right_schema: &'a AvroSchema) -> Self {
         Self {
             left_schema,
             right_schema,
@@ -87,7 +87,7 @@ impl<'a> TypeRelation<'a> {
     /// Returns whether a type of the left schema and one of the right are related.
     ///
     /// Once more than [`MAX_PAIRS`] pairs have been seen, the answer is always `false`.
-    pub(super) fn are_related(&mut self, left: TypeId, right: TypeId) -> bool {
+    pub fn are_related(&mut self, left: TypeId, right: TypeId) -> bool {
         if self.verdicts.len() > MAX_PAIRS {
             return false;
         }

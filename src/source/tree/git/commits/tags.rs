@@ -10,9 +10,9 @@ use std::sync::Arc;
 
 use super::ci::built_tag;
 use super::release::Release;
-use super::repository::Repository;
-use super::snapshot::Snapshot;
 use crate::model::{InputError, Result};
+use crate::source::tree::git::repository::Repository;
+use crate::source::tree::git::snapshot::Snapshot;
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
