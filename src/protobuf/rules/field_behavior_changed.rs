@@ -38,34 +38,41 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
 
     for types in diff.types_and_substitutes() {
+        let is_in_request = || in_requests.contains(&types.ids.old);
         for edit in &types.edits {
-            let behaviors = diff
-                .members_of(edit)
-                .map(|member| Some(member?.field?.behaviors));
-            let change = || Change::optional(Property::option(Behaviors::OPTION_NAME), behaviors);
-            let is_demanded = |behaviors: Behaviors| {
-                behaviors.has(Behavior::Required) && in_requests.contains(&types.ids.old)
-            };
-
-            match (behaviors.old, behaviors.new) {
-                (Some(old), Some(new)) if old != new => {
-                    claims.add(match broken_expectation(old, new) {
-                        Some(broken) => diff.claim(&RULE, edit, &change(), move |context| {
-                            broken.describe(context)
-                        }),
-                        None => edited::claim(diff, edit, &change()),
-                    });
-                }
-                (None, Some(new)) if is_demanded(new) => {
-                    claims.add(diff.claim(&RULE, edit, &change(), describe_added));
-                }
-                (Some(old), None) if is_demanded(old) => {
-                    let claim = diff.claim(&RULE, edit, &change(), describe_removed);
-                    claims.add(claim.refused_by_old_readers());
-                }
-                _ => {}
+            if let Some(claim) = check_edit(diff, edit, is_in_request) {
+                claims.add(claim);
             }
         }
+    }
+}
+
+/// `is_in_request` says whether servers get the message that the edit is in.
+fn check_edit(
+    diff: &Diff<'_>,
+    edit: &Edit,
+    is_in_request: impl Fn() -> bool,
+) -> Option<ProtobufClaim> {
+    let members = diff.members_of(edit);
+    let behaviors = members.map(|member| Some(member?.field?.behaviors));
+    let change = || Change::optional(Property::option(Behaviors::OPTION_NAME), behaviors);
+
+    match (behaviors.old, behaviors.new) {
+        (Some(old), Some(new)) if old != new => {
+            let Some(broken) = broken_expectation(old, new) else {
+                return Some(edited::claim(diff, edit, &change()));
+            };
+            let describe = move |context: &mut Context<'_, '_>| broken.describe(context);
+            Some(diff.claim(&RULE, edit, &change(), describe))
+        }
+        (None, Some(new)) if new.has(Behavior::Required) && is_in_request() => {
+            Some(diff.claim(&RULE, edit, &change(), describe_added))
+        }
+        (Some(old), None) if old.has(Behavior::Required) && is_in_request() => {
+            let claim = diff.claim(&RULE, edit, &change(), describe_removed);
+            Some(claim.refused_by_old_readers())
+        }
+        _ => None,
     }
 }
 

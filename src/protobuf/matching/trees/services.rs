@@ -14,28 +14,41 @@ use crate::protobuf::schema::{ElementId, Pool, ServiceId};
 /// Clients would lose the service all the same.
 pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> {
     let OldNew { old, mut new } = files.map(Candidate::services);
-    if !new.iter().any(|service| service.file.is_test()) {
-        return OldNew { old, new };
+    if new.iter().any(|service| service.file.is_test()) {
+        let copies = TestCopies::new(&old, files.new.pool());
+        new.retain(|service| !copies.contains(service));
+    }
+    OldNew { old, new }
+}
+
+/// Recognizes the services that were copied from production into a test.
+#[derive(Default)]
+struct TestCopies<'p> {
+    /// The names of the old services whose files are no tests, and are still there.
+    in_production: HashSet<&'p str>,
+    /// The path and the name of each old service.
+    existing: HashSet<(&'p str, &'p str)>,
+}
+
+impl<'p> TestCopies<'p> {
+    fn new(old_services: &[Candidate<'p>], new_pool: &Pool) -> Self {
+        let new_paths: HashSet<&str> = new_pool.files.iter().map(|file| &*file.name).collect();
+
+        let mut copies = Self::default();
+        for service in old_services {
+            if !service.file.is_test() && new_paths.contains(service.path()) {
+                copies.in_production.insert(service.name);
+            }
+            copies.existing.insert((service.path(), service.name));
+        }
+        copies
     }
 
-    let new_files = files.new.pool().files.iter();
-    let new_paths: HashSet<&str> = new_files.map(|file| &*file.name).collect();
-    let in_production: HashSet<&str> = old
-        .iter()
-        .filter(|service| !service.file.is_test() && new_paths.contains(service.path()))
-        .map(|service| service.name)
-        .collect();
-    let existing: HashSet<(&str, &str)> = old
-        .iter()
-        .map(|service| (service.path(), service.name))
-        .collect();
-
-    new.retain(|service| {
-        let is_new_test =
-            service.file.is_test() && !existing.contains(&(service.path(), service.name));
-        !(is_new_test && in_production.contains(service.name))
-    });
-    OldNew { old, new }
+    fn contains(&self, service: &Candidate<'p>) -> bool {
+        service.file.is_test()
+            && self.in_production.contains(service.name)
+            && !self.existing.contains(&(service.path(), service.name))
+    }
 }
 
 /// What stays the same if only the name of a service changes.
