@@ -233,9 +233,9 @@ fn order_change(symbols: OldNew<&[Box<str>]>) -> Option<Change> {
     }
 
     let known = symbols.map(|symbols| symbols.iter().collect::<HashSet<_>>());
-    let is_kept = |symbol: &&Box<str>| known.old.contains(symbol) && known.new.contains(symbol);
-    let old_order = symbols.old.iter().filter(is_kept);
-    let new_order = symbols.new.iter().filter(is_kept);
+    let OldNew { old, new } = symbols;
+    let old_order = old.iter().filter(|symbol| known.new.contains(symbol));
+    let new_order = new.iter().filter(|symbol| known.old.contains(symbol));
     if old_order.eq(new_order) {
         return None;
     }
