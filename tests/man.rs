@@ -1,7 +1,4 @@
-//! Man pages contain everything that `--help` contains.
-
-use std::io::Write as _;
-use std::process::{Command, Stdio};
+//! Man pages contain everything that `--help` contains. `.ci/test-man` checks their syntax.
 
 use crate::support;
 
@@ -90,30 +87,4 @@ fn the_main_page_lists_all_others() {
         );
     }
     assert_eq!(page, protoward(&["man", "protoward"]));
-}
-
-/// Passes if `groff` is not installed.
-#[test]
-fn pages_are_well_formed() {
-    for command in commands() {
-        let groff = Command::new("groff")
-            .args(["-man", "-Tutf8", "-ww", "-z", "-Kutf8"])
-            .stdin(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn();
-        let Ok(mut groff) = groff else { return };
-        let page = protoward(&["man", &command]);
-        groff
-            .stdin
-            .take()
-            .expect("a pipe")
-            .write_all(page.as_bytes())
-            .expect("an open pipe");
-        let ended = groff.wait_with_output().expect("groff ends");
-        assert!(
-            ended.stderr.is_empty(),
-            "{command}: {}",
-            String::from_utf8_lossy(&ended.stderr)
-        );
-    }
 }
