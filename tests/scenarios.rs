@@ -97,6 +97,17 @@ struct Run {
     after: Option<String>,
 }
 
+impl Run {
+    fn needs_report(&self) -> bool {
+        self.reports.is_some() || !self.json.is_empty()
+    }
+
+    /// Whether any error would do. All have the exit code 2, and most repeat an argument.
+    fn accepts_any_error(&self) -> bool {
+        self.exit == 2 && self.says.iter().all(|words| self.args.contains(words))
+    }
+}
+
 /// Plays all scenarios, or those whose path contains the value of the variable `SCENARIO`.
 #[test]
 fn scenarios_hold() {
@@ -207,6 +218,7 @@ struct Sandbox {
 
 /// What came out of one run of the program.
 struct Outcome {
+    /// The result of the command line as the scenario has it.
     output: Output,
     /// The JSON report, or null if there is none.
     report: Value,
@@ -271,6 +283,9 @@ impl Sandbox {
 
     /// Runs the program between the two scripts of a run, and checks all that the run expects.
     fn play_run(&self, run: &Run) -> Result {
+        if run.accepts_any_error() {
+            fail!("`exit = 2` needs `says`, with words of the error that are not in `args`");
+        }
         if let Some(script) = &run.before {
             self.shell(script)?;
         }
@@ -279,9 +294,6 @@ impl Sandbox {
         let outcome = self.run_program(run, &args)?;
         if let Err(error) = compare_outcome(run, &outcome) {
             fail!("{error}\n{}", printed_text(&outcome.output));
-        }
-        if matches!(subcommand(&args), Some("check" | "accept")) {
-            compare_verdict(run.exit, &outcome.report)?;
         }
 
         // They are taken in any case, so that they do not count for the next run.
@@ -296,56 +308,70 @@ impl Sandbox {
         Ok(())
     }
 
-    /// Runs the program, and gets its JSON report in the way that the subcommand allows.
+    /// Runs the command line as it is written, and gets the JSON report if the run needs it.
     fn run_program(&self, run: &Run, args: &[String]) -> Result<Outcome> {
-        let needs_report = run.reports.is_some() || !run.json.is_empty();
-        let has_format = args.iter().any(|arg| arg == "--format");
-
-        match subcommand(args) {
-            Some(name @ ("check" | "accept")) => self.run_with_report_file(run, name, &args[1..]),
-            Some("audit") if needs_report && !has_format => self.run_again_for_json(run, args),
-            _ => {
-                let output = self.program(run)?.args(args).output()?;
-                let report = parse_report(&output.stdout);
-                Ok(Outcome { output, report })
-            }
+        let has_report = matches!(subcommand(args), Some("check" | "accept" | "audit"));
+        if !has_report || !run.needs_report() {
+            let output = self.program(run)?.args(args).output()?;
+            let report = parse_report(&output.stdout);
+            return Ok(Outcome { output, report });
         }
+
+        // Asking for JSON changes what the program computes, so that is a run of its own. It comes
+        // first, and leaves no traces.
+        let with_report = if writes_files(args) {
+            self.on_copy_of_files(|| self.run_with_report(run, args))?
+        } else {
+            self.run_with_report(run, args)?
+        };
+        self.take_requests();
+
+        let output = self.program(run)?.args(args).output()?;
+        let status_with_report = with_report.output.status;
+        if output.status != status_with_report {
+            fail!("{}, but with a report {status_with_report}", output.status);
+        }
+        compare_verdict(output.status.code(), &with_report.report)?;
+
+        Ok(Outcome {
+            output,
+            report: with_report.report,
+        })
     }
 
     /// Runs a subcommand with an additional `--report`, which writes the JSON report to a file.
-    fn run_with_report_file(
-        &self,
-        run: &Run,
-        subcommand: &str,
-        args: &[String],
-    ) -> Result<Outcome> {
+    fn run_with_report(&self, run: &Run, args: &[String]) -> Result<Outcome> {
         // If the program writes no report, that of the previous run must not be read.
         let file = self.home.join("report.json");
         fs::write(&file, "")?;
 
+        let (subcommand, rest) = args.split_first().ok_or("there is no subcommand")?;
         let output = self
             .program(run)?
             .args([subcommand, "--report", &format!("json={}", file.display())])
-            .args(args)
+            .args(rest)
             .output()?;
         let report = parse_report(&fs::read(file)?);
         Ok(Outcome { output, report })
     }
 
-    /// Runs the program as the scenario says, and then again with `--format json` for the report.
-    fn run_again_for_json(&self, run: &Run, args: &[String]) -> Result<Outcome> {
-        let output = self.program(run)?.args(args).output()?;
-        let json_output = self
-            .program(run)?
-            .args(args)
-            .args(["--format", "json"])
-            .output()?;
-        if json_output.status != output.status {
-            fail!("the exit code depends on the format");
-        }
+    /// Does something while a copy stands in for the files of the scenario, and then puts the
+    /// originals back. The copy has the same path, because links and git may name it.
+    fn on_copy_of_files(&self, action: impl FnOnce() -> Result<Outcome>) -> Result<Outcome> {
+        let aside = tempfile::tempdir_in(&self.home)?;
+        let original = aside.path().join("original");
+        fs::rename(&self.work, &original)?;
 
-        let report = parse_report(&json_output.stdout);
-        Ok(Outcome { output, report })
+        let mut copy = crate::support::command("cp");
+        let copied = copy.arg("-pPR").args([&original, &self.work]).output()?;
+        if !copied.status.success() {
+            fail!("cannot copy the files:\n{}", printed_text(&copied));
+        }
+        let outcome = action();
+
+        fs::rename(&self.work, aside.path().join("copy"))?;
+        fs::rename(&original, &self.work)?;
+        outcome
     }
 
     /// The requests that the registry got since the last call, as `POST /path body`.
@@ -437,6 +463,16 @@ fn subcommand(args: &[String]) -> Option<&str> {
     args.first().map(String::as_str)
 }
 
+/// Whether a command line may create or change files.
+fn writes_files(args: &[String]) -> bool {
+    let is_writing_option = |arg: &String| {
+        ["--fix", "--output", "-o", "--report"]
+            .iter()
+            .any(|option| arg.starts_with(option))
+    };
+    subcommand(args) == Some("accept") || args.iter().any(is_writing_option)
+}
+
 /// Parses a JSON report. Anything that is not JSON becomes null.
 fn parse_report(bytes: &[u8]) -> Value {
     serde_json::from_slice(bytes).unwrap_or(Value::Null)
@@ -455,7 +491,7 @@ fn compare_outcome(run: &Run, outcome: &Outcome) -> Result {
     let printed = printed_text(&outcome.output);
     let text = printed.split_whitespace().collect::<Vec<_>>().join(" ");
 
-    // Otherwise, a mistyped option would satisfy `exit = 2`.
+    // The usage that follows a mistyped option could satisfy `says`.
     if text.contains("unexpected argument") || text.contains("unrecognized subcommand") {
         fail!("unknown option or command");
     }
@@ -539,18 +575,18 @@ fn spell_null(value: &Value) -> Value {
 }
 
 /// Fails unless the verdict in the report agrees with the exit code.
-fn compare_verdict(exit: i32, report: &Value) -> Result {
+fn compare_verdict(exit: Option<i32>, report: &Value) -> Result {
     let verdict = &report["verdict"];
     let agrees = match exit {
-        0 => verdict == "compatible",
-        1 => verdict == "incompatible",
-        3 => verdict == "undecided",
+        Some(0) => verdict == "compatible",
+        Some(1) => verdict == "incompatible",
+        Some(3) => verdict == "undecided",
         // There may be no report at all.
         _ => verdict != "compatible" && verdict != "incompatible",
     };
 
     if !agrees {
-        fail!("the exit code is {exit}, but the verdict is {verdict}");
+        fail!("the exit code is {exit:?}, but the verdict is {verdict}");
     }
     Ok(())
 }

@@ -86,15 +86,18 @@ from_to() { export PRE_COMMIT=1 PRE_COMMIT_FROM_REF=$1 PRE_COMMIT_TO_REF=$2 $3; 
 "#;
 
 /// A name, the commit under test (`edit`: uncommitted changes), the commit to compare with, how the clone is created, and the
-/// variables of the check. Without a commit to compare with, the check passes, because nothing is new, or fails.
+/// variables of the check. Without a commit to compare with, the check passes, because nothing is new, or fails. Then the next
+/// line has a part of the error.
 const CASES: &str = r"
 GitHub: pull request                    | merge | m4   | all | pull
 GitHub: pull request, depth 1           | merge | fail | only pull/7/merge 1 | pull
+  this clone has no `origin/main`
 GitHub: pull request, main fetched      | merge | m4   | only pull/7/merge 1; fetch_main | pull
 GitHub: pull request, depth 2           | merge | m4   | main_at $m4; only pull/7/merge 2; fetch_main 1 | pull
 GitHub: pull request, its last commit   | t3    | m3   | all | pull
 GitHub: pull request to develop         | t3    | m2   | all | pull develop
 GitHub: pull_request_target             | m5    | fail | all | github pull_request_target heads/main $d1 develop
+  the target branch, not the pull request
 GitHub: pull_request_target, its commit | t3    | m2   | all | github pull_request_target heads/main $d1 develop $m5
 GitHub: merge queue                     | merge | m4   | main_at $m4; all | github merge_group heads/gh-readonly-queue/main/pr-7
 GitHub: push to a branch                | t3    | m3   | all | github push heads/topic $t2
@@ -102,34 +105,44 @@ GitHub: first push of a branch          | t3    | m3   | all | github push heads
 GitHub: new branch, no commits          | m4    | pass | all | github push heads/new $zeros
 GitHub: push to main                    | m5    | m3   | all | github push heads/main $m3
 GitHub: push to main, depth 1           | m5    | fail | only origin/main 1 | github push heads/main $m3
+  the commit before this push
 GitHub: push to main, `before` fetched  | m5    | m3   | only origin/main 1; fetch $m3 | github push heads/main $m3
 GitHub: force push to main              | m5    | fail | all | github push heads/main $f1
+  the commit before this push
 GitHub: force push, `before` fetched    | m5    | f1   | all; fetch $f1 | github push heads/main $f1
 GitHub: first push to main              | m2    | fail | main_at $m2; all | github push heads/main $zeros
+  cannot tell which commits are new
 GitHub: first commit, depth 1           | m1    | pass | main_at $m1; only origin/main 1 | github schedule heads/main
 GitHub: tag                             | m5    | m3   | all; tag 1 $m3; tag 2 $m5 | github push tags/v2 $zeros
 GitHub: tag on a branch                 | t3    | t1   | all; tag 1 $t1; tag 2 $t3 | github push tags/v2 $zeros
 GitHub: tag, depth 1                    | m5    | fail | only origin/main 1; tag 2 $m5 | github push tags/v2 $zeros
+  the release before `v2`
 GitHub: tag, no earlier one             | m4    | fail | all; tag 1 $m4 | github push tags/v1 $zeros
+  the release before `v1`
 GitHub: tag, compared with all          | m5    | m3   | all; tag 1 $m3; tag 2 $m5 | github push tags/v2 $zeros; set -- --against 'git:v*'
 GitHub: tag after a release candidate   | m5    | t1   | all; tag 1.5.0 $t1; tag 1.6.0-rc1 $m4; git tag nightly-2026 $m4; git tag go/v1.5.9 $m4 | github push tags/v1.6.0 $zeros
 GitHub: tag of a release candidate      | m5    | m4   | all; tag 1.5.0 $m3; tag 1.6.0-rc1 $m4 | github push tags/v1.6.0-rc2 $zeros
 GitHub: tag, with --against             | m5    | m4   | all | github push tags/v1 $zeros; set -- --against git:HEAD~1
 GitHub: schedule                        | m5    | fail | all | github schedule heads/main
+  cannot tell which commits are new
 GitHub: started by hand on a branch     | t3    | m3   | all | github workflow_dispatch heads/topic
 
 GitLab: merge request                   | t3    | m3   | all | merge_request
 GitLab: merge request, only its branch  | t3    | fail | only origin/topic 20 | merge_request
+  this clone has no `origin/main`
 GitLab: merge request, main fetched     | t3    | m3   | only origin/topic 20; fetch_main | merge_request
 # Here `git merge-base` prints m1 and reports no error.
 GitLab: merge request, depth 3          | t3    | fail | all --depth=3 | merge_request
+  this clone is shallow
 GitLab: merged results                  | merge | m4   | all | merge_request
 GitLab: push to a branch                | t3    | m3   | all | gitlab CI_COMMIT_BRANCH=topic CI_COMMIT_BEFORE_SHA=$t2
 GitLab: default branch develop          | t3    | m2   | all | gitlab CI_COMMIT_BRANCH=topic CI_DEFAULT_BRANCH=develop
 GitLab: new branch, no commits          | m4    | pass | all | gitlab CI_COMMIT_BRANCH=new
 GitLab: push to main                    | m5    | m3   | all | gitlab CI_COMMIT_BRANCH=main CI_COMMIT_BEFORE_SHA=$m3
 GitLab: schedule                        | m5    | fail | all | gitlab CI_COMMIT_BRANCH=main CI_PIPELINE_SOURCE=schedule
+  cannot tell which commits are new
 GitLab: first push to main              | m2    | fail | main_at $m2; all | gitlab CI_COMMIT_BRANCH=main CI_PIPELINE_SOURCE=push
+  cannot tell which commits are new
 GitLab: tag                             | m5    | m3   | all; tag 1 $m3 | gitlab CI_COMMIT_TAG=v2
 GitLab: tag of an old version           | m5    | m3   | all; tag 1.9.0 $m3; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1
 GitLab: old version, compared with all  | m5    | m3   | all; tag 1.9.0 $m3; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1; set -- --against 'git:v*'
@@ -137,18 +150,24 @@ GitLab: old version, compared with all  | m5    | m3   | all; tag 1.9.0 $m3; tag
 Jenkins: pull request                   | merge | m4   | all | jenkins CHANGE_TARGET=main BRANCH_NAME=PR-7
 Jenkins: branch                         | t3    | m3   | all | jenkins BRANCH_NAME=topic GIT_PREVIOUS_SUCCESSFUL_COMMIT=$t2
 Jenkins: branch, only its branch        | t3    | fail | only origin/topic 20 | jenkins BRANCH_NAME=topic
+  cannot find the default branch
 Jenkins: main after a failed build      | m5    | m3   | all | jenkins GIT_PREVIOUS_COMMIT=$m4 GIT_PREVIOUS_SUCCESSFUL_COMMIT=$m3
 Azure: pull request                     | merge | m4   | all | azure SYSTEM_PULLREQUEST_TARGETBRANCH=refs/heads/main
 Azure: push to main                     | m5    | fail | all | azure
+  cannot tell which commits are new
 Azure: tag                              | m5    | m3   | all; tag 1 $m3 | azure BUILD_SOURCEBRANCH=refs/tags/v2
 Bitbucket: pull request                 | swap  | m4   | all | ci BITBUCKET_BUILD_NUMBER=12 BITBUCKET_PR_DESTINATION_BRANCH=main
 Bitbucket: push to main                 | m5    | fail | all | ci BITBUCKET_BUILD_NUMBER=12 BITBUCKET_BRANCH=main
+  cannot tell which commits are new
 Buildkite: pull request to develop      | t3    | m2   | all | buildkite BUILDKITE_PULL_REQUEST_BASE_BRANCH=develop
 Buildkite: default branch develop       | t3    | m2   | all | buildkite BUILDKITE_PIPELINE_DEFAULT_BRANCH=develop
 Buildkite: push to main                 | m5    | fail | all | buildkite
+  cannot tell which commits are new
 CircleCI: branch                        | t3    | m3   | all | ci CIRCLECI=true
 CircleCI: branch, contents missing      | t3    | fail | clone --filter=blob:none -b topic; git remote set-url origin gone | ci
+  cannot read the object
 CircleCI: push to main                  | m5    | fail | all | ci CIRCLECI=true
+  cannot tell which commits are new
 
 pre-commit: staged change on main       | edit  | m5   | clone; edit; git add . | hook
 pre-commit: staged change on a branch   | edit  | m3   | topic; edit; git add . | hook
@@ -171,59 +190,101 @@ local: main with an edited file         | edit  | m5   | clone; edit |
 local: nothing changed                  | m5    | pass | clone |
 local: no remote                        | t3    | m3   | topic; git remote remove origin |
 local: default branch never fetched     | t3    | fail | only origin/topic 20 |
+  cannot find the default branch
 local: unrelated history                | t3    | fail | main_at $x2; topic |
+  cannot find where this branch left `origin/main`
 local: no schemas                       | x2    | fail | main_at $x1; all |
+  contains no `.proto` files
 ";
 
 /// The commit under test, the one to compare with, whether the schema has changed since then, and the commands that create the
 /// clone.
 type Repository = (&'static str, &'static str, bool, &'static str);
 
+/// One run of a case.
+struct Check {
+    name: &'static str,
+    repository: Repository,
+    variables: &'static str,
+    exit: u8,
+    /// A part of the output.
+    says: &'static str,
+}
+
 #[test]
 fn the_right_commit_is_compared() {
-    let scratch = Scratch::new();
-    let mut runs = Vec::new();
-    for line in CASES
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'))
-    {
-        let cells: Vec<&str> = line.splitn(5, '|').map(str::trim).collect();
-        let [name, head, base, setup, variables] = cells[..] else {
-            panic!("not five cells: {line}")
-        };
-        let exits = match base {
-            "pass" => &[(false, 0)][..],
-            "fail" => &[(false, 2)],
-            _ => &[(true, 1), (false, 0)],
-        };
-        runs.extend(
-            exits
-                .iter()
-                .map(|(changed, exit)| (name, (head, base, *changed, setup), variables, exit)),
-        );
-    }
-    let repositories: BTreeSet<Repository> = runs.iter().map(|run| run.1).collect();
+    let checks = checks();
+    let repositories: BTreeSet<Repository> = checks.iter().map(|check| check.repository).collect();
     let repositories: Vec<Repository> = repositories.into_iter().collect();
+
+    let scratch = Scratch::new();
     repositories
         .par_iter()
         .enumerate()
         .for_each(|(index, repository)| create(&scratch, index, *repository));
-    let failures = runs
+
+    let failures: Vec<String> = checks
         .par_iter()
-        .filter_map(|(name, repository, variables, exit)| {
-            let index = repositories.binary_search(repository).expect("created");
-            let check = r#""$protoward" check "$@" && echo "exit code 0" || echo "exit code $?""#;
-            let text = run(
-                &scratch,
-                index,
-                &format!(". ../commits\n{variables}\n{check}"),
-            );
-            let is_right = text.contains(&format!("exit code {exit}\n"));
-            (!is_right)
-                .then(|| format!("{name} {repository:?}: expected exit code {exit}:\n{text}"))
-        });
-    let failures: Vec<String> = failures.collect();
+        .filter_map(|check| {
+            let index = repositories
+                .binary_search(&check.repository)
+                .expect("created");
+            failure(&scratch, index, check)
+        })
+        .collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// The runs that [`CASES`] asks for.
+fn checks() -> Vec<Check> {
+    let mut checks = Vec::new();
+    let mut lines = CASES
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('#'));
+    while let Some(line) = lines.next() {
+        let cells: Vec<&str> = line.splitn(5, '|').map(str::trim).collect();
+        let [name, head, base, setup, variables] = cells[..] else {
+            panic!("not five cells: {line}")
+        };
+
+        let check = |is_changed, exit, says| Check {
+            name,
+            repository: (head, base, is_changed, setup),
+            variables,
+            exit,
+            says,
+        };
+        match base {
+            "pass" => checks.push(check(false, 0, "")),
+            "fail" => checks.push(check(false, 2, lines.next().expect("an error").trim())),
+            _ => checks.extend([check(true, 1, ""), check(false, 0, "")]),
+        }
+    }
+    checks
+}
+
+/// Runs a check in the clone with this index. Returns what is wrong with its result, if anything.
+fn failure(scratch: &Scratch, index: usize, check: &Check) -> Option<String> {
+    let Check {
+        name,
+        repository,
+        variables,
+        exit,
+        says,
+    } = check;
+    let command = r#""$protoward" check "$@" && echo "exit code 0" || echo "exit code $?""#;
+    let text = run(
+        scratch,
+        index,
+        &format!(". ../commits\n{variables}\n{command}"),
+    );
+
+    if text.contains(&format!("exit code {exit}\n")) && text.contains(says) {
+        return None;
+    }
+    Some(format!(
+        "{name} {repository:?}: expected exit code {exit} and {says:?}:\n{text}"
+    ))
 }
 
 /// Creates a repository and its clone.

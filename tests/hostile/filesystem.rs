@@ -151,23 +151,23 @@ fn invalid_utf8_and_unusual_names() {
             "non-ASCII characters are only allowed in strings and comments",
         ),
         (b"\xff\xfem\0e\0s\0", "UTF-16"),
-        (b"\0\0\0\0", "error: "),
+        (b"\0\0\0\0", "it contains binary data"),
     ] {
         scratch.write_bytes("b.proto", bytes);
         scratch.inspect("b.proto").refuses(error);
     }
-    for arg in [
-        &"a".repeat(5_000),
-        &"a/".repeat(3_000),
-        "",
-        "tree:",
-        "a.proto/b",
-        "a\nb",
-        "\x1b[2J",
+    for (arg, error) in [
+        ("a".repeat(5_000).as_str(), "too long"),
+        (&"a/".repeat(3_000), "too long"),
+        ("", "no such file"),
+        ("tree:", "no such directory"),
+        ("a.proto/b", "Not a directory"),
+        ("a\nb", "no such file"),
+        ("\x1b[2J", "no such file"),
     ] {
         scratch
             .inspect(arg)
-            .exits_with(2, &["error: "])
+            .exits_with(2, &[error])
             .lacks("\x1b[2J");
     }
 }

@@ -111,7 +111,7 @@ fn links_cannot_leave_the_repository() {
         "git:main:etc/passwd",
         "git:main:one/two",
     ] {
-        check(arg).exits_with(2, &["error: "]);
+        check(arg).exits_with(2, &["does not exist in main"]);
     }
 }
 
@@ -241,7 +241,7 @@ fn large_objects() {
         )
     };
     check("git:main:large.proto").exits_with(2, &["limit of 1K"]);
-    check("git:main:link.proto").exits_with(2, &["error: "]);
+    check("git:main:link.proto").exits_with(2, &["`link.proto` does not exist in main"]);
     check("git:main:o.proto").exits_with(0, &[]);
 }
 

@@ -14,7 +14,10 @@ fn sources() {
             "message M{optional group G=1{".repeat(DEEP),
             "nested more than 31 levels deep",
         ),
-        ("message M{oneof o{".repeat(DEEP), "error: "),
+        (
+            "message M{oneof o{".repeat(DEEP),
+            "expected `=` and the field number",
+        ),
         (
             format!("message M {{ option {}x = 1; }}", "(".repeat(DEEP)),
             "expected the name",
@@ -36,7 +39,7 @@ fn sources() {
                 "message M {{ map<int32,{} x = 1; }}",
                 "map<int32,".repeat(DEEP)
             ),
-            "error: ",
+            "expected `>`, found `<`",
         ),
         ("/*".repeat(99), "inside a block comment"),
     ] {
@@ -93,13 +96,16 @@ fn json_and_settings() {
     scratch
         .inspect("a.json")
         .exits_with(3, &["more than 1000 nested arrays and objects"]);
-    for text in [
-        open.clone(),
-        format!("{open}{close}"),
-        format!("{{\"type\":\"KEY_VALUE\",\"data\":{open}{close}}}"),
+    for (text, error) in [
+        (open.clone(), "EOF while parsing a list"),
+        (format!("{open}{close}"), "item 1: expected an object"),
+        (
+            format!("{{\"type\":\"KEY_VALUE\",\"data\":{open}{close}}}"),
+            "`data` of a KEY_VALUE schema: expected an object",
+        ),
     ] {
         scratch.write("a.json", &text);
-        scratch.inspect("a.json").refuses("error: ");
+        scratch.inspect("a.json").refuses(error);
     }
     let object = format!("{}1{}", "{\"a\":".repeat(DEEP), "}".repeat(DEEP));
     scratch.write(
@@ -109,17 +115,23 @@ fn json_and_settings() {
     scratch
         .inspect("a.json")
         .exits_with(3, &["not a valid schema"]);
-    for text in [
-        format!("x = {open}{close}"),
-        format!("x = {}1{}", "{a=".repeat(DEEP), "}".repeat(DEEP)),
-        format!("{}a = 1", "a.".repeat(DEEP)),
-        format!("[{}a]", "a.".repeat(DEEP)),
-        format!("proto-path = [{}", "\"x\",".repeat(DEEP)),
+    for (text, error) in [
+        (format!("x = {open}{close}"), "recursion"),
+        (
+            format!("x = {}1{}", "{a=".repeat(DEEP), "}".repeat(DEEP)),
+            "recursion",
+        ),
+        (format!("{}a = 1", "a.".repeat(DEEP)), "recursion"),
+        (format!("[{}a]", "a.".repeat(DEEP)), "recursion"),
+        (
+            format!("proto-path = [{}", "\"x\",".repeat(DEEP)),
+            "unclosed array",
+        ),
     ] {
         scratch.write("protoward.toml", &text);
         let output = scratch.run_safely(&["check"]);
         assert!(output.text.len() < 50_000, "{} bytes", output.text.len());
-        output.exits_with(2, &["error: "]);
+        output.exits_with(2, &[error, "protoward.toml"]);
     }
 }
 

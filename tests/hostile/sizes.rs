@@ -5,13 +5,18 @@ use std::fs;
 use super::{SMALL, descriptor_set, field};
 use crate::support::scratch::Scratch;
 
-/// The exit code of `inspect` with a memory limit. The program crashes if it needs more.
+/// Runs `inspect` with a memory limit. The program crashes if it needs more.
 #[cfg(target_os = "linux")]
-fn inspect_within(scratch: &Scratch, mib: u64, input: &str) -> Option<i32> {
+fn inspect_within(scratch: &Scratch, mib: u64, input: &str) -> super::Output {
     let limited = format!("ulimit -v {} && exec \"$0\" inspect \"$1\"", mib << 10);
     let mut shell = scratch.command("sh", ".");
     shell.args(["-c", &limited, env!("CARGO_BIN_EXE_protoward"), input]);
-    shell.output().expect("a shell").status.code()
+
+    let output = shell.output().expect("a shell");
+    super::Output {
+        exit: output.status.code(),
+        text: String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
+    }
 }
 
 /// A message with many fields on one line.
@@ -89,7 +94,7 @@ fn declarations_are_counted_before_they_are_stored() {
         .inspect("a.binpb")
         .refuses("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
-    assert_eq!(inspect_within(&scratch, 64, "a.binpb"), Some(2));
+    inspect_within(&scratch, 64, "a.binpb").refuses("more than 2000000 messages");
 }
 
 #[test]
@@ -176,7 +181,7 @@ fn too_many_declarations_in_a_source() {
         .inspect("a.proto")
         .refuses("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
-    assert_eq!(inspect_within(&scratch, 2_000, "a.proto"), Some(2));
+    inspect_within(&scratch, 2_000, "a.proto").refuses("more than 2000000 messages");
 }
 
 #[test]

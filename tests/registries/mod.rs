@@ -214,7 +214,8 @@ fn a_redirect_cannot_register_the_schema() {
 fn a_proxy_is_not_bypassed() {
     let server = Server::start(None, registry);
     for proxy in ["http://127.0.0.1:1", "socks5://127.0.0.1:1"] {
-        check(&server.url, "pulsar:users", &[], &[("ALL_PROXY", proxy)]).exits_with(2, &[]);
+        check(&server.url, "pulsar:users", &[], &[("ALL_PROXY", proxy)])
+            .exits_with(2, &["cannot read", "refused"]);
         assert_eq!(server.requests().len(), 0);
     }
     check(

@@ -60,9 +60,15 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             .args(["--format", "json"])
             .output()
             .expect("the program starts");
-        // A usage error has no JSON.
+        // A usage error has no JSON. Its snapshot pins it, unless the added option causes it.
         if ended.stdout.is_empty() {
             assert_eq!(ended.status.code(), Some(2), "{words:?}");
+            let error = String::from_utf8_lossy(&ended.stderr);
+            let message = error.lines().find(|line| line.starts_with("error: "));
+            assert!(
+                message.is_some_and(|line| !line.contains("--format")),
+                "{words:?}: {error}"
+            );
             continue;
         }
         let Ok(json) = serde_json::from_slice(&ended.stdout) else {

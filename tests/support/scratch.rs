@@ -158,6 +158,11 @@ impl Output {
     /// Asserts that the program exited with this code, and printed each of the `parts`.
     #[track_caller]
     pub(crate) fn exits_with(&self, exit: i32, parts: &[&str]) -> &Self {
+        assert!(
+            exit != 2 || parts.iter().any(|part| !"error: ".contains(part)),
+            "all errors have the exit code 2, so name a part of the right one"
+        );
+
         let excerpt = self.excerpt();
         assert_eq!(self.exit, Some(exit), "{excerpt}");
         for part in parts {
