@@ -10,6 +10,22 @@
 //! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
 //! it.
 
+/// What rules are written with.
+mod prelude {
+    pub(crate) use crate::model::{
+        Change, Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule,
+        WriterReader, rule,
+    };
+    pub use crate::protobuf::claim::{
+        Claims, Context, FieldPair, MessagePair, ProtobufClaim, Reading,
+    };
+    pub use crate::protobuf::diff::{Diff, Edit, Site};
+    pub use crate::protobuf::matching::{Matching, Member, Members};
+    pub use crate::protobuf::schema::{
+        Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
+    };
+}
+
 // A rule only uses those above it. These come first, because others share their words.
 pub mod field_removed;
 pub mod field_renamed;
@@ -57,22 +73,6 @@ pub mod validation_tightened;
 use super::claim::Claims;
 use super::diff::{Diff, Memory};
 use crate::model::Rule;
-
-/// What rules are written with.
-mod prelude {
-    pub(crate) use crate::model::{
-        Change, Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule,
-        WriterReader, rule,
-    };
-    pub use crate::protobuf::claim::{
-        Claims, Context, FieldPair, MessagePair, ProtobufClaim, Reading,
-    };
-    pub use crate::protobuf::diff::{Diff, Edit, Site};
-    pub use crate::protobuf::matching::{Matching, Member, Members};
-    pub use crate::protobuf::schema::{
-        Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
-    };
-}
 
 /// All rules. Those about reading come first, in the order of the contract (section 2).
 pub static RULES: &[&Rule] = &[
