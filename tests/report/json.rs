@@ -60,15 +60,13 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             .args(["--format", "json"])
             .output()
             .expect("the program starts");
-        // A usage error has no JSON. Its snapshot pins it, unless the added option causes it.
+        // A usage error has no JSON. It must be the one that the snapshot has.
         if ended.stdout.is_empty() {
             assert_eq!(ended.status.code(), Some(2), "{words:?}");
-            let error = String::from_utf8_lossy(&ended.stderr);
-            let message = error.lines().find(|line| line.starts_with("error: "));
-            assert!(
-                message.is_some_and(|line| !line.contains("--format")),
-                "{words:?}: {error}"
-            );
+            let mut documented = support::protoward();
+            documented.current_dir(&folder).args(&words);
+            let documented = documented.output().expect("the program starts");
+            assert_eq!(error_line(&ended), error_line(&documented), "{words:?}");
             continue;
         }
         let Ok(json) = serde_json::from_slice(&ended.stdout) else {
@@ -87,6 +85,13 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
         seen[0] > 30 && seen[1..].iter().all(|count| *count > 3),
         "{seen:?} command lines were seen"
     );
+}
+
+/// The first line of the first error that the program printed.
+fn error_line(output: &std::process::Output) -> String {
+    let errors = String::from_utf8_lossy(&output.stderr);
+    let line = errors.lines().find(|line| line.starts_with("error: "));
+    line.expect("an error").to_owned()
 }
 
 /// The command lines in `tests/cmd` and the README, without output options, and the directories to run them in.

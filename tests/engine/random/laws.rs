@@ -108,14 +108,15 @@ fn files_have_the_findings_of_all_topics() {
             0,
             "{topics:?}, but {together:?}"
         );
-        // The broker does not compare the enum of a field that has another problem.
-        let others = together.difference(&topics).map(|(rule, _)| *rule);
-        assert_eq!(
-            others
-                .filter(|rule| *rule != "ENUM_VALUE_NOT_READABLE")
-                .count(),
-            0
-        );
+        for (rule, element) in together.difference(&topics) {
+            // The broker does not compare the enum of a field that has another problem. And it
+            // pairs fields by number, so it misses the key and value of a renumbered map.
+            let is_renumbered = topics.contains(&("FIELD_NUMBER_CHANGED", element.clone()));
+            assert!(
+                *rule == "ENUM_VALUE_NOT_READABLE" || is_renumbered,
+                "no topic has {rule} for {element}"
+            );
+        }
         count += together.len();
     });
     assert!(count > 100, "only {count} findings");
