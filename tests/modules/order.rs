@@ -99,8 +99,8 @@ fn violations(tree: &ModuleTree) -> Vec<String> {
     for (user, module) in &tree.modules {
         let mut reported = BTreeSet::new();
         for path in &module.paths {
-            for used in tree.modules_behind(user, path) {
-                if let Some(reason) = wrong_order(tree, user, &used)
+            for target in tree.modules_behind(user, path) {
+                if let Some(reason) = wrong_order(tree, user, &target)
                     && reported.insert(reason.clone())
                 {
                     let (user, path) = (user.join("::"), path.join("::"));
@@ -113,18 +113,18 @@ fn violations(tree: &ModuleTree) -> Vec<String> {
 }
 
 /// Why one module must not use another, if so. The innermost module that contains both decides.
-fn wrong_order(tree: &ModuleTree, user: &[String], used: &[String]) -> Option<String> {
+fn wrong_order(tree: &ModuleTree, user: &[String], target: &[String]) -> Option<String> {
     // If the paths do not part, one of the two modules contains the other.
-    let depth = std::iter::zip(user, used).position(|(left, right)| left != right)?;
+    let depth = std::iter::zip(user, target).position(|(left, right)| left != right)?;
 
     let siblings = &tree.modules[&user[..depth]].children;
     let place = |name: &String| siblings.iter().position(|sibling| sibling == name);
-    if place(&used[depth]) < place(&user[depth]) {
+    if place(&target[depth]) < place(&user[depth]) {
         return None;
     }
     Some(format!(
         "`{}` is declared after `{}`",
-        used[..=depth].join("::"),
+        target[..=depth].join("::"),
         user[..=depth].join("::")
     ))
 }
