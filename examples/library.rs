@@ -2,35 +2,32 @@
 
 use std::io::{self, Write};
 
-use protoward::{Profile, Source, Subject, check};
+use protoward::{Format, Impact, Source, Subject, check};
+
+const ORDER: &str = "syntax = 'proto3'; import 'money.proto'; message Order { Money total = 1; }";
+
+/// Makes a version of two files in memory, whose `Money` has these fields.
+fn version(name: &str, fields: &str) -> Source {
+    let money = format!("syntax = 'proto3'; message Money {{ {fields} }}");
+    Source::directory(name, [("order.proto", ORDER), ("money.proto", &money)])
+}
 
 fn main() -> io::Result<()> {
-    let old = Source::text(
-        "v1.proto",
-        "syntax = 'proto3'; message Order { int32 cents = 1; }",
-    );
-    let new = Source::text(
-        "v2.proto",
-        "syntax = 'proto3'; message Order { int64 cents = 1; }",
-    );
-    let report = check(&Subject {
-        profile: Some(Profile::Wire),
-        ..Subject::new(new, [old])
-    });
+    let old = version("v1", "int32 cents = 1; string currency = 2;");
+    let new = version("v2", "int64 cents = 1; string currency = 3;");
+    let report = check(&Subject::new(new, [old]));
 
     let mut out = io::stdout().lock();
     for finding in report.findings() {
-        writeln!(out, "{}: {}", finding.rule.id, finding.description.message)?;
-        for occurrence in &finding.occurrences {
-            let Some(example) = occurrence.example() else {
-                continue;
-            };
-            match example.read {
-                Some(read) => writeln!(out, "  {} reads as {read}", example.written)?,
-                None => writeln!(out, "  {} cannot be parsed", example.written)?,
-            }
-        }
+        let harm = match finding.impact() {
+            Some(Impact::Lost) => "values are lost",
+            Some(Impact::Misread) => "values are misread",
+            Some(Impact::Refused) => "messages cannot be parsed",
+            Some(Impact::None) | None => continue,
+        };
+        writeln!(out, "{}: {harm}", finding.element)?;
     }
-    // The verdict also covers inputs that could not be read, which are not findings.
-    writeln!(out, "{}", report.verdict().name())
+
+    // The report also has the inputs that could not be read, which are not findings.
+    write!(out, "\n{}", report.render(Format::Markdown))
 }

@@ -5,51 +5,105 @@
 //! [`Report`] with a [`Verdict`], and a [`Finding`] for each edit.
 //!
 //! ```
-//! use protoward::{Profile, Source, Strategy, Subject, Verdict, check};
+//! use protoward::{Format, Impact, Source, Strategy, Subject, Verdict, check};
 //!
-//! let old = Source::text("v1.proto", "syntax = 'proto3'; message Order { int32 id = 1; }");
-//! let new = Source::text("v2.proto", "syntax = 'proto3'; message Order { int64 id = 1; }");
-//! let subject = Subject { profile: Some(Profile::Wire), ..Subject::new(new, [old]) };
+//! let order = "syntax = 'proto3'; import 'money.proto'; message Order { Money total = 1; }";
+//! let version = |name: &str, money: &str| {
+//!     Source::directory(name, [("order.proto", order), ("money.proto", money)])
+//! };
+//! let old = version("v1", "syntax = 'proto3'; message Money { int32 cents = 1; }");
+//! let new = version("v2", "syntax = 'proto3'; message Money { int64 cents = 1; }");
+//!
+//! let mut subject = Subject::new(new, [old]);
+//! subject.profile = Some("wire".parse()?);
 //!
 //! // Old readers cut off large numbers.
 //! let report = check(&subject);
 //! assert_eq!(report.verdict(), Verdict::Incompatible);
 //! let finding = report.findings().next().unwrap();
-//! assert_eq!((finding.rule.id, &*finding.element), ("TYPE_CHANGED", "Order.id"));
+//! assert_eq!((finding.rule.id, &*finding.element), ("TYPE_CHANGED", "Money.cents"));
+//! assert_eq!(finding.impact(), Some(Impact::Misread));
+//! println!("{}", report.render(Format::Markdown));
 //!
 //! // That does not matter if readers are upgraded first.
-//! let report = check(&Subject { strategy: Some(Strategy::Backward), ..subject });
-//! assert_eq!(report.verdict(), Verdict::Compatible);
+//! subject.strategy = Some(Strategy::Backward);
+//! assert_eq!(check(&subject).verdict(), Verdict::Compatible);
+//! # Ok::<(), protoward::UnknownName>(())
 //! ```
 //!
+//! Always look at the [verdict](Report::verdict). An input that cannot be read has no findings,
+//! but an [`InputError`].
+//!
+//! # What it touches
+//!
+//! Only what a subject names is read. With [`Source::text`] and [`Source::directory`], that is
+//! nothing but memory. The library does not read `protoward.toml` or environment variables of its
+//! own, and writes no file. Large inputs use a pool of threads that is its own.
+//!
+//! # Features
+//!
+//! With `default-features = false`, none of these is compiled:
+//!
+//! - `registries`: live registries as sources, over HTTP and TLS.
+//! - `html`: `Report::render_html`.
+//! - `cli`: both of them, and the program `protoward`. This is the default.
+//!
 //! The README describes the command line, and `ARCHITECTURE.md` the code.
+
+#![cfg_attr(
+    not(feature = "cli"),
+    allow(
+        dead_code,
+        unused_imports,
+        reason = "the modules that the library shares with the program have parts for the latter"
+    )
+)]
 
 // A module uses only those above it.
 mod parallel;
 mod wording;
 mod model;
+#[expect(
+    unnameable_types,
+    reason = "its types only seem reachable, through private methods of `OldNew`"
+)]
 mod protobuf;
+#[expect(
+    unnameable_types,
+    reason = "its types only seem reachable, through private methods of `OldNew`"
+)]
 mod avro;
 mod pulsar;
 mod confluent;
 mod source;
 mod rules;
 mod check;
+#[cfg(feature = "cli")]
 mod settings;
 mod output;
+#[cfg(feature = "cli")]
 mod cli;
 
 // The tests that need private items. `fuzz/` runs some of them.
-#[cfg(any(test, fuzzing))]
+#[cfg(all(feature = "cli", any(test, fuzzing)))]
 #[path = "../tests/engine/mod.rs"]
 pub mod engine;
 
 pub use check::{Subject, audit, check};
+#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Acceptance, Broker, Change, Checker, ElementKind, Exception, Finding, InnerProperty,
-    InputError, Level, Location, Occurrence, Operation, Outcome, Profile, Property, Report, Rule,
-    Status, Strategy, Verdict,
+    Acceptance, Admission, Broker, BrokerFacts, Calls, Cell, Change, Checker, Comparison,
+    Component, Description, Direction, ElementKind, ErrorKind, Example, Exception, Finding,
+    Fingerprint, Fix, Impact, InnerProperty, InputError, Level, Levels, Location, Matrix, Obstacle,
+    Occurrence, OldNew, Operation, Origin, Outcome, Profile, Property, Rejection, Remark, Report,
+    Role, Rule, SchemaSize, Side, Status, Strategy, UnknownName, Unseen, UnseenCause, UnseenPart,
+    UsedBy, Verdict, Version, Work, WriterReader,
 };
-pub use source::{Inputs, MemoryFiles, Source};
+pub use output::{Format, Style, Verbosity};
+#[cfg(feature = "registries")]
+pub use source::Registries;
+pub use source::{
+    Environment, GitPath, InputType, Inputs, Locator, MaxSize, MemoryFiles, Revision, Source, Topic,
+};

@@ -12,14 +12,17 @@ use rayon::{ThreadPool, ThreadPoolBuilder};
 /// How many requests [`map_requests`] sends at a time.
 pub const CONCURRENT_REQUESTS: usize = 8;
 
-/// Whether the threads of the global pool are running. It is unset until they are first needed.
-static HAS_THREADS: OnceLock<bool> = OnceLock::new();
-
-/// Starts the threads unless that was tried before, and returns whether they are running.
+/// The threads for computing, or `None` if they cannot be started. It is unset until they are
+/// first needed.
 ///
-/// Left to itself, `rayon` panics if it cannot start them.
-pub fn is_available() -> bool {
-    *HAS_THREADS.get_or_init(|| ThreadPoolBuilder::new().build_global().is_ok())
+/// The global pool of `rayon` is left to the program that uses this library.
+static WORKERS: OnceLock<Option<ThreadPool>> = OnceLock::new();
+
+/// Starts the threads unless that was tried before, and returns them if they are running.
+fn workers() -> Option<&'static ThreadPool> {
+    WORKERS
+        .get_or_init(|| ThreadPoolBuilder::new().build().ok())
+        .as_ref()
 }
 
 /// Applies `work` to all items, in parallel if there are at least `threshold` of them.
@@ -30,14 +33,15 @@ pub fn map<T: Send, R: Send>(
     threshold: usize,
     work: impl Fn(T) -> R + Send + Sync,
 ) -> Vec<R> {
-    if items.len() < threshold || !is_available() {
-        return items.into_iter().map(work).collect();
+    if items.len() >= threshold
+        && let Some(pool) = workers()
+    {
+        // Hand out at most `threshold` items at a time. Otherwise, a few slow items would hold up
+        // a long batch while other threads are idle.
+        let tasks = items.into_par_iter().with_max_len(threshold);
+        return pool.install(|| tasks.map(work).collect());
     }
-
-    // Hand out at most `threshold` items at a time. Otherwise, a few slow items would hold up a
-    // long batch while other threads are idle.
-    let tasks = items.into_par_iter().with_max_len(threshold);
-    tasks.map(work).collect()
+    items.into_iter().map(work).collect()
 }
 
 /// Changes all items in place, in parallel if there are at least `threshold` of them.
@@ -48,13 +52,15 @@ pub fn for_each<T: Send>(
     threshold: usize,
     work: impl Fn(usize, &mut T) + Send + Sync,
 ) {
-    if items.len() < threshold || !is_available() {
-        for (index, item) in items.iter_mut().enumerate() {
-            work(index, item);
-        }
-    } else {
+    if items.len() >= threshold
+        && let Some(pool) = workers()
+    {
         let tasks = items.par_iter_mut().enumerate();
-        tasks.for_each(|(index, item)| work(index, item));
+        pool.install(|| tasks.for_each(|(index, item)| work(index, item)));
+        return;
+    }
+    for (index, item) in items.iter_mut().enumerate() {
+        work(index, item);
     }
 }
 
@@ -62,12 +68,12 @@ pub fn for_each<T: Send>(
 ///
 /// The second task stays on this thread, so it need not be `Send`.
 pub fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl FnOnce() -> B) -> (A, B) {
-    if !is_available() {
+    let Some(pool) = workers() else {
         return (first(), second());
-    }
+    };
 
     let mut first_result = None;
-    let second_result = rayon::in_place_scope(|scope| {
+    let second_result = pool.in_place_scope(|scope| {
         scope.spawn(|_| first_result = Some(first()));
         second()
     });
@@ -124,7 +130,7 @@ fn request_pool() -> Option<&'static ThreadPool> {
 ///
 /// If no work was large enough to start the threads, the value is freed right here.
 pub fn drop_later(value: impl Send + 'static) {
-    if HAS_THREADS.get() == Some(&true) {
-        rayon::spawn(move || drop(value));
+    if let Some(Some(pool)) = WORKERS.get() {
+        pool.spawn(move || drop(value));
     }
 }

@@ -17,6 +17,11 @@ pub fn all() -> impl Iterator<Item = &'static Rule> {
 }
 
 impl Rule {
+    /// Returns all rules.
+    pub fn all() -> impl Iterator<Item = &'static Self> {
+        all()
+    }
+
     /// Returns the rule with this id. Case does not matter, and `-` is the same as `_`.
     ///
     /// # Errors

@@ -6,8 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use clap::ValueEnum;
-use protoward::{MemoryFiles, Profile, Report, Source, Strategy, Subject, Verdict, check};
+use protoward::{MemoryFiles, Profile, Report, Source, Subject, Verdict, check};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -56,14 +55,11 @@ fn verdicts_and_reasons_are_those_of_the_registry() {
 }
 
 fn run(case: &Case) -> Report {
-    check(&Subject {
-        profile: Some(Profile::Confluent),
-        strategy: Strategy::from_str(&case.strategy, false).ok(),
-        ..Subject::new(
-            subject_among("new", &case.new),
-            [subject_among("old", &case.old)],
-        )
-    })
+    let old = subject_among("old", &case.old);
+    let mut subject = Subject::new(subject_among("new", &case.new), [old]);
+    subject.profile = Some(Profile::Confluent);
+    subject.strategy = Some(case.strategy.parse().expect("a strategy"));
+    check(&subject)
 }
 
 /// Returns the first of some files, which may import the others.

@@ -22,7 +22,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/read/decision.rs"]),
     ("yaml_serde", &["settings/buf/workspace.rs"]),
-    ("protox_parse", &["protobuf/fix.rs"]),
+    ("protox", &["protobuf/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
     ("std::fs", &["source", "cli"]),

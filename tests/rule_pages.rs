@@ -142,12 +142,11 @@ impl Example {
             .iter()
             .map(|(name, text)| Source::text(name, &**text))
             .collect();
-        let report = check(&Subject {
-            strategy: (self.shape == Shape::Pair).then_some(Strategy::Backward),
-            profile: self.profile,
-            roots: self.root.iter().cloned().collect(),
-            ..Subject::new(sources.pop().expect("a proposed schema"), sources)
-        });
+        let mut subject = Subject::new(sources.pop().expect("a proposed schema"), sources);
+        subject.strategy = (self.shape == Shape::Pair).then_some(Strategy::Backward);
+        subject.profile = self.profile;
+        subject.roots = self.root.iter().cloned().collect();
+        let report = check(&subject);
         assert!(
             report.outcomes[0].errors.is_empty(),
             "{:?}",

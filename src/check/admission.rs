@@ -158,9 +158,24 @@ fn needs_pip_246(timeline: &Timeline<'_>, question: &Question, rejected: &[&Brok
     !plan.has_refusal()
 }
 
+/// Returns the notices for a proposed schema that counts as the version with the index `reused`.
+pub fn about_reuse(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    reused: Option<usize>,
+) -> Vec<String> {
+    let Some(index) = reused else {
+        return Vec::new();
+    };
+    let name = timeline.version(index).name();
+    let mut notices = vec![format!("already registered as {name}, which is reused")];
+    notices.extend(with_other_bytes(timeline, question));
+    notices
+}
+
 /// Returns a notice if a client would be refused for sending other bytes for Protobuf files that
 /// count as a registered version. We cannot know which bytes a client makes of them.
-pub fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<String> {
+fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<String> {
     let proposed = timeline.stored(question.proposed, None)?;
     // The registry recognizes an Avro schema by its meaning, not by its bytes.
     if !proposed.is_from_files() || proposed.schema_type().is_avro() {

@@ -8,7 +8,7 @@
 //! | ask | `registry` | adds what a registry with Confluent's interface refuses |
 //! | judge | `judge` | gives each claim a level |
 //! | merge | `merge` | groups the claims about one concern; the highest level counts |
-//! | describe | `describe`, `advice` | makes a finding of each group |
+//! | describe | `describe` | makes a finding of each group |
 //!
 //! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `remark`
 //! what a compatible verdict promises. Start with `pipeline`, which runs the steps.
@@ -22,11 +22,9 @@ mod pair;
 mod compare;
 mod registry;
 mod merge;
-mod advice;
 mod describe;
 mod audit;
 mod admission;
-mod missing_types;
 mod gaps;
 mod remark;
 mod pipeline;

@@ -21,8 +21,7 @@ use super::select::Question;
 use super::subject::Subject;
 use super::timeline::{Mode, Timeline};
 use crate::model::{
-    Admission, Comparison, ErrorKind, Finding, Level, Outcome, Remark, Report, SchemaSize, Verdict,
-    Version,
+    Admission, Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict, Version,
 };
 use crate::parallel;
 use crate::protobuf::FileSet;
@@ -40,7 +39,8 @@ pub fn check(subject: &Subject) -> Report {
     check_on_branch(subject, &BranchChanges::default())
 }
 
-/// Does the same as [`check`], and also reports what the branch has changed outside of all subjects.
+/// Does the same as [`check`], and also reports what the branch has changed outside of all
+/// subjects.
 pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Report {
     let loaded = source::load(&subject.inputs, subject.demand(), branch);
     report(subject, loaded, Mode::Check)
@@ -103,20 +103,11 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
 fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let question = Question::new(timeline, timeline.last());
     let plan = question.select(timeline);
-    let reused = plan.reused.map(|index| timeline.version(index));
-
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
-    if let Some(version) = reused {
-        let notice = format!("already registered as {}, which is reused", version.name());
-        gaps.notices.push(notice);
-        gaps.notices
-            .extend(admission::with_other_bytes(timeline, &question));
-    }
 
     let mut pairs = compare(timeline, &question, plan.steps);
     let (registry, refusals) = registry::ask(timeline, &question, &pairs);
-    gaps.notices.extend(registry.notice());
     pairs.extend(refusals);
     pairs.extend(gaps.add_comparisons(&question, &pairs));
 
@@ -126,28 +117,25 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let findings = describer.findings(question.proposed, &pairs, listed);
     gaps.errors.extend(describer.into_errors());
 
-    let answer = BrokerAnswer::new(timeline, &question, &pairs, plan.reused);
-    gaps.notices.extend(answer.notice());
+    let broker = BrokerAnswer::new(timeline, &question, &pairs, plan.reused);
+    gaps.notices
+        .extend(admission::about_reuse(timeline, &question, plan.reused));
+    gaps.notices.extend(broker.notice());
+    gaps.notices.extend(registry.notice());
 
     let remark = match Verdict::of(&findings, &gaps.errors) {
-        Verdict::Compatible if matches!(answer, BrokerAnswer::RefusesConsumers(_)) => {
-            Some(Remark::ConsumerRefused)
-        }
-        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings, &registry),
+        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings, &broker, &registry),
         _ => None,
     };
-    let comparisons = pairs
-        .iter()
-        .flat_map(|pair| pair.comparisons(timeline))
-        .collect();
+    let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline));
     Outcome {
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: remark::broker_line(timeline, &pairs),
-        refused_consumer: answer.into_refused_consumer(),
+        refused_consumer: broker.into_refused_consumer(),
         registry_accepts: registry.accepts(&gaps.errors),
-        reused_version: reused.and_then(|version| version.number),
+        reused_version: plan.reused.and_then(|index| timeline.version(index).number),
         remark,
-        ..outcome(timeline, gaps, comparisons, findings)
+        ..outcome(timeline, gaps, comparisons.collect(), findings)
     }
 }
 

@@ -3,6 +3,7 @@
 //! People act on the last line of a report. So it promises an order of upgrades only if everything
 //! was compared, and nothing needs attention.
 
+use super::admission::BrokerAnswer;
 use super::compare;
 use super::pair::Pair;
 use super::registry::RegistryAnswer;
@@ -14,8 +15,12 @@ pub fn for_check(
     timeline: &Timeline<'_>,
     pairs: &[Pair],
     findings: &[Finding],
+    broker: &BrokerAnswer,
     registry: &RegistryAnswer,
 ) -> Option<Remark> {
+    if matches!(broker, BrokerAnswer::RefusesConsumers(_)) {
+        return Some(Remark::ConsumerRefused);
+    }
     if broker_line(timeline, pairs).is_some() {
         return Some(Remark::BrokerRejects);
     }
@@ -31,8 +36,8 @@ pub fn for_check(
         return None;
     }
 
-    let broker = timeline.subject.broker.unwrap_or_default();
-    let operation = broker.operation.unwrap_or(Operation::Test);
+    let asked = timeline.subject.broker.unwrap_or_default();
+    let operation = asked.operation.unwrap_or(Operation::Test);
     if pairs.iter().all(|pair| pair.strategy.is_none()) {
         return match operation {
             Operation::Test => Some(Remark::NothingCompared),

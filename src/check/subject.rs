@@ -7,6 +7,7 @@ use crate::source::{Demand, Extent, Inputs, Source, UnionFiles};
 
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
+#[non_exhaustive]
 pub struct Subject {
     /// A name for reports.
     pub name: Option<String>,

@@ -10,17 +10,19 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueEnum, ValueHint};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
+use strum::EnumMessage;
 
 use super::examples;
 use super::explain::RuleToExplain;
 use super::terminal::Stream;
-use crate::model::{Checker, Level, Operation, Profile, Rule, Strategy};
+use crate::model::{Checker, Choice, Level, Operation, Profile, Rule, Strategy};
 use crate::output::{AuditFormat, Format, Style, Verbosity};
 use crate::protobuf::descriptor::features::COVERED;
 use crate::protobuf::syntax::PROTOC;
-use crate::settings::{NonBlank, Settings, by_name};
+use crate::settings::{NonBlank, Settings};
 use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, RepoPaths, Source};
 
 /// The heading of the options that only apply to Pulsar.
@@ -166,7 +168,7 @@ pub struct CheckArgs {
     /// github: annotations in GitHub Actions. gitlab: a code quality report. sarif: SARIF 2.1.0 for
     /// code scanning. junit: a test report. broker: the line that a Pulsar broker logs for each
     /// topic that it rejects.
-    #[arg(long, default_value = "text", ignore_case = true)]
+    #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<Format>())]
     #[arg(hide_default_value = true, hide_possible_values = true)]
     pub format: Format,
 
@@ -185,14 +187,14 @@ pub struct CheckArgs {
     /// test: answer a compatibility request. register: a producer connects, or a schema is
     /// uploaded; a schema that is already registered is reused. consume: a consumer connects, and
     /// must be able to read the topic's data.
-    #[arg(long = "as", ignore_case = true, hide_possible_values = true, help_heading = PULSAR)]
+    #[arg(long = "as", ignore_case = true, value_parser = one_of::<Operation>(), hide_possible_values = true, help_heading = PULSAR)]
     pub operation: Option<Operation>,
 
     /// The broker's checker: advanced or root-name.
     ///
     /// `advanced`, the default, has all rules of PIP-246. `root-name` compares only the names of
     /// the root messages. Brokers use it unless they are configured otherwise.
-    #[arg(long, ignore_case = true, help_heading = PULSAR)]
+    #[arg(long, ignore_case = true, value_parser = one_of::<Checker>(), help_heading = PULSAR)]
     #[arg(hide_possible_values = true, hide_short_help = true)]
     pub checker: Option<Checker>,
 
@@ -270,7 +272,7 @@ pub struct AuditArgs {
     /// Output format.
     ///
     /// html is one page that needs no network. It shows the findings of each pair of versions.
-    #[arg(long, default_value = "text", ignore_case = true)]
+    #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<AuditFormat>())]
     pub format: AuditFormat,
 
     /// Also write a report to a file: html=FILE.
@@ -314,7 +316,7 @@ pub struct InspectArgs {
     /// Output format.
     ///
     /// JSON output is the same for a `.proto` file and its descriptor set.
-    #[arg(long, default_value = "text")]
+    #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<InspectFormat>())]
     pub format: InspectFormat,
 
     #[command(flatten)]
@@ -334,7 +336,7 @@ pub struct ComparisonArgs {
     ///
     /// The default is standard, but pulsar with --root or with schema data from Pulsar, and
     /// confluent with `confluent:SUBJECT`.
-    #[arg(long, ignore_case = true, hide_possible_values = true)]
+    #[arg(long, ignore_case = true, value_parser = one_of::<Profile>(), hide_possible_values = true)]
     pub profile: Option<Profile>,
 
     /// Required compatibility, such as FULL (default).
@@ -346,7 +348,7 @@ pub struct ComparisonArgs {
     ///
     /// With a live registry, the default is the strategy of the topic or subject. Otherwise, it is
     /// BACKWARD in the profile confluent.
-    #[arg(long, value_parser = by_name::<Strategy>)]
+    #[arg(long)]
     pub strategy: Option<Strategy>,
 
     /// Fail on a rule, `warnings` or `accepted`.
@@ -426,7 +428,7 @@ pub struct InputArgs {
     ///
     /// Applies to all inputs. By default, the type is detected from the content, then the file
     /// name.
-    #[arg(long, value_name = "TYPE", ignore_case = true)]
+    #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = one_of::<InputType>())]
     #[arg(hide_possible_values = true, hide_short_help = true)]
     pub input_type: Option<InputType>,
 
@@ -523,12 +525,28 @@ impl OutputArgs {
     }
 }
 
+/// Parses the name of a choice. Shell completions offer the names with their documentation.
+fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValueParser<Value = T> {
+    let values = T::listed().map(|value| {
+        let help = value
+            .get_documentation()
+            .map(|text| text.trim().trim_end_matches('.'));
+        PossibleValue::new(value.to_string()).help(help)
+    });
+    PossibleValuesParser::new(values).try_map(|name| T::named(&name))
+}
+
 /// The formats of `inspect`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum InspectFormat {
     Text,
     Json,
 }
+
+impl Choice for InspectFormat {}
 
 /// What `--deny` turns into errors.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -558,12 +576,12 @@ pub struct ReportFile<F> {
     pub path: PathBuf,
 }
 
-impl<F: ValueEnum> ReportFile<F> {
+impl<F: Choice> ReportFile<F> {
     /// Parses `FORMAT=FILE`.
     fn parse(text: &str) -> Result<Self, String> {
         match text.split_once('=') {
             Some((format, path)) if !path.is_empty() => Ok(Self {
-                format: by_name(format)?,
+                format: F::named(format).map_err(|error| error.to_string())?,
                 path: PathBuf::from(path),
             }),
             _ => Err("write FORMAT=FILE, for example json=protoward.json".to_owned()),

@@ -9,17 +9,14 @@ mod files;
 mod projects;
 mod run;
 pub mod edit;
-mod check;
-mod accept;
-mod inspect;
-mod init;
-mod man;
+mod commands;
 
 use std::process::ExitCode;
 
 use args::{Cli, Command};
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
+use commands::{accept, check, init, inspect, man};
 use terminal::{Stream, print, print_details};
 
 use crate::model::Verdict;

@@ -15,6 +15,7 @@ pub(crate) type Result<T, E = InputError> = std::result::Result<T, E>;
 /// What went wrong, as far as a program needs to tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum ErrorKind {
     /// A mistake in `protoward.toml`.
     Config,
@@ -52,6 +53,7 @@ pub enum ErrorKind {
 
 /// An input that cannot be checked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub struct InputError {
     /// What went wrong.
     pub kind: ErrorKind,

@@ -20,6 +20,7 @@ pub const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// A range in a file. Lines and columns start at 1; columns count characters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[non_exhaustive]
 pub struct Location {
     /// The file.
     pub file: Origin,
@@ -39,7 +40,7 @@ impl Location {
     /// Finds the lines and columns of a range of bytes in the text of a file.
     ///
     /// This reads the whole text, so it is too slow for many positions in one file.
-    pub fn in_text(file: &Origin, text: &[u8], range: Range<usize>) -> Self {
+    pub(crate) fn in_text(file: &Origin, text: &[u8], range: Range<usize>) -> Self {
         Lines::new(text).locate(file, text, range)
     }
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 /// Where a file or directory was read. An empty path is the whole repository.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[non_exhaustive]
 pub enum Origin {
     /// Standard input.
     Stdin,
@@ -15,7 +16,12 @@ pub enum Origin {
     Staged(String),
     /// A path from the top of the repository in a commit, which is named by a branch, a tag or the
     /// start of its id.
-    Commit { revision: String, path: String },
+    Commit {
+        /// The name of the commit.
+        revision: String,
+        /// The path.
+        path: String,
+    },
     /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
     Registry(String),
 }
@@ -82,6 +88,7 @@ impl fmt::Display for Origin {
 
 /// Identifies one version of a schema.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub struct Version {
     /// Where it was read.
     pub origin: Origin,

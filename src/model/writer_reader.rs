@@ -3,9 +3,8 @@
 //! A comparison only cares about who writes and who reads, whereas people think of an old and a new
 //! version. The direction of a comparison translates between the two.
 
-use super::broker::Side;
 use super::old_new::OldNew;
-use super::strategy::Direction;
+use crate::model::{Direction, Side};
 
 /// Something of the writer's schema, and its counterpart in the reader's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -2,9 +2,11 @@
 //!
 //! The result has only those lines. What else people need to know goes to standard error.
 
-use super::printer::Printer;
-use super::{entry, summary, text};
+use super::text;
 use crate::model::Report;
+use crate::output::parts::entry;
+use crate::output::parts::printer::Printer;
+use crate::output::parts::summary;
 
 /// Prints the line that the broker would log for each schema that it rejects.
 pub(super) fn print(out: &mut Printer, report: &Report) {

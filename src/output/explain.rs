@@ -3,10 +3,8 @@
 use std::iter::Peekable;
 use std::str::Lines;
 
-use clap::ValueEnum;
-
-use super::printer::{BOLD, CODE, Color, DIM, Printer, Style};
-use crate::model::{Level, Levels, Profile, Rule};
+use crate::model::{Choice, Level, Levels, Profile, Rule};
+use crate::output::parts::printer::{Color, Printer, Style};
 use crate::rules;
 
 /// The maximum width of prose, even on wider terminals.
@@ -67,7 +65,7 @@ pub fn list(style: Style) -> String {
 
     style.render(|out| {
         for section in &SECTIONS {
-            out.paint(BOLD, section.title).end_paragraph();
+            out.paint(Color::Bold, section.title).end_paragraph();
             for rule in rules::all().filter(|rule| section.contains(rule)) {
                 let id_column = format!("  {:id_width$}  ", rule.id);
                 print_prose(out, &id_column, rule.summary);
@@ -84,7 +82,7 @@ pub fn list(style: Style) -> String {
 pub fn page(rule: &Rule, style: Style) -> String {
     let page = rule.page.trim_end();
     let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
-    for &profile in Profile::value_variants() {
+    for profile in Profile::listed() {
         let item = format!("- `{profile}`: {}\n", describe_level(rule.levels, profile));
         markdown += &item;
     }
@@ -128,7 +126,7 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
             print_code_block(out, tag, &mut lines);
         } else if line.starts_with('#') {
             let heading = line.trim_start_matches(['#', ' ']);
-            out.paint(BOLD, heading).end_line();
+            out.paint(Color::Bold, heading).end_line();
         } else if is_table_row(line) {
             print_table_as_list(out, &mut lines);
         } else if line.is_empty() {
@@ -144,12 +142,12 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
 fn print_code_block(out: &mut Printer, tag: &str, lines: &mut Peekable<Lines<'_>>) {
     // In `proto writer`, the language is obvious, and the rest is a caption.
     if let Some((_language, caption)) = tag.split_once(' ') {
-        out.put("  ").paint(DIM, caption).end_line();
+        out.put("  ").paint(Color::Dim, caption).end_line();
     }
 
     for line in lines.take_while(|line| *line != CODE_FENCE) {
         let indented = format!("    {line}");
-        out.paint(CODE, indented.trim_end()).end_line();
+        out.paint(Color::Code, indented.trim_end()).end_line();
     }
 }
 
@@ -212,7 +210,7 @@ fn print_prose(out: &mut Printer, prefix: &str, text: &str) {
     out.put(prefix);
     for (index, piece) in text.split('`').enumerate() {
         let is_code = index % 2 == 1;
-        let color = if is_code { CODE } else { Color::new() };
+        let color = if is_code { Color::Code } else { Color::Plain };
         out.paint(color, piece);
     }
     out.wrap(prefix.len());

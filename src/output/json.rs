@@ -8,12 +8,12 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::document::{self, array, object};
-use super::entry;
 use crate::model::{
     Admission, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
     Occurrence, Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
+use crate::output::parts::document::{self, array, object};
+use crate::output::parts::entry;
 
 const FORMAT_VERSION: u32 = 3;
 

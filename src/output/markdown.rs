@@ -5,17 +5,18 @@
 
 use itertools::Itertools;
 
-use super::answer::{self, AuditAnswer};
-use super::entry::{self, Entry, Severity};
-use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
-use super::history::{AuditedHistory, GridSign, TimelineStep, VerdictSentence};
-use super::listing::{self, ReportSection};
-use super::overview::OverviewTable;
-use super::printer::{Style, escape};
-use super::summary::{self, ShownSummaries};
-use super::words::{self, Detail};
-use super::{admission, text};
+use super::text;
 use crate::model::{Cell, Level, Origin, Report, Verdict};
+use crate::output::audit::admission;
+use crate::output::audit::answer::{self, AuditAnswer};
+use crate::output::audit::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
+use crate::output::audit::history::{AuditedHistory, GridSign, TimelineStep, VerdictSentence};
+use crate::output::audit::overview::OverviewTable;
+use crate::output::parts::entry::{self, Entry, Severity};
+use crate::output::parts::listing::{self, ReportSection};
+use crate::output::parts::printer::{Style, escape};
+use crate::output::parts::summary::{self, ShownSummaries};
+use crate::output::parts::words::{self, Detail};
 use crate::source::RepoPaths;
 use crate::wording;
 
@@ -369,11 +370,7 @@ fn sentence_item(sentence: &VerdictSentence) -> String {
 
 /// Adds a block quote with the notices and, for a check, the ways to make it pass.
 fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report, style: Style) {
-    let is_audit = report
-        .outcomes
-        .iter()
-        .any(|outcome| outcome.matrix.is_some());
-    let hints = if is_audit {
+    let hints = if report.is_audit() {
         Vec::new()
     } else {
         text::hints(report)

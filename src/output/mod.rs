@@ -3,44 +3,40 @@
 //! A format only prints. It never decides a level or a verdict, and never looks into a message, a
 //! label or a help text. Each file uses only those that are declared before it.
 
-mod printer;
-mod document;
-mod words;
-mod impact;
-mod entry;
-mod tracking;
-mod diagnostic;
+mod parts;
 mod short;
-mod listing;
-mod summary;
 mod text;
 mod broker;
-mod history;
-mod answer;
-mod excerpt;
-mod admission;
-mod overview;
 mod audit;
 mod markdown;
+#[cfg(feature = "html")]
 mod html;
 mod json;
-mod github;
-mod gitlab;
-mod sarif;
-mod junit;
+mod ci;
+#[cfg(feature = "cli")]
 pub mod explain;
+#[cfg(feature = "cli")]
 pub mod inspect;
 
+use audit::{overview, timeline};
+use ci::{github, gitlab, junit, sarif};
+#[cfg(feature = "html")]
 pub use html::MAX_HTML_VERSIONS;
-use printer::Printer;
-pub use printer::{Style, Verbosity, escape};
-pub use words::count;
+use parts::printer::Printer;
+pub use parts::printer::{Style, Verbosity, escape};
+pub use parts::words::count;
+use parts::{entry, listing};
 
 use crate::model::Report;
+use crate::model::{Choice, parse_by_name};
 use crate::source::RepoPaths;
 
 /// A format of reports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
+)]
+#[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Format {
     /// For people.
     Text,
@@ -62,14 +58,22 @@ pub enum Format {
     Broker,
 }
 
+impl Choice for Format {}
+parse_by_name!(Format);
+
 /// A format of audits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum AuditFormat {
     Text,
     Markdown,
     Json,
     Html,
 }
+
+impl Choice for AuditFormat {}
 
 /// Where the result of a run is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,6 +82,37 @@ pub enum Destination {
     Stdout,
     /// The file that `--output` names.
     File,
+}
+
+impl Report {
+    /// Returns the report in a format, as the command line writes it to a file. The text for people
+    /// starts with the errors, which the command line writes to standard error.
+    pub fn render(&self, format: Format) -> String {
+        self.render_in_style(format, Style::default())
+    }
+
+    /// Does the same as [`Self::render`], with colors, a width or another verbosity.
+    pub fn render_in_style(&self, format: Format, style: Style) -> String {
+        let paths = RepoPaths::default();
+        if format != Format::Text {
+            return render_check(self, format, style, &paths);
+        }
+
+        let errors = render_details(self, format, Destination::Stdout, style);
+        if self.is_audit() {
+            return errors + &render_audit_text(self, style);
+        }
+        errors + &render_check(self, format, style, &paths)
+    }
+
+    /// Returns the result of an [audit](crate::audit) as one HTML page that loads nothing else.
+    ///
+    /// Its grid only says why versions cannot read each other if the subject asked for that, with
+    /// [`explained_versions`](crate::Subject::explained_versions).
+    #[cfg(feature = "html")]
+    pub fn render_html(&self) -> String {
+        html::render(self, &RepoPaths::default())
+    }
 }
 
 /// Renders the result of a check in the given format.
@@ -96,6 +131,7 @@ pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoP
 }
 
 /// Renders the result of an audit in the given format.
+#[cfg(feature = "cli")]
 pub fn render_audit(
     report: &Report,
     format: AuditFormat,
@@ -103,12 +139,18 @@ pub fn render_audit(
     paths: &RepoPaths,
 ) -> String {
     match format {
-        AuditFormat::Text if report.is_overview => style.render(|out| overview::print(out, report)),
-        AuditFormat::Text => style.render(|out| audit::print(out, report)),
+        AuditFormat::Text => render_audit_text(report, style),
         AuditFormat::Markdown => markdown::render(report, style, paths),
         AuditFormat::Json => json::render(report),
         AuditFormat::Html => html::render(report, paths),
     }
+}
+
+fn render_audit_text(report: &Report, style: Style) -> String {
+    if report.is_overview {
+        return style.render(|out| overview::print(out, report));
+    }
+    style.render(|out| timeline::print(out, report))
 }
 
 /// Renders the text for standard error: what the user must see but the result does not show, and

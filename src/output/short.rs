@@ -1,8 +1,8 @@
 //! One line for each finding, for editors and `grep`.
 
-use super::entry::{self, Entry};
-use super::printer::Printer;
 use crate::model::Report;
+use crate::output::parts::entry::{self, Entry};
+use crate::output::parts::printer::Printer;
 
 /// Prints a line for each input error, and for each finding that the verbosity asks for.
 pub(super) fn print(out: &mut Printer, report: &Report) {

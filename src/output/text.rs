@@ -2,11 +2,14 @@
 //!
 //! Input errors are not part of it. They go to standard error instead.
 
-use super::entry::{self, Entry, Severity};
-use super::listing::{self, ReportSection};
-use super::printer::{CYAN, Printer, Style};
-use super::{diagnostic, impact, short, summary};
+use super::short;
 use crate::model::{Comparison, Profile, Report};
+use crate::output::parts::diagnostic;
+use crate::output::parts::entry::{self, Entry, Severity};
+use crate::output::parts::impact;
+use crate::output::parts::listing::{self, ReportSection};
+use crate::output::parts::printer::{Color, Printer, Style};
+use crate::output::parts::summary;
 
 /// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
 pub(super) fn print(out: &mut Printer, report: &Report) {
@@ -89,7 +92,10 @@ pub(super) fn notices(report: &Report, style: Style) -> Vec<String> {
 /// Prints `keyword: text`. If that needs several lines, they all start where the text does.
 pub(super) fn print_aside(out: &mut Printer, keyword: &str, text: &str) {
     let indent = keyword.len() + ": ".len();
-    out.paint(CYAN, keyword).put(": ").put(text).wrap(indent);
+    out.paint(Color::Cyan, keyword)
+        .put(": ")
+        .put(text)
+        .wrap(indent);
 }
 
 /// Returns the ways to make the check pass without changing the schema, a sentence for each.

@@ -44,7 +44,9 @@ pub use files::{
     BrokenFile, Exclusions, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo,
     SourceText, descriptor_set, is_for_tests, is_test_or_third_party, shared_parts,
 };
-pub use fix::{FixEffect, Fixer, objection};
+#[cfg(feature = "cli")]
+pub use fix::objection;
+pub use fix::{FixEffect, Fixer};
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use matching::{Coverage, Matching, MatchingGap, former_root};
 pub use taken_members::TakenMembers;

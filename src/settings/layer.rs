@@ -6,16 +6,14 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
 use crate::model::{
-    Checker, ElementKind, Exception, Level, Levels, Operation, Profile, Rule, Strategy,
+    Checker, Choice, ElementKind, Exception, Level, Levels, Operation, Profile, Rule, Strategy,
 };
 use crate::source::Source;
 use crate::source::rules::settings_changed;
-use crate::wording;
 
 /// One layer of settings: the options, a `[[subject]]`, or the top of the file. What it does not
 /// set is left to the next one.
@@ -28,7 +26,7 @@ use crate::wording;
     expecting = "a table"
 )]
 pub struct Settings {
-    /// What fails the check. By default `standard`, and `pulsar` for topics.
+    /// What fails the check. By default `standard`, `pulsar` for topics, and `confluent` for a registry's subjects.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
     /// Which readers must understand which writers. By default the strategy of a live registry, `BACKWARD` in the profile `confluent`, and otherwise `FULL`.
@@ -146,50 +144,28 @@ impl<'de> Deserialize<'de> for RuleName {
     }
 }
 
-/// A value of an enum that is written as on the command line. See [`by_name`].
+/// A value of an enum that is written as on the command line. See [`Choice::named`].
 struct EnumName<T>(T);
 
-impl<'de, T: ValueEnum> Deserialize<'de> for EnumName<T> {
+impl<'de, T: Choice> Deserialize<'de> for EnumName<T> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
         let name = String::deserialize(input)?;
-        let value = by_name(&name).map_err(de::Error::custom)?;
+        let value = T::named(&name).map_err(de::Error::custom)?;
         Ok(Self(value))
     }
 }
 
-/// Returns the value of an enum with this name. Case does not matter, and `-` is the same as `_`.
-///
-/// # Errors
-///
-/// If there is none. The message lists the names, except for hidden ones.
-pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
-    let mut valid_names = Vec::new();
-    for value in T::value_variants() {
-        let Some(spelling) = value.to_possible_value() else {
-            continue;
-        };
-        let mut names = spelling.get_name_and_aliases();
-        if names.any(|known| wording::is_same_name(known, name)) {
-            return Ok(value.clone());
-        }
-        if !spelling.is_hide_set() {
-            valid_names.push(spelling.get_name().to_owned());
-        }
-    }
-    Err(format!("expected one of {}", valid_names.join(", ")))
-}
-
 /// Deserializes a key that names a value of an enum. If the key is absent, this is not called.
-fn enum_value<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Option<T>, D::Error> {
+fn enum_value<'de, D: Deserializer<'de>, T: Choice>(input: D) -> Result<Option<T>, D::Error> {
     let EnumName(value) = EnumName::deserialize(input)?;
     Ok(Some(value))
 }
 
 /// Deserializes a key that names one or more values of an enum.
-fn enum_values<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Vec<T>, D::Error> {
+fn enum_values<'de, D: Deserializer<'de>, T: Choice>(input: D) -> Result<Vec<T>, D::Error> {
     one_or_many(input)?
         .iter()
-        .map(|name| by_name(name).map_err(de::Error::custom))
+        .map(|name| T::named(name).map_err(de::Error::custom))
         .collect()
 }
 

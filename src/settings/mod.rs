@@ -11,5 +11,5 @@ mod buf;
 
 pub use buf::{BufRule, Translation};
 pub use file::{FILE_NAME, NEW_FILE, parse};
-pub use layer::{NonBlank, Settings, by_name};
+pub use layer::{NonBlank, Settings};
 pub use subjects::Selection;

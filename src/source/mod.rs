@@ -25,6 +25,7 @@
 
 pub mod rules;
 mod system;
+#[cfg(feature = "registries")]
 mod http;
 mod request;
 mod tree;
@@ -41,11 +42,15 @@ pub use branch::{
     head_commit, place_of, proto_files_here,
 };
 pub use history::{BranchChanges, Content, History, Input};
+#[cfg(feature = "registries")]
 pub use http::Registries;
 pub use load::{Loaded, load, load_all, load_history};
 pub use read::decision::text as decision_text;
+#[cfg(feature = "registries")]
 pub use registry::expand;
-pub use request::{Demand, Extent, InputType, Inputs, Locator, Source, UnionFiles};
+pub use request::{
+    Demand, Extent, GitPath, InputType, Inputs, Locator, Revision, Source, Topic, UnionFiles,
+};
 pub use system::{
     Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
     path_from_directory, relative_to_here, repository_top, with_slashes,

@@ -142,7 +142,7 @@ fn registry(vector: &Value) -> Subject {
     let strategy = strategy(vector["strategy"].as_str().expect("a strategy"));
     let operation = vector["operation"]
         .as_str()
-        .and_then(|name| clap::ValueEnum::from_str(name, false).ok());
+        .and_then(|name| name.parse().ok());
     let broker = Some(Broker {
         operation,
         ..Broker::default()

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use clap::ValueEnum;
 
 use super::encode::encode_set;
 use crate::model::{Direction, Impact, OldNew};
@@ -67,8 +66,7 @@ pub(crate) fn subject(
 
 /// The strategy with exactly this name. The broker treats unknown names like `UNDEFINED`.
 pub(crate) fn strategy(name: &str) -> Strategy {
-    let ignore_case = false;
-    ValueEnum::from_str(name, ignore_case).unwrap_or(Strategy::Undefined)
+    name.parse().unwrap_or(Strategy::Undefined)
 }
 
 /// What Pulsar's broker says about a reader of a writer's values.

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-use clap::ValueEnum;
 use schemars::generate::SchemaSettings;
 use schemars::transform::RecursiveTransform;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -46,12 +45,10 @@ schemas! {
 }
 
 /// The usual spelling of each value. The program also takes other cases, and `-` for `_`.
-fn names<T: ValueEnum>() -> Schema {
-    let values = T::value_variants()
-        .iter()
-        .filter_map(T::to_possible_value)
-        .filter(|it| !it.is_hide_set());
-    json_schema!({"enum": values.map(|it| it.get_name().to_owned()).collect::<Vec<_>>()})
+fn names<T: model::Choice>() -> Schema {
+    let mut names: Vec<String> = T::listed().map(|value| value.to_string()).collect();
+    names.extend(T::listed().filter_map(T::alias).map(str::to_owned));
+    json_schema!({"enum": names})
 }
 
 fn levels() -> Schema {

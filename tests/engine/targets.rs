@@ -6,7 +6,7 @@ pub(crate) mod options;
 
 use std::path::Path;
 
-use clap::ValueEnum;
+use strum::VariantArray as _;
 
 use super::encode::assert_read_back;
 use super::reference::compare::compare_sets;
@@ -279,7 +279,7 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
 }
 
 fn write_audits(report: &Report) {
-    for format in output::AuditFormat::value_variants() {
+    for format in output::AuditFormat::VARIANTS {
         output::render_audit(
             report,
             *format,
@@ -290,7 +290,7 @@ fn write_audits(report: &Report) {
 }
 
 fn write_all(report: &Report) {
-    for format in Format::value_variants() {
+    for format in Format::VARIANTS {
         // SARIF contains the pages of all rules, which takes longer than everything else.
         if *format != Format::Sarif || report.findings().next().is_some() {
             render(*format, report);

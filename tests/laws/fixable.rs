@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use clap::ValueEnum as _;
 use protoward::{Finding, Level, Profile};
 use strum::VariantArray as _;
 
@@ -26,7 +25,7 @@ fn random_fixes_remove_what_was_called_fixable() {
             return;
         };
 
-        let profile = *random.pick(Profile::value_variants());
+        let profile = *random.pick(Profile::VARIANTS);
         let before = new.check_against(&old, InputForm::Sources, profile);
         let context = format!(
             "\nOLD\n{old}NEW\n{new}{profile}:\n{}",
@@ -65,7 +64,7 @@ fn random_fixes_remove_what_was_called_fixable() {
 
     let promising_count: usize = promises.values().sum();
     assert!(
-        promising_count > 30 && promises.len() == Profile::value_variants().len(),
+        promising_count > 30 && promises.len() == Profile::VARIANTS.len(),
         "too few cases had something fixable: {promises:?}"
     );
     assert!(

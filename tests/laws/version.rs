@@ -101,10 +101,9 @@ impl Version {
 
     /// Checks it against an old version.
     pub fn check_against(&self, old: &Self, form: InputForm, profile: Profile) -> Report {
-        let report = check(&Subject {
-            profile: Some(profile),
-            ..Subject::new(self.source(form), [old.source(form)])
-        });
+        let mut subject = Subject::new(self.source(form), [old.source(form)]);
+        subject.profile = Some(profile);
+        let report = check(&subject);
         let errors = report.outcomes.iter().flat_map(|outcome| &outcome.errors);
         let errors: Vec<_> = errors.chain(&report.errors).collect();
         assert!(errors.is_empty(), "{errors:?}\n\nOLD\n{old}NEW\n{self}");

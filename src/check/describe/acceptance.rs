@@ -9,7 +9,8 @@ use itertools::Itertools;
 use super::super::merge::{ClaimGroup, JudgedClaim};
 use super::super::pair::AnySite;
 use super::super::timeline::Timeline;
-use super::{locate, protobuf};
+use super::locate;
+use super::protobuf;
 use crate::model::{
     Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
     Origin, Status,

@@ -3,6 +3,7 @@
 //!
 //! This is the slow part of a finding, so it is only done for those that are reported.
 
+mod advice;
 mod protobuf;
 mod locate;
 mod acceptance;
@@ -12,9 +13,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use acceptance::{Acceptor, Ruling};
+use advice::Advice;
 use protobuf::{ProtobufDescriber, UsageFinder};
 
-use super::advice::Advice;
 use super::merge::{ClaimGroup, JudgedClaim, ShownClaim};
 use super::pair::{AnySite, Pair};
 use super::timeline::{Mode, Timeline};

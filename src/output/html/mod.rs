@@ -8,15 +8,16 @@ use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::answer::{self, AuditAnswer};
-use super::entry::{self, Entry};
-use super::excerpt::AuditExcerpt;
-use super::history::{AuditedHistory, GridSign};
-use super::overview::OverviewTable;
-use super::printer::escape;
-use super::summary::{self, Summary, UpgradeAdvice};
-use super::{admission, words};
 use crate::model::{Level, Obstacle, Outcome, Report, WriterReader};
+use crate::output::audit::admission;
+use crate::output::audit::answer::{self, AuditAnswer};
+use crate::output::audit::excerpt::AuditExcerpt;
+use crate::output::audit::history::{AuditedHistory, GridSign};
+use crate::output::audit::overview::OverviewTable;
+use crate::output::parts::entry::{self, Entry};
+use crate::output::parts::printer::escape;
+use crate::output::parts::summary::{self, Summary, UpgradeAdvice};
+use crate::output::parts::words;
 use crate::source::RepoPaths;
 
 /// How many of the latest versions the grid has. Browsers get slow with more.

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
-use crate::output::entry::Entry;
-use crate::output::printer::{BLUE, BOLD, Printer, Style, YELLOW};
-use crate::output::{diagnostic, words};
+use crate::output::parts::diagnostic;
+use crate::output::parts::entry::Entry;
+use crate::output::parts::printer::{Color, Printer, Style};
+use crate::output::parts::words;
 use crate::protobuf::schema::{
     DefaultValue, Enum, Field, File, FileId, ImportKind, Kind, Message, Pool,
 };
@@ -46,7 +47,9 @@ pub fn text(inspections: &[Inspection], style: Style) -> String {
 
             for reason in &inspection.unsupported {
                 out.put(format!("{}: ", inspection.input));
-                out.paint(YELLOW, "unsupported").put(": ").line(reason);
+                out.paint(Color::Yellow, "unsupported")
+                    .put(": ")
+                    .line(reason);
             }
         }
     });
@@ -112,7 +115,7 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
             Some(root) => format!("{input}: {}", pool[root].name),
             None => format!("{input}: all messages of {}", pool[schema.file].name),
         };
-        start_section(out).paint(BOLD, title).end_line();
+        start_section(out).paint(Color::Bold, title).end_line();
 
         // All files of a directory share a pool, so their overviews would be the same. Only the
         // first file gets one.
@@ -173,7 +176,7 @@ fn print_candidates(out: &mut Printer, candidates: &[String]) {
 /// Prints a table with the name, dialect and package of each file, and its imports below it.
 fn print_files(out: &mut Printer, files: &[File]) {
     let heading = if files.len() == 1 { "file" } else { "files" };
-    start_section(out).paint(BOLD, heading).end_line();
+    start_section(out).paint(Color::Bold, heading).end_line();
 
     let name_width = column_width(files.iter().map(|file| &file.name), MAX_FILE_NAME_WIDTH);
     let dialect_width = column_width(files.iter().map(|file| &file.dialect), MAX_DIALECT_WIDTH);
@@ -213,14 +216,14 @@ fn print_incomparable(out: &mut Printer, parts: &[IncomparablePart]) {
         return;
     }
     start_section(out);
-    out.paint(YELLOW, "cannot be compared").end_line();
+    out.paint(Color::Yellow, "cannot be compared").end_line();
 
     for part in parts {
         out.put("  ").line(path_with_field(part));
         out.put("    ").line(&part.detail);
         if let Some(location) = &part.location {
             let position = words::position(location);
-            out.put("    ").paint(BLUE, "--> ").line(position);
+            out.put("    ").paint(Color::Blue, "--> ").line(position);
         }
     }
 }
@@ -297,7 +300,9 @@ fn print_enum(out: &mut Printer, enumeration: &Enum, pool: &Pool) {
 /// Prints the line above a message or an enum. It names the file if there are several.
 fn print_heading(out: &mut Printer, noun: &str, name: &str, file: FileId, pool: &Pool) {
     start_section(out);
-    out.paint(BLUE, noun).put(" ").paint(BOLD, name);
+    out.paint(Color::Blue, noun)
+        .put(" ")
+        .paint(Color::Bold, name);
     if pool.files.len() > 1 {
         out.put(" in ").put(&pool[file].name);
     }
@@ -386,7 +391,8 @@ fn start_section(out: &mut Printer) -> &mut Printer {
 
 /// Starts an indented line with a label, which is padded so that the values line up.
 fn start_labeled_line<'a>(out: &'a mut Printer, label: &str) -> &'a mut Printer {
-    out.put("  ").paint(BLUE, format!("{label:LABEL_WIDTH$}"))
+    out.put("  ")
+        .paint(Color::Blue, format!("{label:LABEL_WIDTH$}"))
 }
 
 /// Returns the width of a column that fits all texts of at most `max_width` characters. Longer ones

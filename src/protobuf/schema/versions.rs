@@ -10,7 +10,7 @@ use crate::model::{OldNew, WriterReader};
 
 impl<'p> OldNew<&'p Pool> {
     /// Returns what two ids stand for.
-    pub fn get<I>(self, ids: OldNew<I>) -> OldNew<&'p <Pool as Index<I>>::Output>
+    pub(crate) fn get<I>(self, ids: OldNew<I>) -> OldNew<&'p <Pool as Index<I>>::Output>
     where
         Pool: Index<I>,
     {
@@ -18,17 +18,17 @@ impl<'p> OldNew<&'p Pool> {
     }
 
     /// Returns the ids of the files that declare two elements.
-    pub fn file_ids(self, elements: OldNew<ElementId>) -> OldNew<FileId> {
+    pub(crate) fn file_ids(self, elements: OldNew<ElementId>) -> OldNew<FileId> {
         self.zip(elements).map(|(pool, element)| pool.file(element))
     }
 
     /// Returns the files that declare two elements.
-    pub fn files(self, elements: OldNew<ElementId>) -> OldNew<&'p File> {
+    pub(crate) fn files(self, elements: OldNew<ElementId>) -> OldNew<&'p File> {
         self.get(self.file_ids(elements))
     }
 
     /// Returns two fields, or `None` if one of the elements is something else.
-    pub fn fields(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Field>> {
+    pub(crate) fn fields(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Field>> {
         let fields = self
             .zip(elements)
             .map(|(pool, element)| pool.field(element));
@@ -36,26 +36,26 @@ impl<'p> OldNew<&'p Pool> {
     }
 
     /// Returns two methods, or `None` if one of the elements is something else.
-    pub fn methods(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Method>> {
+    pub(crate) fn methods(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Method>> {
         let methods = self.zip(elements).map(|(pool, id)| pool.method(id));
         methods.both()
     }
 
     /// Returns the full names of two messages or enums, or `None` if one is a scalar type.
-    pub fn type_names(self, types: OldNew<Target>) -> Option<OldNew<&'p str>> {
+    pub(crate) fn type_names(self, types: OldNew<Target>) -> Option<OldNew<&'p str>> {
         let names = self.zip(types).map(|(pool, id)| pool.target_name(id));
         names.both()
     }
 
     /// Returns the messages or enums that two fields use. For maps, these are those of the values.
-    pub fn used_types(self, fields: OldNew<&Field>) -> OldNew<Target> {
+    pub(crate) fn used_types(self, fields: OldNew<&Field>) -> OldNew<Target> {
         self.zip(fields).map(|(pool, field)| pool.used_type(field))
     }
 }
 
 impl OldNew<Target> {
     /// Whether both types are messages, or both are enums.
-    pub fn are_same_kind(self) -> bool {
+    pub(crate) fn are_same_kind(self) -> bool {
         matches!(
             (self.old, self.new),
             (Target::Message(_), Target::Message(_)) | (Target::Enum(_), Target::Enum(_))
@@ -65,7 +65,7 @@ impl OldNew<Target> {
 
 impl<'p> WriterReader<&'p Pool> {
     /// Returns what two ids stand for.
-    pub fn get<I>(self, ids: WriterReader<I>) -> WriterReader<&'p <Pool as Index<I>>::Output>
+    pub(crate) fn get<I>(self, ids: WriterReader<I>) -> WriterReader<&'p <Pool as Index<I>>::Output>
     where
         Pool: Index<I>,
     {
@@ -73,7 +73,7 @@ impl<'p> WriterReader<&'p Pool> {
     }
 
     /// Whether only the name of one of two messages is known.
-    pub fn has_incomplete(self, ids: WriterReader<MessageId>) -> bool {
+    pub(crate) fn has_incomplete(self, ids: WriterReader<MessageId>) -> bool {
         self.writer.is_incomplete(ids.writer) || self.reader.is_incomplete(ids.reader)
     }
 }

@@ -175,7 +175,6 @@ impl Counterpart {
 mod tests {
     use super::{BufRule, Counterpart};
     use crate::model::ElementKind;
-    use crate::settings::by_name;
 
     #[test]
     fn all_counterparts_exist() {
@@ -184,7 +183,7 @@ mod tests {
             for text in rule.counterparts.split_whitespace() {
                 let counterpart = Counterpart::parse(text).expect(text);
                 for kind in counterpart.kinds() {
-                    assert!(by_name::<ElementKind>(kind).is_ok(), "{text}");
+                    assert!(kind.parse::<ElementKind>().is_ok(), "{text}");
                 }
             }
         }

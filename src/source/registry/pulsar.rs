@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use clap::ValueEnum;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
+use strum::VariantArray as _;
 
 use super::history;
 use crate::model::{Origin, Strategy, Version};
@@ -137,7 +137,7 @@ fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
     let wanted = name
         .replace("AutoUpdateDisabled", "AlwaysIncompatible")
         .replace('_', "");
-    let strategy = Strategy::value_variants().iter().find(|strategy| {
+    let strategy = Strategy::VARIANTS.iter().find(|strategy| {
         let known = strategy.to_string().replace('_', "");
         known.eq_ignore_ascii_case(&wanted)
     });

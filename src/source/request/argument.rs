@@ -14,6 +14,7 @@ use crate::source::system::MemoryFiles;
 
 /// Where to read a schema, or several versions of one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub enum Source {
     /// Standard input, which can be read once: `-`.
     Stdin,
@@ -24,7 +25,8 @@ pub enum Source {
         /// Its path among them.
         path: PathBuf,
     },
-    /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains numbered versions.
+    /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains
+    /// numbered versions.
     Path(PathBuf),
     /// A directory that is always one schema: `tree:DIR`.
     Tree(PathBuf),
@@ -43,6 +45,7 @@ pub enum Source {
 
 /// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub enum Revision {
     /// The staged files: `git:`.
     Index,
@@ -52,15 +55,19 @@ pub enum Revision {
     MergeBase(String, String),
     /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
     Range(String, String),
-    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on: `git:v*`, `git:v1.4..v*`.
+    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on:
+    /// `git:v*`, `git:v1.4..v*`.
     Tags {
+        /// The first release, if the earlier ones are left out.
         first: Option<String>,
+        /// The pattern.
         pattern: String,
     },
 }
 
 /// The path in `git:REF:PATH`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub enum GitPath {
     /// From the top of the repository around the working directory, as for `git show`.
     FromTop(PathBuf),
@@ -242,24 +249,25 @@ impl Revision {
     }
 
     fn parse(text: &str) -> Self {
-        let split = |dots| {
-            text.split_once(dots)
-                .map(|(from, to)| (from.to_owned(), to.to_owned()))
-        };
         if text.is_empty() {
-            Self::Index
-        } else if text.contains(['*', '?', '[']) {
-            let (first, pattern) = split("..").unwrap_or_else(|| (String::new(), text.to_owned()));
-            Self::Tags {
-                first: (!first.is_empty()).then_some(first),
-                pattern,
-            }
-        } else if let Some((one, other)) = split("...") {
-            Self::MergeBase(one, other)
-        } else if let Some((from, to)) = split("..") {
-            Self::Range(from, to)
-        } else {
-            Self::Commit(text.to_owned())
+            return Self::Index;
+        }
+        if text.contains(['*', '?', '[']) {
+            let (first, pattern) = match text.split_once("..") {
+                Some(("", pattern)) => (None, pattern),
+                Some((first, pattern)) => (Some(first.to_owned()), pattern),
+                None => (None, text),
+            };
+            let pattern = pattern.to_owned();
+            return Self::Tags { first, pattern };
+        }
+
+        if let Some((one, other)) = text.split_once("...") {
+            return Self::MergeBase(one.to_owned(), other.to_owned());
+        }
+        match text.split_once("..") {
+            Some((from, to)) => Self::Range(from.to_owned(), to.to_owned()),
+            None => Self::Commit(text.to_owned()),
         }
     }
 }
@@ -295,26 +303,33 @@ impl FromStr for Source {
             Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
             _ => {}
         }
-        let (is_tree, rest) = argument
-            .strip_prefix("tree:")
-            .map_or((false, argument), |rest| (true, rest));
-        Ok(match rest.strip_prefix("git:") {
-            Some(rest) => {
-                let (revision, path) = rest.split_once(':').unzip();
-                let revision = Revision::parse(revision.unwrap_or(rest));
-                Self::Git {
-                    revision,
-                    path: path.map(GitPath::parse),
-                    is_tree,
-                }
-            }
-            None if is_tree => Self::Tree(rest.into()),
-            None if rest == "-" => Self::Stdin,
-            None => match buf_input::correction(rest) {
-                Some(correction) => return Err(correction),
-                None => Self::Path(rest.into()),
-            },
-        })
+
+        let after_tree = argument.strip_prefix("tree:");
+        let is_tree = after_tree.is_some();
+        let rest = after_tree.unwrap_or(argument);
+
+        if let Some(in_git) = rest.strip_prefix("git:") {
+            let (revision, path) = match in_git.split_once(':') {
+                Some((revision, path)) => (revision, Some(GitPath::parse(path))),
+                None => (in_git, None),
+            };
+            let revision = Revision::parse(revision);
+            return Ok(Self::Git {
+                revision,
+                path,
+                is_tree,
+            });
+        }
+        if is_tree {
+            return Ok(Self::Tree(rest.into()));
+        }
+        if rest == "-" {
+            return Ok(Self::Stdin);
+        }
+        match buf_input::correction(rest) {
+            Some(correction) => Err(correction),
+            None => Ok(Self::Path(rest.into())),
+        }
     }
 }
 

@@ -2,8 +2,14 @@
 
 use std::path::Path;
 
+use crate::model::{Choice, parse_by_name};
+
 /// What an input is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
+)]
+#[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum InputType {
     /// A `.proto` source.
     Proto,
@@ -16,6 +22,9 @@ pub enum InputType {
     /// An Avro schema, a protocol or IDL.
     Avro,
 }
+
+impl Choice for InputType {}
+parse_by_name!(InputType);
 
 impl InputType {
     /// The type for a file name.

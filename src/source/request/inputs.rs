@@ -6,15 +6,18 @@ use super::argument::Source;
 use super::input_type::InputType;
 use super::locator::Locator;
 use crate::protobuf::Exclusions;
+#[cfg(feature = "registries")]
 use crate::source::http::Registries;
 use crate::source::system::{Environment, MaxSize};
 
 /// The schemas of a check, and how to read them.
 #[derive(Clone, Debug, Default)]
+#[non_exhaustive]
 pub struct Inputs {
     /// The schemas to check. Empty for all schemas of the repository.
     pub proposed: Vec<Source>,
-    /// The existing versions, oldest first. Empty for the commit that the current branch, push or release builds on.
+    /// The existing versions, oldest first. Empty for the commit that the current branch, push or
+    /// release builds on.
     pub against: Vec<Source>,
     /// Whether paths are read from the git index instead of the work tree.
     pub staged: bool,
@@ -26,14 +29,15 @@ pub struct Inputs {
     pub input_type: Option<InputType>,
     /// The size limit of each input.
     pub max_size: MaxSize,
-    /// The directory of `protoward.toml`; empty for the working directory. Outside of a repository, the files below it can be
-    /// imported.
+    /// The directory of `protoward.toml`; empty for the working directory. Outside of a repository,
+    /// the files below it can be imported.
     pub base: PathBuf,
     /// The folder with the files that `protoward accept` writes. It need not exist.
     pub decisions: Option<Source>,
     /// The variables of CI systems and hooks.
     pub environment: Environment,
     /// How to reach live registries.
+    #[cfg(feature = "registries")]
     pub registries: Registries,
 }
 

@@ -8,6 +8,7 @@ use itertools::Itertools;
 
 /// A history in a live registry. With a `*`, it is a pattern for several.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[non_exhaustive]
 pub enum Locator {
     /// `pulsar:TOPIC`.
     Topic(Topic),

@@ -30,8 +30,9 @@ pub struct Environment {
 }
 
 impl Environment {
-    /// A snapshot with these variables. It and its clones also remember what git answers, so that all subjects of a run see
-    /// the same commits, and git is asked once. Make a new one after a repository has changed.
+    /// A snapshot with these variables. It and its clones also remember what git answers, so that
+    /// all subjects of a run see the same commits, and git is asked once. Make a new one after a
+    /// repository has changed.
     pub fn new(variables: impl IntoIterator<Item = (OsString, OsString)>) -> Self {
         Self {
             variables: Arc::new(variables.into_iter().collect()),

@@ -5,8 +5,8 @@ use std::str::FromStr;
 
 use crate::model::{ErrorKind, InputError, Origin};
 
-/// How many bytes an input may have, together with everything that it imports. The default is 256 MiB, far more than real
-/// schemas have.
+/// How many bytes an input may have, together with everything that it imports. The default is 256
+/// MiB, far more than real schemas have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MaxSize(u64);
 

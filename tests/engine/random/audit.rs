@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use clap::ValueEnum;
+use strum::VariantArray as _;
 
 use super::edits::edited;
 use super::file::{ROOT, random_file, schema_of};
@@ -24,7 +24,7 @@ fn random_history(random: &mut Random) -> Subject {
     }
     let mut subject = Subject {
         strategy: Some(*random.pick(&Matrix::strategies().collect::<Vec<_>>())),
-        profile: Some(*random.pick(Profile::value_variants())),
+        profile: Some(*random.pick(Profile::VARIANTS)),
         roots: (random.below(2) == 0)
             .then(|| ROOT.to_owned())
             .into_iter()
@@ -74,7 +74,7 @@ fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
 #[test]
 fn an_audit_finds_what_the_checks_of_its_versions_find() {
     let mut verdicts = BTreeSet::new();
-    repeat(300, |random| {
+    repeat(600, |random| {
         let history = Subject {
             denies_warnings: random.below(4) == 0,
             ..random_history(random)

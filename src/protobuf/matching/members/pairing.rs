@@ -45,7 +45,7 @@ impl<'p> OldNew<Members<'p>> {
     /// ```proto
     /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
     /// ```
-    pub fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
+    pub(crate) fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
         if namesakes.old.field.is_none() || self.old.numbered(namesakes.new.number).is_some() {
             return false;
         }

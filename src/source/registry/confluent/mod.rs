@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use clap::ValueEnum;
 use foldhash::HashSet;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -180,8 +179,7 @@ impl ConfluentSubject<'_> {
             failure.with_help_if_denied("name the subject's strategy with `--strategy`")
         })?;
 
-        let ignore_case = false;
-        Strategy::from_str(&level, ignore_case).map_err(|_| {
+        level.parse().map_err(|_| {
             let why = format!("`{level}` is not a strategy");
             self.server.unexpected(&path, &why)
         })

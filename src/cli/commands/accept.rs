@@ -1,0 +1,235 @@
+//! `protoward accept`: checks, writes a file that accepts what was found, and checks again.
+
+use std::mem;
+use std::path::{Path, PathBuf};
+
+use anyhow::bail;
+use itertools::Itertools;
+
+use super::check;
+use crate::cli::args::{AcceptArgs, CheckArgs, Denial};
+use crate::cli::edit;
+use crate::cli::files;
+use crate::cli::run::{self, Purpose};
+use crate::model::{
+    AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
+};
+use crate::output::count;
+use crate::source::rules::settings_changed;
+use crate::source::{self, Source, is_schema, path_from_directory};
+use crate::wording;
+
+/// Runs `protoward accept`.
+pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
+    let AcceptArgs {
+        reason,
+        check: mut args,
+    } = args;
+    ensure_decisions_count(&args)?;
+
+    // Some elements look like paths or topics. Only a check without arguments can tell them apart.
+    let arguments = mem::take(&mut args.proposed);
+    let mut run = run::check(&args, Purpose::Edit)?;
+    let elements = sort_arguments(arguments, &mut args, &run.report);
+    if !args.proposed.is_empty() {
+        run = run::check(&args, Purpose::Edit)?;
+    }
+
+    // The errors say why there are no findings.
+    if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
+        return check::finish(&args, run);
+    }
+    let folder = only_folder(&run.decision_folders)?;
+    ensure_known(&elements, &run.report)?;
+
+    let run = check::fix(&args, run)?;
+    let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(&folder));
+    if breaks.is_empty() {
+        edit::note(
+            "there is nothing new to accept; warnings and undecided findings count only if named",
+        );
+        return check::finish(&args, run);
+    }
+
+    write_decision(&folder, &reason.0, &breaks, &args)?;
+    check::finish(&args, run::check(&args, Purpose::Edit)?)
+}
+
+/// Fails if an option would ignore the new file.
+fn ensure_decisions_count(args: &CheckArgs) -> anyhow::Result<()> {
+    if args.comparison.no_config {
+        bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
+    }
+    if args.comparison.deny.contains(&Denial::Accepted) {
+        bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
+    }
+    if args
+        .comparison
+        .deny
+        .contains(&Denial::Rule(&settings_changed::RULE))
+    {
+        bail!("`--deny SETTINGS_CHANGED` is for branches that may accept nothing: leave it out");
+    }
+    Ok(())
+}
+
+/// Returns the arguments that name what to accept, and adds the others to what `args` checks.
+/// `report` is that of a check without arguments.
+fn sort_arguments(arguments: Vec<Source>, args: &mut CheckArgs, report: &Report) -> Vec<String> {
+    let mut elements = Vec::new();
+    for argument in arguments {
+        if is_element(&argument, args, report) {
+            elements.push(argument.to_string());
+        } else {
+            args.proposed.push(argument);
+        }
+    }
+    elements
+}
+
+/// Returns the folder for the new file. Fails if the checked paths have several.
+fn only_folder(folders: &[PathBuf]) -> anyhow::Result<PathBuf> {
+    if let [folder] = folders {
+        return Ok(folder.clone());
+    }
+    let folders = wording::list(folders.iter().map(|path| path.to_string_lossy()));
+    bail!("these paths have different settings, and so {folders}: accept one at a time")
+}
+
+/// Whether an argument names what to accept, and not what to check. `report` is that of a check
+/// without arguments.
+fn is_element(argument: &Source, args: &CheckArgs, report: &Report) -> bool {
+    let name = argument.to_string();
+    if report
+        .outcomes
+        .iter()
+        .any(|outcome| outcome.name.as_ref() == Some(&name))
+    {
+        return false;
+    }
+    if args.against.contains(argument) || report.findings().any(|finding| finding.element == name) {
+        return true;
+    }
+
+    // The files of two directories are named from there. But a lone schema may be a deleted one.
+    let may_be_checked = |path| is_schema(path) && args.proposed.is_empty();
+    argument
+        .path()
+        .is_some_and(|path| !path.exists() && !may_be_checked(path))
+}
+
+/// Fails unless each element matches an error or a warning.
+fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
+    let acceptable = report
+        .findings()
+        .filter(|finding| finding.level >= Level::Warning);
+    let known: Vec<&String> = acceptable
+        .map(|finding| &finding.element)
+        .unique()
+        .collect();
+
+    for element in elements {
+        if known.iter().any(|name| wording::matches(element, name)) {
+            continue;
+        }
+        let problem = format!("`{element}` is no file or subject, and has no error or warning");
+        if known.is_empty() {
+            bail!("{problem}");
+        }
+        bail!("{problem}; there are some at {}", wording::list(known));
+    }
+    Ok(())
+}
+
+/// Returns the chosen findings as breaks, with their paths from a `directory`.
+fn chosen_breaks(report: &Report, elements: &[String], directory: &Path) -> Vec<AcceptedBreak> {
+    let mut breaks = Vec::new();
+    for finding in report.findings() {
+        if is_chosen(finding, elements) {
+            breaks.extend(breaks_of(finding, directory));
+        }
+    }
+
+    // Several subjects may have found the same break.
+    breaks.into_iter().unique().collect()
+}
+
+/// Returns what accepts exactly one finding: a break for each file that has it, or else one without
+/// a file.
+fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
+    let Footprint { changes, files } = &finding.footprint;
+    let without_file = AcceptedBreak {
+        rule: finding.rule,
+        element: finding.element.clone(),
+        file: None,
+        changes: changes.iter().map(AcceptedChange::of).collect(),
+    };
+    if files.is_empty() {
+        return vec![without_file];
+    }
+
+    let mut breaks = Vec::new();
+    for file in files {
+        breaks.push(AcceptedBreak {
+            file: path_from_directory(directory, file),
+            ..without_file.clone()
+        });
+    }
+    breaks
+}
+
+/// Writes a new file into a `folder`, and says so.
+fn write_decision(
+    folder: &Path,
+    reason: &str,
+    breaks: &[AcceptedBreak],
+    args: &CheckArgs,
+) -> anyhow::Result<()> {
+    let text = source::decision_text(reason, breaks);
+    let inputs = args.comparison.reading.inputs();
+    let commit = source::head_commit(Decision::directory_around(folder), &inputs)?;
+
+    let path = free_path(folder, reason, &(commit.unwrap_or_default() + &text));
+    files::create(&path, &text)?;
+    let breaks = count(breaks.len(), "break");
+    edit::note(&format!(
+        "accepted {breaks} in `{}`: commit it with the change",
+        path.display()
+    ));
+    Ok(())
+}
+
+/// Returns the path for a new file: some words of the `reason`, and a hash of its `identity`.
+///
+/// So two branches only take the same name for the same text, which git merges without a conflict.
+fn free_path(folder: &Path, reason: &str, identity: &str) -> PathBuf {
+    const MAX_WORDS: usize = 4;
+    const MAX_WORD_LENGTH: usize = 12;
+
+    let words = reason.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let mut prefix = String::new();
+    for word in words.filter(|word| !word.is_empty()).take(MAX_WORDS) {
+        prefix.extend(word.to_ascii_lowercase().chars().take(MAX_WORD_LENGTH));
+        prefix.push('-');
+    }
+
+    let mut hash = wording::short_hash(identity);
+    loop {
+        let path = folder.join(format!("{prefix}{hash:.8}.toml"));
+        if !path.exists() {
+            return path;
+        }
+        hash = wording::short_hash(&hash);
+    }
+}
+
+/// Whether the user wants to accept a finding. Without elements, that is each open error.
+fn is_chosen(finding: &Finding, elements: &[String]) -> bool {
+    if elements.is_empty() {
+        return finding.level == Level::Error && finding.status == Status::Open;
+    }
+    let is_named = elements
+        .iter()
+        .any(|element| wording::matches(element, &finding.element));
+    is_named && finding.level >= Level::Warning && finding.accepted().is_none()
+}

@@ -1,0 +1,54 @@
+//! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults.
+//! It never overwrites a file.
+
+use std::path::Path;
+
+use anyhow::bail;
+
+use crate::cli::files;
+use crate::output::escape;
+use crate::settings::{FILE_NAME, NEW_FILE, Translation};
+use crate::source::{Inputs, SettingsFile, absolute_path, repository_top};
+use crate::wording;
+
+const BELOW_THE_TOP: &str =
+    "note: it only applies in this directory and below, not at the top of the repository";
+
+/// Returns the text of a new settings file, for `--print`.
+pub fn preview() -> anyhow::Result<String> {
+    Ok(match Translation::find()? {
+        Some(translation) => translation.text,
+        None => NEW_FILE.to_owned(),
+    })
+}
+
+/// Writes a new settings file, and returns the text to print.
+pub fn run() -> anyhow::Result<String> {
+    // A new file would also hide the settings in a parent directory.
+    let here = Path::new(".");
+    if let Some(path) = SettingsFile::nearest(FILE_NAME, here, &Inputs::default())? {
+        let path = path.display();
+        bail!(
+            "`{path}` already applies to this directory; `protoward init --print` shows a new one"
+        );
+    }
+
+    let mut lines = Vec::new();
+    if let Some(translation) = Translation::find()? {
+        files::create(Path::new(FILE_NAME), &translation.text)?;
+        let sources = wording::list(translation.files.iter().map(|path| path.to_string_lossy()));
+        lines.push(format!("wrote {FILE_NAME}, translated from {sources}"));
+        lines.extend(translation.notes);
+    } else {
+        files::create(Path::new(FILE_NAME), NEW_FILE)?;
+        lines.push(format!("wrote {FILE_NAME}, which contains the defaults"));
+    }
+
+    if repository_top(here).is_some_and(|top| Some(top) != absolute_path(here)) {
+        lines.push(BELOW_THE_TOP.to_owned());
+    }
+    Ok(lines
+        .iter()
+        .map(|line| escape(line).into_owned() + "\n")
+        .collect())
+}

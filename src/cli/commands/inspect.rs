@@ -1,0 +1,55 @@
+//! `protoward inspect`: shows what a schema contains, without comparing it.
+
+use anyhow::bail;
+
+use crate::cli::args::{InspectArgs, InspectFormat};
+use crate::cli::files;
+use crate::cli::terminal::{Stream, print_details};
+use crate::model::Verdict;
+use crate::output::inspect::{self, Inspection};
+use crate::source::{Input, Inputs, load_all};
+
+/// Prints all schemas that the arguments name, and returns the worst of their verdicts.
+pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
+    let schemas = load_schemas(args);
+
+    // Schema data from Pulsar names its own root message, so `--root` has no effect on it.
+    let all_have_roots = schemas.iter().all(Input::names_root);
+    if all_have_roots && !args.root.is_empty() {
+        bail!("--root cannot be used: every input specifies its own root message");
+    }
+
+    let output_file = args.output.file.as_deref();
+    let input_files: Vec<_> = schemas.iter().flat_map(Input::paths).collect();
+    files::refuse_overwrite(output_file.as_slice(), &input_files)?;
+
+    let inspections: Vec<_> = schemas
+        .iter()
+        .map(|schema| Inspection::new(schema, &args.root))
+        .collect();
+    let details = inspect::details(&inspections, args.output.style(Stream::Stderr));
+    print_details(&details);
+
+    let text = match args.format {
+        InspectFormat::Text => inspect::text(&inspections, args.output.result_style()),
+        InspectFormat::Json => inspect::json(&inspections),
+    };
+    files::write(output_file, &text)?;
+
+    let verdicts = inspections.iter().map(|inspection| inspection.verdict);
+    Ok(verdicts.max().unwrap_or(Verdict::Compatible))
+}
+
+/// Reads the schemas. One argument can stand for several, such as all versions in a directory.
+fn load_schemas(args: &InspectArgs) -> Vec<Input> {
+    let inputs = Inputs {
+        proto_paths: args.reading.proto_path.clone(),
+        ..args.reading.inputs()
+    };
+
+    let mut schemas = Vec::new();
+    for source in &args.input {
+        schemas.extend(load_all(source, &inputs));
+    }
+    schemas
+}

@@ -1,0 +1,82 @@
+//! `protoward man`: prints the man page of a command, which is generated from its help.
+
+use anyhow::bail;
+use clap::{Command, CommandFactory};
+use clap_mangen::Man;
+use clap_mangen::roff::{Roff, roman};
+
+use crate::cli::args::Cli;
+use crate::cli::examples::{self, Epilogue};
+use crate::wording;
+
+/// The page of a command, or the main page, in the roff format.
+pub fn page(name: Option<&str>) -> anyhow::Result<String> {
+    let command = find_command(name)?;
+    let is_main_page = command.has_subcommands();
+    let epilogue = examples::epilogue(command.get_name());
+
+    // The page also has the options that the short help leaves out.
+    let command = command.mut_args(|argument| argument.hide_short_help(false));
+    let man = Man::new(command).source(format!("protoward {}", env!("CARGO_PKG_VERSION")));
+
+    let mut page = Vec::new();
+    man.render_title(&mut page)?;
+    man.render_name_section(&mut page)?;
+    man.render_synopsis_section(&mut page)?;
+    man.render_description_section(&mut page)?;
+    man.render_options_section(&mut page)?;
+    if let Some(epilogue) = epilogue {
+        epilogue_sections(&epilogue).to_writer(&mut page)?;
+    }
+    if is_main_page {
+        man.render_subcommands_section(&mut page)?;
+    } else {
+        see_also_section().to_writer(&mut page)?;
+    }
+
+    // Each section starts with the same preamble, which is only needed once.
+    let preamble = Roff::default().render();
+    let sections = String::from_utf8(page)?.replace(&preamble, "");
+    Ok(preamble + &sections)
+}
+
+/// The subcommand with this name, or the whole program if there is no name.
+fn find_command(name: Option<&str>) -> anyhow::Result<Command> {
+    let mut program = Cli::command();
+    program.build();
+
+    let name = match name {
+        None | Some("protoward") => return Ok(program),
+        Some(name) => name,
+    };
+    if let Some(command) = program.find_subcommand(name) {
+        return Ok(command.clone());
+    }
+
+    let name = wording::cut(name);
+    let known = wording::list(program.get_subcommands().map(Command::get_name));
+    bail!("unknown command `{name}`; the commands are {known}")
+}
+
+fn epilogue_sections(epilogue: &Epilogue) -> Roff {
+    let mut roff = Roff::default();
+
+    // Between `nf` and `fi`, lines are neither joined nor wrapped.
+    roff.control("SH", ["EXAMPLES"]);
+    roff.control("nf", []);
+    for line in epilogue.examples.lines() {
+        roff.text([roman(line)]);
+    }
+    roff.control("fi", []);
+
+    roff.control("SH", ["EXIT STATUS"]);
+    roff.text([roman(epilogue.exit_codes)]);
+    roff
+}
+
+fn see_also_section() -> Roff {
+    let mut roff = Roff::default();
+    roff.control("SH", ["SEE ALSO"]);
+    roff.text([roman("protoward(1)")]);
+    roff
+}

@@ -1,0 +1,10 @@
+//! From a difference to a finding: a rule makes a `claim` about a `change`, and `described` is what
+//! users get in the end.
+
+pub mod change;
+pub mod impact;
+pub mod claim;
+pub mod fix;
+pub mod acceptance;
+pub mod described;
+pub mod stated;

@@ -1,0 +1,62 @@
+//! The answer to a check, and its exit code.
+
+use crate::model::{Finding, InputError, Status};
+
+/// The result of a comparison, a subject or a run, from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    /// Everything was compared, and nothing fails the check.
+    Compatible,
+    /// Something could not be compared.
+    Undecided,
+    /// An input could not be read.
+    Invalid,
+    /// A finding fails the check.
+    Incompatible,
+}
+
+impl Verdict {
+    /// Returns the worst verdict that any of the findings and errors calls for.
+    ///
+    /// All formats and the exit code get their verdict from here.
+    pub fn of<'f>(findings: impl IntoIterator<Item = &'f Finding>, errors: &[InputError]) -> Self {
+        let mut worst = if errors.is_empty() {
+            Self::Compatible
+        } else {
+            Self::Invalid
+        };
+
+        for finding in findings {
+            if !finding.fails() {
+                continue;
+            }
+            let verdict = match finding.status {
+                Status::Undecided => Self::Undecided,
+                _ => Self::Incompatible,
+            };
+            worst = worst.max(verdict);
+        }
+        worst
+    }
+
+    /// Returns the exit code of the program.
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Self::Compatible => 0,
+            Self::Incompatible => 1,
+            Self::Invalid => 2,
+            Self::Undecided => 3,
+        }
+    }
+
+    /// Returns the name in reports.
+    ///
+    /// Reports call an invalid input undecided, too, and list its errors separately.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Compatible => "compatible",
+            Self::Undecided | Self::Invalid => "undecided",
+            Self::Incompatible => "incompatible",
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! What all formats say about the consumers and new versions of a topic that Pulsar's broker
+//! refuses.
+
+use super::history::VerdictSentence;
+use crate::model::{Outcome, Rejection, Verdict};
+use crate::output::parts::words;
+
+/// The most items in a list of refused consumers.
+const MAX_LISTED_CONSUMERS: usize = 8;
+
+/// Says which consumers and new versions of a topic the broker refuses, or that it accepts all of
+/// them. Returns no sentence unless the outcome is the audit of a topic.
+///
+/// ```text
+/// refused by the broker with PIP-246: consumers with v0, v1: TYPE_CHANGED at shop.Key.id
+/// blocked by the broker: new versions that resemble the latest (not new): ALWAYS_INCOMPATIBLE
+/// ```
+pub fn describe(outcome: &Outcome) -> Vec<VerdictSentence> {
+    let Some(admission) = &outcome.admission else {
+        return Vec::new();
+    };
+    if admission.refused_consumers.is_empty() && admission.blocked.is_none() {
+        return vec![VerdictSentence::with_first_word(
+            Verdict::Compatible,
+            "accepted",
+            "by the broker: consumers with any version, and new versions",
+        )];
+    }
+
+    let mut sentences = Vec::new();
+
+    // Consecutive versions that are refused for the same cause share a sentence.
+    let groups = admission.refused_consumers.chunk_by(|one, next| {
+        one.is_new == next.is_new && describe_cause(one) == describe_cause(next)
+    });
+    for group in groups {
+        let consumers = format!("consumers with {}", list_consumers(group));
+        sentences.push(describe_rejection("refused", &consumers, &group[0]));
+    }
+
+    if let Some(rejection) = &admission.blocked {
+        let not_new = not_new_marker(rejection);
+        let versions = format!("new versions that resemble the latest{not_new}");
+        sentences.push(describe_rejection("blocked", &versions, rejection));
+    }
+
+    sentences
+}
+
+/// Returns the sentence `VERB by the broker: WHOM: CAUSE`.
+fn describe_rejection(verb: &str, whom: &str, rejection: &Rejection) -> VerdictSentence {
+    let broker = rejection.broker_name();
+    let cause = describe_cause(rejection);
+    let rest = format!("by {broker}: {whom}: {cause}");
+    VerdictSentence::with_first_word(Verdict::Incompatible, verb, &rest)
+}
+
+/// Lists the versions of refused consumers: `v0 (not new), v1`, or
+/// `v0, v1, … and 9 other versions`.
+pub fn list_consumers(refused: &[Rejection]) -> String {
+    let names = refused.iter().map(consumer_name);
+    if refused.len() <= MAX_LISTED_CONSUMERS {
+        return words::commas(names);
+    }
+
+    // `9 other versions` counts as an item of the list, too.
+    let first_names = names.take(MAX_LISTED_CONSUMERS - 1);
+    words::abridged_list(first_names, refused.len(), "version")
+}
+
+/// Returns the number or else the name of a refused version, with its [`not_new_marker`].
+fn consumer_name(rejection: &Rejection) -> String {
+    let name = match rejection.version.number {
+        Some(number) => format!("v{number}"),
+        None => rejection.version.name(),
+    };
+    name + not_new_marker(rejection)
+}
+
+/// Returns ` (not new)` if a broker refuses the version even with the old checker, which brokers
+/// use before PIP-246. Otherwise, it returns an empty string.
+pub fn not_new_marker(rejection: &Rejection) -> &'static str {
+    if rejection.is_new { "" } else { " (not new)" }
+}
+
+/// Says why the broker refuses a version: `TYPE_CHANGED at shop.Order.id`. If the settings let the
+/// break pass, ` (accepted)` follows.
+pub fn describe_cause(rejection: &Rejection) -> String {
+    let mut cause = rejection.cause();
+    if rejection.verdict == Verdict::Compatible {
+        cause += " (accepted)";
+    }
+    cause
+}

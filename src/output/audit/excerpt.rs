@@ -1,0 +1,288 @@
+//! Chooses what is shown of an audit that is too long to read.
+//!
+//! Breaks come before warnings and harmless changes, and recent versions before old ones. What is
+//! left out is always counted. A short history is shown as a whole.
+
+use std::cmp::Reverse;
+
+use super::answer::LatestProblem;
+use super::history::{AuditedHistory, TimelineStep, VerdictSentence};
+use crate::model::{Level, Outcome, Report, Verdict};
+use crate::output::parts::entry::{self, Entry, Severity};
+use crate::output::parts::printer::Style;
+use crate::output::parts::summary::PassingCounts;
+use crate::output::parts::words;
+
+/// How much a format shows of an audit, at most.
+#[derive(Clone, Copy)]
+pub struct AuditRoom {
+    /// The outcomes that get a timeline and a grid.
+    pub outcomes: usize,
+    /// The rows of a timeline, without those of changes.
+    pub versions: usize,
+    /// The changes in a timeline.
+    pub changes: usize,
+    /// The versions in a grid.
+    pub grid_versions: usize,
+    /// The rows in the table of breaks.
+    pub packages: usize,
+    /// The versions that one of those rows names.
+    pub package_versions: usize,
+}
+
+impl AuditRoom {
+    /// Room for everything.
+    const UNLIMITED: Self = Self {
+        outcomes: usize::MAX,
+        versions: usize::MAX,
+        changes: usize::MAX,
+        grid_versions: usize::MAX,
+        packages: usize::MAX,
+        package_versions: usize::MAX,
+    };
+
+    /// Returns this room, or with `--verbose` room for everything.
+    pub fn in_style(self, style: Style) -> Self {
+        if style.is_verbose() {
+            Self::UNLIMITED
+        } else {
+            self
+        }
+    }
+
+    /// Returns the room that each of several histories gets.
+    pub fn shared_by(self, histories: usize) -> Self {
+        let histories = histories.max(1);
+        Self {
+            versions: self.versions.div_ceil(histories),
+            changes: self.changes.div_ceil(histories),
+            grid_versions: self.grid_versions.div_ceil(histories),
+            ..self
+        }
+    }
+}
+
+/// The outcomes of an audit, divided into those that are shown and those that are only counted.
+#[derive(Default)]
+pub struct AuditExcerpt<'a> {
+    /// The outcomes that get a timeline and a grid.
+    pub shown: Vec<&'a Outcome>,
+    /// The outcomes with a problem for which there is no room.
+    left_out: Vec<&'a Outcome>,
+    /// The outcomes without any problem.
+    pub unbroken: Vec<&'a Outcome>,
+}
+
+impl<'a> AuditExcerpt<'a> {
+    /// Shows the `max_shown` outcomes with the latest problems. A single outcome is always shown.
+    pub fn new(report: &'a Report, max_shown: usize) -> Self {
+        if report.outcomes.len() == 1 {
+            return Self::complete(report);
+        }
+
+        let (mut shown, unbroken): (Vec<&Outcome>, Vec<&Outcome>) =
+            report.outcomes.iter().partition(|outcome| {
+                outcome.verdict() != Verdict::Compatible || LatestProblem::find(outcome).is_some()
+            });
+        shown.sort_by_cached_key(|outcome| Reverse(LatestProblem::find(outcome)));
+        let left_out = shown.split_off(max_shown.min(shown.len()));
+        Self {
+            shown,
+            left_out,
+            unbroken,
+        }
+    }
+
+    /// Does the same as [`Self::new`], but with `--verbose` it shows all outcomes.
+    pub fn in_style(report: &'a Report, max_shown: usize, style: Style) -> Self {
+        if style.is_verbose() {
+            return Self::complete(report);
+        }
+        Self::new(report, max_shown)
+    }
+
+    /// Shows all outcomes.
+    fn complete(report: &'a Report) -> Self {
+        Self {
+            shown: report.outcomes.iter().collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Counts the outcomes that are not shown, with a sentence for each reason.
+    ///
+    /// ```text
+    /// 2 more schemas with problems
+    /// 38 schemas without breaks, 1 warning, 20 harmless changes
+    /// ```
+    pub fn describe_others(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
+        if !self.left_out.is_empty() {
+            let schemas = words::count(self.left_out.len(), "more schema");
+            sentences.push(format!("{schemas} with problems"));
+        }
+        if !self.unbroken.is_empty() {
+            let schemas = words::count(self.unbroken.len(), "schema");
+            let findings = self.unbroken.iter().flat_map(|outcome| &outcome.findings);
+            let passing = PassingCounts::new(findings).describe();
+            sentences.push(format!("{schemas} without breaks{passing}"));
+        }
+        sentences
+    }
+
+    /// Returns the warnings in the timelines of the outcomes without any problem.
+    pub fn other_warnings(&self) -> impl Iterator<Item = Entry<'a>> {
+        self.unbroken
+            .iter()
+            .flat_map(|outcome| entry::findings(outcome))
+            .filter(|entry| entry.severity == Severity::Warning && entry.is_in_timeline())
+    }
+}
+
+/// One version in a timeline, or several that follow each other.
+pub struct TimelineRow<'a> {
+    /// The name of the version, or `…` for several.
+    pub name: String,
+    pub result: VerdictSentence,
+    /// The changes that are listed.
+    pub entries: Vec<Entry<'a>>,
+    /// How many more changes of the same levels had no room.
+    pub omitted: usize,
+}
+
+impl<'a> TimelineRow<'a> {
+    /// Makes the row of one version, with its first `max_changes` of at least the level `lowest`.
+    fn of_version(step: &TimelineStep<'a>, lowest: Level, max_changes: usize) -> Self {
+        let mut entries: Vec<Entry<'a>> = changes(step, lowest).collect();
+        let omitted = entries.len().saturating_sub(max_changes);
+        entries.truncate(max_changes);
+        Self {
+            name: step.name.clone(),
+            result: step.result.clone(),
+            entries,
+            omitted,
+        }
+    }
+
+    /// Makes one row for several versions.
+    ///
+    /// ```text
+    /// …  no new breaks in 6 versions (v3 to v8), 2 warnings
+    /// …  new breaks in 4 of 90 versions (v1 to v90)
+    /// ```
+    fn of_versions(steps: &[TimelineStep<'a>]) -> Option<Self> {
+        let (first, last) = (steps.first()?, steps.last()?);
+        let verdict = steps.iter().map(|step| step.result.verdict).max()?;
+        let worst = steps.iter().filter(|step| step.result.verdict == verdict);
+
+        let versions = words::count(steps.len(), "version");
+        let start = match verdict {
+            Verdict::Compatible => format!("no new breaks in {versions}"),
+            Verdict::Incompatible => format!("new breaks in {} of {versions}", worst.count()),
+            Verdict::Undecided | Verdict::Invalid => format!("not all of {versions} were compared"),
+        };
+
+        let entries = steps.iter().flat_map(|step| &step.entries);
+        let passing = PassingCounts::new(entries.filter_map(Entry::finding)).describe();
+        let rest = format!(" ({} to {}){passing}", first.name, last.name);
+        Some(Self {
+            name: "…".to_owned(),
+            result: VerdictSentence {
+                verdict,
+                start,
+                rest,
+            },
+            entries: Vec::new(),
+            omitted: 0,
+        })
+    }
+}
+
+/// Returns the rows of a timeline, oldest first.
+pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<TimelineRow<'a>> {
+    let steps = history.steps.as_slice();
+    let lowest = lowest_listed_level(steps, room);
+    let groups = group_versions(steps, room);
+
+    let mut counts = Vec::new();
+    for group in &groups {
+        if let [step] = group {
+            counts.push(changes(step, lowest).count());
+        }
+    }
+    let max_changes = fair_share(counts, room.changes);
+
+    let mut rows = Vec::new();
+    for group in groups {
+        match group {
+            [step] => rows.push(TimelineRow::of_version(step, lowest, max_changes)),
+            steps => rows.extend(TimelineRow::of_versions(steps)),
+        }
+    }
+    rows
+}
+
+/// Returns the lowest level of which all changes fit, or else the highest one that occurs.
+fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
+    let count = |lowest| steps.iter().flat_map(|step| changes(step, lowest)).count();
+    if count(Level::Info) <= room.changes {
+        return Level::Info;
+    }
+    if count(Level::Warning) <= room.changes || count(Level::Error) == 0 {
+        return Level::Warning;
+    }
+    Level::Error
+}
+
+/// Returns the versions of each row.
+///
+/// If there is no row for each version, those with only harmless changes share a row with their
+/// neighbors. If that is not enough, so do those with warnings, and finally the oldest ones.
+fn group_versions<'s, 'a>(
+    steps: &'s [TimelineStep<'a>],
+    room: AuditRoom,
+) -> Vec<&'s [TimelineStep<'a>]> {
+    let mut groups: Vec<_> = steps.chunks(1).collect();
+    for noteworthy in [Level::Warning, Level::Error] {
+        if groups.len() > room.versions {
+            groups = steps
+                .chunk_by(|one, next| is_quiet(one, noteworthy) && is_quiet(next, noteworthy))
+                .collect();
+        }
+    }
+
+    if groups.len() > room.versions {
+        let oldest = groups.drain(..=groups.len() - room.versions);
+        let count = oldest.map(<[_]>::len).sum();
+        groups.insert(0, &steps[..count]);
+    }
+    groups
+}
+
+/// Whether a version is compatible, and has no change of at least the level `noteworthy`.
+fn is_quiet(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
+    step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
+}
+
+/// Returns how many changes a version may list, given how many each one has. What some versions do
+/// not need of their share is left to the others.
+fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
+    counts.sort_unstable();
+    for (index, &count) in counts.iter().enumerate() {
+        let share = room / (counts.len() - index);
+        if count > share {
+            return share.max(1);
+        }
+        room -= count;
+    }
+    usize::MAX
+}
+
+/// Returns the changes of a version that have at least the level `lowest`, accepted or not.
+fn changes<'a>(step: &TimelineStep<'a>, lowest: Level) -> impl Iterator<Item = Entry<'a>> {
+    step.entries.iter().copied().filter(move |entry| {
+        entry
+            .finding()
+            .is_some_and(|finding| finding.level >= lowest)
+    })
+}

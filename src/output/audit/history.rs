@@ -1,0 +1,372 @@
+//! What all formats say about an audit: the timeline, the signs of the grid, and the strategies
+//! that follow from it.
+
+use std::fmt;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict, WriterReader};
+use crate::output::parts::entry::{Entry, Severity};
+use crate::output::parts::summary::PassingCounts;
+use crate::output::parts::words;
+
+/// The audit of one history of versions.
+pub struct AuditedHistory<'a> {
+    pub outcome: &'a Outcome,
+    pub matrix: &'a Matrix,
+    /// The timeline: a step for each version, oldest first.
+    pub steps: Vec<TimelineStep<'a>>,
+}
+
+impl<'a> AuditedHistory<'a> {
+    /// Arranges the findings of an audit by version.
+    ///
+    /// Returns `None` if the outcome has no matrix, because it is that of a check or its history
+    /// is too large. Also returns `None` if no version could be read, because the input errors
+    /// then say all there is to say.
+    pub fn new(outcome: &'a Outcome) -> Option<Self> {
+        let matrix = outcome.matrix.as_ref()?;
+        let any_was_read = (0..matrix.versions.len()).any(|index| was_read(matrix, index));
+        if !any_was_read {
+            return None;
+        }
+
+        let all_are_numbered = matrix
+            .versions
+            .iter()
+            .all(|version| version.number.is_some());
+
+        let mut steps = Vec::new();
+        for (index, finding_indices) in outcome.timeline().into_iter().enumerate() {
+            let number = match matrix.versions[index].number {
+                Some(number) if all_are_numbered => number,
+                _ => index as u64 + 1,
+            };
+            let findings: Vec<&Finding> = finding_indices
+                .into_iter()
+                .map(|finding_index| &outcome.findings[finding_index])
+                .collect();
+            steps.push(TimelineStep::new(outcome, matrix, index, number, &findings));
+        }
+
+        Some(Self {
+            outcome,
+            matrix,
+            steps,
+        })
+    }
+
+    /// Says which strategies the history satisfies, and why it fails the other strategies.
+    ///
+    /// ```text
+    /// satisfies FORWARD_TRANSITIVE
+    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
+    /// ```
+    pub fn describe_strategies(&self) -> Vec<VerdictSentence> {
+        let mut sentences = Vec::new();
+
+        let strictest = self.matrix.strictest();
+        if !strictest.is_empty() {
+            let names = words::commas(strictest);
+            sentences.push(VerdictSentence::with_first_word(
+                Verdict::Compatible,
+                "satisfies",
+                &names,
+            ));
+        }
+
+        for failure in self.strategy_failures() {
+            sentences.push(self.describe_failure(&failure));
+        }
+        sentences
+    }
+
+    /// Returns the strategies that the history does not satisfy, in the order of their
+    /// declaration. Strategies that fail because of the same writer and reader are grouped.
+    fn strategy_failures(&self) -> Vec<StrategyFailure> {
+        let mut failures: Vec<StrategyFailure> = Vec::new();
+        for strategy in Matrix::strategies() {
+            let Some(WriterReader { writer, reader }) = self.matrix.worst_pair(strategy) else {
+                continue;
+            };
+
+            // A call goes both ways, so it does not matter which version is the writer.
+            let cells = &self.matrix.cells;
+            let is_mutual = cells[writer][reader].is_about_calls
+                && cells[writer][reader] == cells[reader][writer];
+            let same_pair = failures.iter_mut().find(|failure| {
+                let is_same = failure.writer == writer && failure.reader == reader;
+                let is_reversed = failure.writer == reader && failure.reader == writer;
+                is_same || (is_reversed && is_mutual)
+            });
+            match same_pair {
+                Some(failure) => failure.strategies.push(strategy),
+                None => failures.push(StrategyFailure {
+                    writer,
+                    reader,
+                    strategies: vec![strategy],
+                }),
+            }
+        }
+        failures
+    }
+
+    /// Says why some strategies are not satisfied.
+    ///
+    /// ```text
+    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
+    /// undecided FORWARD: v1.proto cannot be compared with v2.proto
+    /// ```
+    fn describe_failure(&self, failure: &StrategyFailure) -> VerdictSentence {
+        let cell = &self.matrix.cells[failure.writer][failure.reader];
+        let writer = &self.steps[failure.writer].name;
+        let reader = &self.steps[failure.reader].name;
+
+        let sign = GridSign::from_cell(cell);
+        let first_word = match sign {
+            GridSign::Breaks | GridSign::Calls | GridSign::Policy => "not",
+            _ => "undecided",
+        };
+        let reason = match sign {
+            GridSign::Breaks => format!("{reader} cannot read data from {writer}"),
+            GridSign::Calls => {
+                let older = &self.steps[failure.writer.min(failure.reader)].name;
+                let newer = &self.steps[failure.writer.max(failure.reader)].name;
+                format!("{newer} breaks calls from clients of {older}")
+            }
+            GridSign::Policy => {
+                format!("a conservative rule rejects {reader} as a reader of {writer}")
+            }
+            _ => format!("{reader} cannot be compared with {writer}"),
+        };
+
+        let strategies = words::commas(&failure.strategies);
+        let rest = match cell.rule {
+            Some(rule) => format!("{strategies}: {reason} ({})", rule.id),
+            None => format!("{strategies}: {reason}"),
+        };
+        VerdictSentence::with_first_word(cell.verdict, first_word, &rest)
+    }
+
+    /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
+    /// the order in which its legend explains them.
+    pub fn legend(&self, first_shown: usize) -> Vec<GridSign> {
+        self.matrix.cells[first_shown..]
+            .iter()
+            .flat_map(|row| &row[first_shown..])
+            .map(GridSign::from_cell)
+            .unique()
+            .sorted()
+            .collect()
+    }
+}
+
+/// A writer and a reader because of which a history does not satisfy some strategies.
+struct StrategyFailure {
+    /// The index of the version that writes the data.
+    writer: usize,
+    /// The index of the version that should be able to read it.
+    reader: usize,
+    strategies: Vec<Strategy>,
+}
+
+/// One version in the timeline of an audit, with the changes that it introduced.
+pub struct TimelineStep<'a> {
+    pub name: String,
+    /// The number of the version or, if not all versions have one, its position from 1.
+    pub number: u64,
+    /// What the changes mean: `2 changes break v1, 1 warning`.
+    pub result: VerdictSentence,
+    /// The changes, most serious first.
+    pub entries: Vec<Entry<'a>>,
+}
+
+impl<'a> TimelineStep<'a> {
+    /// Makes the step for the version at `index` in the matrix, which introduced `findings`.
+    fn new(
+        outcome: &'a Outcome,
+        matrix: &Matrix,
+        index: usize,
+        number: u64,
+        findings: &[&'a Finding],
+    ) -> Self {
+        let (verdict, effect) = describe_effect(outcome, matrix, index, findings);
+        let passing = PassingCounts::new(findings.iter().copied()).describe();
+        let entries = findings
+            .iter()
+            .map(|finding| Entry::from_finding(outcome, finding))
+            .collect();
+
+        Self {
+            name: matrix.versions[index].name(),
+            number,
+            result: VerdictSentence {
+                verdict,
+                start: effect,
+                rest: passing,
+            },
+            entries,
+        }
+    }
+}
+
+/// Returns whether the version at an index could be read. If it could not, even the cell that
+/// compares the version with itself is invalid.
+fn was_read(matrix: &Matrix, index: usize) -> bool {
+    matrix.cells[index][index].verdict != Verdict::Invalid
+}
+
+/// Says how the version at `index` affects the earlier ones, given the findings that it
+/// introduced: `2 changes break v1.proto`, `no new breaks`. Also returns the verdict that goes with
+/// these words.
+fn describe_effect(
+    outcome: &Outcome,
+    matrix: &Matrix,
+    index: usize,
+    findings: &[&Finding],
+) -> (Verdict, String) {
+    if !was_read(matrix, index) {
+        return (Verdict::Invalid, "could not be read".to_owned());
+    }
+
+    let no_input_errors = &[];
+    let verdict = Verdict::of(findings.iter().copied(), no_input_errors);
+    if verdict == Verdict::Incompatible {
+        let breaks = with_severity(findings, Severity::Error);
+        let affected = list_affected_versions(matrix, &breaks);
+        return match breaks.len() {
+            1 => (verdict, format!("1 change breaks {affected}")),
+            number => (verdict, format!("{number} changes break {affected}")),
+        };
+    }
+    if verdict == Verdict::Undecided {
+        let undecided = with_severity(findings, Severity::Undecided);
+        let affected = list_affected_versions(matrix, &undecided);
+        return (verdict, format!("cannot be compared with {affected}"));
+    }
+
+    if index == 0 {
+        return (verdict, "first version".to_owned());
+    }
+
+    // Nothing fails, but that proves nothing if the previous version is unreadable, or if the
+    // strategy asks for no comparison, as `ALWAYS_COMPATIBLE` does.
+    let was_compared = was_read(matrix, index - 1) && !outcome.strategy.directions().is_empty();
+    if !was_compared {
+        let previous = matrix.versions[index - 1].name();
+        return (Verdict::Undecided, format!("not compared with {previous}"));
+    }
+    (verdict, "no new breaks".to_owned())
+}
+
+fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Finding> {
+    findings
+        .iter()
+        .copied()
+        .filter(|finding| Severity::from_finding(finding) == severity)
+        .collect()
+}
+
+/// Names the newest version that some findings affect, and counts the others: `v3.proto and 2 other
+/// versions`.
+fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
+    let affected: HashSet<_> = findings
+        .iter()
+        .flat_map(|finding| &finding.occurrences)
+        .filter_map(|occurrence| occurrence.existing.as_ref())
+        .collect();
+
+    let newest = matrix
+        .versions
+        .iter()
+        .rfind(|version| affected.contains(version));
+    let name = match newest {
+        Some(version) => version.name(),
+        None => "earlier versions".to_owned(),
+    };
+    words::abridged_list([name], affected.len(), "version")
+}
+
+/// A sentence whose first words have the color of a verdict.
+#[derive(Clone)]
+pub struct VerdictSentence {
+    pub verdict: Verdict,
+    /// The colored words.
+    pub start: String,
+    /// What follows them, including the space or comma in between.
+    pub rest: String,
+}
+
+impl VerdictSentence {
+    /// Makes a sentence in which only the first word has a color. A space separates it from `rest`.
+    pub fn with_first_word(verdict: Verdict, first_word: &str, rest: &str) -> Self {
+        Self {
+            verdict,
+            start: first_word.to_owned(),
+            rest: format!(" {rest}"),
+        }
+    }
+}
+
+impl fmt::Display for VerdictSentence {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}{}", self.start, self.rest)
+    }
+}
+
+/// What a cell of the grid says about its reader and its writer. It is displayed as its class in
+/// HTML.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum GridSign {
+    /// The reader can read what the writer writes.
+    Reads,
+    /// No value is affected, but a conservative rule rejects the reader.
+    Policy,
+    /// The messages can be read, but a service or a method has changed so that old clients fail.
+    Calls,
+    /// The reader cannot read what the writer writes.
+    Breaks,
+    /// Something in the two versions could not be compared.
+    Undecided,
+    /// One of the two versions could not be read.
+    Invalid,
+}
+
+impl GridSign {
+    pub fn from_cell(cell: &Cell) -> Self {
+        match cell.verdict {
+            Verdict::Compatible => Self::Reads,
+            Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,
+            Verdict::Incompatible if cell.is_about_calls => Self::Calls,
+            Verdict::Incompatible => Self::Breaks,
+            Verdict::Undecided => Self::Undecided,
+            Verdict::Invalid => Self::Invalid,
+        }
+    }
+
+    /// Returns the character that stands for the sign in text.
+    pub fn symbol(self) -> &'static str {
+        match self {
+            Self::Reads => ".",
+            Self::Policy => "~",
+            Self::Calls => "!",
+            Self::Breaks => "X",
+            Self::Undecided => "?",
+            Self::Invalid => "-",
+        }
+    }
+
+    /// Returns how the legend explains the sign.
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Self::Reads => "can read",
+            Self::Policy => "can read, but a conservative rule objects",
+            Self::Calls => "can read, but calls break",
+            Self::Breaks => "cannot read",
+            Self::Undecided => "undecided",
+            Self::Invalid => "unreadable version",
+        }
+    }
+}

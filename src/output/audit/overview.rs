@@ -1,0 +1,325 @@
+//! The audit of many topics or subjects, as a table with a row for each one that has a problem.
+//!
+//! This file makes the table for all formats, and prints it as text.
+
+use itertools::Itertools;
+
+use super::admission;
+use crate::model::{Admission, Outcome, Remark, Report, Verdict};
+use crate::output::parts::entry::Severity;
+use crate::output::parts::printer::{Color, Printer};
+use crate::output::parts::summary;
+use crate::output::parts::words;
+use crate::output::text;
+
+/// What a cell shows if its column does not apply.
+const NO_VALUE: &str = "-";
+
+/// Prints the table and, unless the style is quiet, the notices and a summary.
+///
+/// ```text
+/// subject  strategy  versions  cause
+/// orders   FULL      v1-v4     TYPE_CHANGED at shop.Order.id
+///
+/// 1 of 140 subjects is affected. Details: protoward audit …
+/// ```
+pub fn print(out: &mut Printer, report: &Report) {
+    let table = OverviewTable::new(report);
+
+    if !table.rows.is_empty() {
+        let widths = column_widths(&table.head, table.rows.iter().map(|row| &row.cells));
+        print_row(out, &table.head, &widths, Color::Bold, Color::Bold);
+        for row in &table.rows {
+            let name_color = summary::verdict_color(row.outcome.verdict());
+            print_row(out, &row.cells, &widths, name_color, Color::Plain);
+        }
+        out.end_line();
+    }
+
+    if !out.style.is_quiet() && !report.outcomes.is_empty() {
+        text::print_notices(out, report);
+        out.line(table.summary);
+    }
+}
+
+/// Returns the number of characters in the longest cell or title of each column.
+pub fn column_widths<'a>(
+    head: &[String],
+    rows: impl IntoIterator<Item = &'a Vec<String>>,
+) -> Vec<usize> {
+    let mut widths: Vec<usize> = head.iter().map(|title| title.chars().count()).collect();
+    for row in rows {
+        for (width, cell) in widths.iter_mut().zip(row) {
+            *width = cell.chars().count().max(*width);
+        }
+    }
+    widths
+}
+
+/// Prints a line of a table, with each cell padded to the width of its column. The first cell
+/// has a color of its own.
+pub fn print_row(
+    out: &mut Printer,
+    cells: &[String],
+    widths: &[usize],
+    first_color: Color,
+    other_color: Color,
+) {
+    const GAP: &str = "  ";
+
+    let mut padded = cells
+        .iter()
+        .zip(widths)
+        .map(|(cell, width)| words::pad(cell, *width));
+    let first = padded.next().unwrap_or_default();
+    let others = padded.join(GAP);
+
+    out.paint(first_color, first)
+        .put(GAP)
+        .paint(other_color, others.trim_end())
+        .end_line();
+}
+
+/// A table of the topics or subjects that have a problem, most urgent first.
+pub struct OverviewTable<'a> {
+    /// The titles of the columns.
+    pub head: Vec<String>,
+    pub rows: Vec<OverviewRow<'a>>,
+    /// The line below the table. It counts all topics or subjects, and gives the command that shows
+    /// the details of the first row.
+    pub summary: String,
+}
+
+/// A topic or subject that has a problem.
+pub struct OverviewRow<'a> {
+    pub outcome: &'a Outcome,
+    /// A text for each column. The first one is the name.
+    pub cells: Vec<String>,
+}
+
+impl<'a> OverviewTable<'a> {
+    /// Makes the table for the audit of many topics or subjects.
+    pub fn new(report: &'a Report) -> Self {
+        let kind = OverviewKind::from_report(report);
+
+        let rows: Vec<OverviewRow<'a>> = report
+            .outcomes
+            .iter()
+            .filter(|outcome| SubjectHealth::from_outcome(outcome).has_row())
+            .sorted_by_key(|outcome| SubjectHealth::from_outcome(outcome))
+            .map(|outcome| OverviewRow::new(outcome, kind))
+            .collect();
+
+        let counts = describe_counts(report, kind);
+        let command = rows.first().and_then(|row| audit_command(row.outcome));
+        let summary = match command {
+            Some(command) => format!("{counts}. Details: {command}"),
+            None => counts,
+        };
+
+        Self {
+            head: kind.head().iter().map(ToString::to_string).collect(),
+            rows,
+            summary,
+        }
+    }
+}
+
+impl<'a> OverviewRow<'a> {
+    /// Makes the row of an outcome: its name, strategy and versions, for a topic also the refused
+    /// consumers and whether new versions are possible, and finally the cause of its problem.
+    ///
+    /// The cells must be in the order of [`OverviewKind::head`].
+    fn new(outcome: &'a Outcome, kind: OverviewKind) -> Self {
+        let mut cells = vec![outcome.name.clone().unwrap_or_default()];
+
+        if let Some(versions) = describe_version_range(outcome) {
+            cells.push(outcome.strategy.to_string());
+            cells.push(versions);
+        } else {
+            cells.push(NO_VALUE.to_owned());
+            cells.push(NO_VALUE.to_owned());
+        }
+
+        if kind == OverviewKind::Topics {
+            if let Some(admission) = &outcome.admission {
+                cells.push(describe_refused_consumers(admission));
+                cells.push(describe_new_versions(admission));
+            } else {
+                cells.push(NO_VALUE.to_owned());
+                cells.push(NO_VALUE.to_owned());
+            }
+        }
+
+        if let Some(cause) = describe_cause(outcome) {
+            cells.push(cause);
+        }
+        Self { outcome, cells }
+    }
+}
+
+/// What an overview lists, which decides its columns.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OverviewKind {
+    /// Pulsar's topics, of which the broker may refuse consumers and new versions.
+    Topics,
+    /// The subjects of another registry.
+    Subjects,
+}
+
+impl OverviewKind {
+    fn from_report(report: &Report) -> Self {
+        let has_topics = report
+            .outcomes
+            .iter()
+            .any(|outcome| outcome.admission.is_some() || outcome.broker.is_some());
+        if has_topics {
+            Self::Topics
+        } else {
+            Self::Subjects
+        }
+    }
+
+    fn noun(self) -> &'static str {
+        match self {
+            Self::Topics => "topic",
+            Self::Subjects => "subject",
+        }
+    }
+
+    /// Returns the titles of the columns.
+    fn head(self) -> &'static [&'static str] {
+        match self {
+            Self::Topics => &[
+                "topic",
+                "strategy",
+                "versions",
+                "consumers refused",
+                "new versions",
+                "cause",
+            ],
+            Self::Subjects => &["subject", "strategy", "versions", "cause"],
+        }
+    }
+}
+
+/// How a topic or subject is doing. The most urgent state sorts first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum SubjectHealth {
+    /// The broker refuses something or, if there is no broker to ask, the history has a break.
+    Affected,
+    /// The history has a break, but the broker refuses nothing.
+    BrokenEarlier,
+    /// Something could not be read or compared.
+    Unchecked,
+    /// Nothing was compared, because the strategy of the registry accepts everything.
+    AcceptsAll,
+    Fine,
+}
+
+impl SubjectHealth {
+    fn from_outcome(outcome: &Outcome) -> Self {
+        if outcome.rejections().next().is_some() {
+            return Self::Affected;
+        }
+        match outcome.verdict() {
+            Verdict::Incompatible if outcome.admission.is_some() => Self::BrokenEarlier,
+            Verdict::Incompatible => Self::Affected,
+            Verdict::Invalid | Verdict::Undecided => Self::Unchecked,
+            Verdict::Compatible if outcome.remark == Some(Remark::RegistryAcceptsAll) => {
+                Self::AcceptsAll
+            }
+            Verdict::Compatible => Self::Fine,
+        }
+    }
+
+    fn has_row(self) -> bool {
+        matches!(self, Self::Affected | Self::BrokenEarlier | Self::Unchecked)
+    }
+}
+
+/// Counts the topics or subjects by how they are doing.
+///
+/// ```text
+/// 2 of 140 topics are affected, 1 only had breaks in the past, 3 could not be checked
+/// ```
+fn describe_counts(report: &Report, kind: OverviewKind) -> String {
+    let counts = report
+        .outcomes
+        .iter()
+        .counts_by(SubjectHealth::from_outcome);
+
+    let affected = counts.get(&SubjectHealth::Affected).copied().unwrap_or(0);
+    let total = words::count(report.outcomes.len(), kind.noun());
+    let is_singular = affected == 1 || report.outcomes.len() == 1;
+    let verb = if is_singular { "is" } else { "are" };
+    let mut parts = vec![format!("{affected} of {total} {verb} affected")];
+
+    if let Some(number) = counts.get(&SubjectHealth::BrokenEarlier) {
+        parts.push(format!("{number} only had breaks in the past"));
+    }
+    if let Some(number) = counts.get(&SubjectHealth::Unchecked) {
+        parts.push(format!("{number} could not be checked"));
+    }
+    if let Some(number) = counts.get(&SubjectHealth::AcceptsAll) {
+        parts.push(format!(
+            "{number} not compared, because the registry accepts everything (set `--strategy`)"
+        ));
+    }
+    parts.join(", ")
+}
+
+/// Returns the command that audits one topic or subject, or `None` if its name cannot be quoted
+/// for a shell.
+fn audit_command(outcome: &Outcome) -> Option<String> {
+    let argument = outcome.proposed.origin.argument();
+    let quoted = shlex::try_quote(&argument).ok()?;
+    Some(format!("protoward audit {quoted}"))
+}
+
+/// Returns the numbers of the first and the last version: `v0-v3`, or `v0` if there is only one.
+/// Returns `None` if the outcome has no history, or no version has a number.
+fn describe_version_range(outcome: &Outcome) -> Option<String> {
+    let versions = &outcome.matrix.as_ref()?.versions;
+    let mut numbers = versions.iter().filter_map(|version| version.number);
+
+    let first = numbers.next()?;
+    match numbers.next_back() {
+        Some(last) => Some(format!("v{first}-v{last}")),
+        None => Some(format!("v{first}")),
+    }
+}
+
+/// Lists the versions with which a consumer cannot connect, or says `none`.
+fn describe_refused_consumers(admission: &Admission) -> String {
+    if admission.refused_consumers.is_empty() {
+        return "none".to_owned();
+    }
+    admission::list_consumers(&admission.refused_consumers)
+}
+
+/// Says whether new versions are `possible` or `blocked`.
+fn describe_new_versions(admission: &Admission) -> String {
+    match &admission.blocked {
+        Some(rejection) => format!("blocked{}", admission::not_new_marker(rejection)),
+        None => "possible".to_owned(),
+    }
+}
+
+/// Says why an outcome has a row: the first thing that the broker refuses, or else the first input
+/// error, or else the most serious finding. Returns `None` if it has no problem.
+fn describe_cause(outcome: &Outcome) -> Option<String> {
+    if let Some(rejection) = outcome.rejections().next() {
+        return Some(admission::describe_cause(rejection));
+    }
+    if let Some(error) = outcome.errors.first() {
+        return Some(error.message.clone());
+    }
+
+    let worst = outcome
+        .findings
+        .iter()
+        .filter(|finding| finding.fails())
+        .min_by_key(|finding| Severity::from_finding(finding))?;
+    Some(format!("{} at {}", worst.rule.id, worst.element))
+}

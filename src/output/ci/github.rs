@@ -1,0 +1,87 @@
+//! Annotations for GitHub Actions: a workflow command for each entry, then a line for each outcome.
+
+use itertools::Itertools;
+
+use crate::model::{Level, Location, Report};
+use crate::output::parts::entry::{self, Entry, Severity};
+use crate::output::parts::printer::{Printer, escape};
+use crate::output::parts::summary::Summary;
+use crate::source::RepoPaths;
+use crate::wording::cut_utf16;
+
+/// The longest message that GitHub takes, in UTF-16 units.
+const MAX_MESSAGE_LENGTH: usize = 4_096;
+
+/// Prints an annotation for each entry except harmless changes, and then the summaries.
+pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
+    // The most serious entries come first, since GitHub shows only some of them.
+    for error in entry::errors(report) {
+        print_annotation(out, &error, paths);
+    }
+    for finding in entry::distinct_findings(report) {
+        if finding.severity != Severity::Info {
+            print_annotation(out, &finding, paths);
+        }
+    }
+    for notice in entry::notices(report) {
+        print_annotation(out, &notice, paths);
+    }
+
+    // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
+    let worst_last =
+        Summary::for_each_outcome(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict());
+    for (_, summary) in worst_last {
+        // The runner takes `##[` for a command even in the middle of a line, so break it up.
+        let summary = summary.to_string().replace("##[", "# #[");
+        out.put("protoward: ").line(summary);
+    }
+}
+
+/// Prints the workflow command that annotates an entry.
+///
+/// ```text
+/// ::error file=a.proto,line=5,endLine=5,col=3,endColumn=8,title=protoward TYPE_CHANGED::MESSAGE
+/// ```
+fn print_annotation(out: &mut Printer, entry: &Entry<'_>, paths: &RepoPaths) {
+    let command = match entry.severity.level() {
+        Level::Error => "error",
+        Level::Warning => "warning",
+        Level::Info | Level::Off => "notice",
+    };
+    out.put(format!("::{command} "));
+
+    if let Some(path) = entry.annotated_path(paths) {
+        out.put(format!("file={},", encode_property(&path)));
+    }
+    if let Some(range) = entry.annotated_range() {
+        print_range_properties(out, range);
+    }
+    out.put(format!("title=protoward {}", entry.id()));
+
+    let message = cut_utf16(&entry.lines().join("\n"), MAX_MESSAGE_LENGTH);
+    out.put("::").line(encode_message(&message));
+}
+
+/// Prints the lines and columns of a range as properties, each followed by a comma.
+fn print_range_properties(out: &mut Printer, range: &Location) {
+    out.put(format!("line={},endLine={},", range.line, range.end_line));
+
+    // GitHub rejects columns if the lines differ.
+    if range.line == range.end_line {
+        // Our end column is the one after the range, but GitHub's is the last one in it.
+        let last_column = range.end_column.saturating_sub(1).max(range.column);
+        out.put(format!("col={},endColumn={last_column},", range.column));
+    }
+}
+
+/// Encodes the message of a command, so that it takes one line.
+fn encode_message(text: &str) -> String {
+    text.replace('%', "%25").replace('\n', "%0A")
+}
+
+/// Encodes the value of a property, which a colon or a comma would end.
+fn encode_property(text: &str) -> String {
+    encode_message(&escape(text))
+        .replace(':', "%3A")
+        .replace(',', "%2C")
+}

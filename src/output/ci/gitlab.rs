@@ -1,0 +1,66 @@
+//! GitLab's code quality report: an array of issues. A merge request shows the new ones.
+
+use serde::Serialize;
+
+use super::tracking::{self, TrackedEntry};
+use crate::model::Report;
+use crate::output::parts::document::{self, array, object};
+use crate::output::parts::entry::{Entry, Severity};
+use crate::output::parts::printer::escape;
+use crate::source::RepoPaths;
+
+/// Renders a report as JSON, with an issue for each entry except harmless changes.
+pub fn render(report: &Report, paths: &RepoPaths) -> String {
+    let entries = tracking::tracked_entries(report);
+    let issues = array(&entries, |tracked| issue(tracked, paths));
+    document::to_string(&issues)
+}
+
+/// Converts an entry to an issue.
+fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
+    let TrackedEntry { entry, fingerprint } = tracked;
+
+    let message = escape(entry.message);
+    let description = match entry.accepted_reason() {
+        Some(reason) => format!("{message} (accepted: {})", escape(&reason)),
+        None => message.into_owned(),
+    };
+    let (first_line, last_line) = match entry.annotated_range() {
+        Some(range) => (range.line, range.end_line),
+        // An issue about a whole file or input is put on its first line.
+        None => (1, 1),
+    };
+
+    object! {
+        description: description,
+        check_name: entry.id(),
+        fingerprint: fingerprint,
+        severity: severity_name(entry.severity),
+        location: object! {
+            path: issue_path(entry, paths),
+            lines: object! { begin: first_line, end: last_line },
+        },
+    }
+}
+
+/// Returns the path of an issue. GitLab ignores issues without one, so an entry without a file to
+/// annotate gets the name of its input, or `.`.
+fn issue_path(entry: &Entry<'_>, paths: &RepoPaths) -> String {
+    if let Some(path) = entry.annotated_path(paths) {
+        return path;
+    }
+    match entry.input {
+        Some(input) => input.to_string(),
+        None => ".".to_owned(),
+    }
+}
+
+/// Returns GitLab's name for a severity.
+fn severity_name(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Invalid => "blocker",
+        Severity::Error | Severity::Undecided => "critical",
+        Severity::Warning => "minor",
+        Severity::Accepted | Severity::Info | Severity::Notice => "info",
+    }
+}

@@ -1,0 +1,229 @@
+//! JUnit's XML: a suite for each outcome, and one for what belongs to none.
+//!
+//! A breaking change is a failure, an undecided finding or an input error is an error, and an
+//! accepted finding is skipped. A suite without any of them has one case that passes. Warnings and
+//! notices are its output.
+
+use itertools::Itertools;
+
+use crate::model::{InputError, Outcome, Report};
+use crate::output::parts::entry::{self, Entry, Severity};
+use crate::output::parts::printer::{Printer, escape};
+use crate::output::parts::summary::Summary;
+use crate::source::RepoPaths;
+
+/// Prints a report as an XML document.
+pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
+    let mut suites = Vec::new();
+    for (outcome, summary) in Summary::for_each_outcome(report) {
+        suites.push(TestSuite::from_outcome(outcome, &summary, paths));
+    }
+    if !report.errors.is_empty() || !report.notices.is_empty() {
+        let mut suite = TestSuite::new("protoward".to_owned());
+        suite.add_errors_and_notices(&report.errors, &report.notices);
+        suites.push(suite);
+    }
+
+    let counts = count_attributes(&suites);
+    out.line(r#"<?xml version="1.0" encoding="UTF-8"?>"#);
+    out.line(format!(r#"<testsuites name="protoward" {counts}>"#));
+    for suite in &suites {
+        suite.print(out, paths);
+    }
+    out.line("</testsuites>");
+}
+
+/// The content of a `testsuite` element.
+struct TestSuite<'a> {
+    name: String,
+    /// The path of the proposed schema. If `cases` is empty, a passing case with this file is
+    /// printed instead.
+    file: Option<String>,
+    /// The cases that do not pass.
+    cases: Vec<TestCase<'a>>,
+    /// The lines of `system-out`.
+    output: Vec<String>,
+}
+
+/// An entry as a test that does not pass.
+struct TestCase<'a> {
+    status: TestStatus,
+    entry: Entry<'a>,
+}
+
+/// Why a test does not pass. It is displayed as the name of the element that says so.
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+enum TestStatus {
+    Failure,
+    Error,
+    Skipped,
+}
+
+impl<'a> TestSuite<'a> {
+    fn new(name: String) -> Self {
+        Self {
+            name,
+            file: None,
+            cases: Vec::new(),
+            output: Vec::new(),
+        }
+    }
+
+    /// Makes the suite of an outcome. Its output starts with the summary.
+    fn from_outcome(outcome: &'a Outcome, summary: &Summary, paths: &RepoPaths) -> Self {
+        let proposed = &outcome.proposed.origin;
+        let subject = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
+        let name = match &outcome.root {
+            Some(root) => format!("{subject}: {root}"),
+            None => subject,
+        };
+
+        let mut suite = Self::new(name);
+        suite.file = paths.path(proposed).filter(|path| !path.is_empty());
+        suite.output.push(summary.to_string());
+
+        for finding in entry::findings(outcome) {
+            suite.add(finding);
+        }
+        suite.add_errors_and_notices(&outcome.errors, &outcome.notices);
+        suite
+    }
+
+    fn add_errors_and_notices(&mut self, errors: &'a [InputError], notices: &'a [String]) {
+        for error in errors {
+            self.add(Entry::from_error(error));
+        }
+        for notice in notices {
+            self.add(Entry::from_notice(notice));
+        }
+    }
+
+    /// Adds an entry as a case or to the output, depending on its severity. Harmless changes are
+    /// left out.
+    fn add(&mut self, entry: Entry<'a>) {
+        match entry.severity {
+            Severity::Error => self.add_case(TestStatus::Failure, entry),
+            Severity::Invalid | Severity::Undecided => self.add_case(TestStatus::Error, entry),
+            Severity::Accepted => self.add_case(TestStatus::Skipped, entry),
+            Severity::Warning | Severity::Notice => self.add_output(&entry),
+            Severity::Info => {}
+        }
+    }
+
+    fn add_case(&mut self, status: TestStatus, entry: Entry<'a>) {
+        self.cases.push(TestCase { status, entry });
+    }
+
+    /// Adds an entry to the output, as a paragraph that starts with its id.
+    fn add_output(&mut self, entry: &Entry<'_>) {
+        let mut lines = entry.lines();
+        lines[0] = format!("{}: {}", entry.id(), lines[0]);
+
+        self.output.push(String::new());
+        self.output.extend(lines);
+    }
+
+    /// Prints the `testsuite` element.
+    ///
+    /// ```text
+    /// <testsuite name="orders" tests="1" failures="0" errors="0" skipped="0">
+    ///   <testcase name="compatible" classname="orders" file="order.proto"/>
+    ///   <system-out>orders: compatible: …</system-out>
+    /// </testsuite>
+    /// ```
+    fn print(&self, out: &mut Printer, paths: &RepoPaths) {
+        let name = escape_xml(&self.name);
+        let counts = count_attributes(std::slice::from_ref(self));
+        out.line(format!(r#"  <testsuite name="{name}" {counts}>"#));
+
+        if self.cases.is_empty() {
+            let attributes = self.case_attributes("compatible", self.file.as_deref());
+            out.line(format!("    <testcase {attributes}/>"));
+        }
+        for case in &self.cases {
+            self.print_case(out, case, paths);
+        }
+
+        let output = escape_xml_lines(&self.output);
+        out.raw_line(&format!("    <system-out>{output}</system-out>"));
+        out.line("  </testsuite>");
+    }
+
+    /// Prints the `testcase` element of a test that does not pass.
+    ///
+    /// ```text
+    /// <testcase name="TYPE_CHANGED: shop.Order.id" classname="orders" file="order.proto">
+    ///   <failure type="TYPE_CHANGED" message="MESSAGE">MESSAGE AND DETAILS</failure>
+    /// </testcase>
+    /// ```
+    fn print_case(&self, out: &mut Printer, case: &TestCase<'_>, paths: &RepoPaths) {
+        let TestCase { status, entry } = case;
+        let id = entry.id();
+
+        let name = format!("{id}: {}", entry.element());
+        let file = entry.annotated_path(paths);
+        let attributes = self.case_attributes(&name, file.as_deref());
+        out.line(format!("    <testcase {attributes}>"));
+
+        if let Some(reason) = entry.accepted_reason() {
+            let reason = escape_xml(&reason);
+            out.line(format!(r#"      <{status} message="accepted: {reason}"/>"#));
+        } else {
+            let message = escape_xml(entry.message);
+            let text = escape_xml_lines(&entry.lines());
+            out.put(format!(
+                r#"      <{status} type="{id}" message="{message}">"#
+            ));
+            out.raw_line(&format!("{text}</{status}>"));
+        }
+
+        out.line("    </testcase>");
+    }
+
+    /// Returns the attributes of a `testcase` element in this suite.
+    fn case_attributes(&self, name: &str, file: Option<&str>) -> String {
+        let name = escape_xml(name);
+        let class = escape_xml(&self.name);
+        match file.map(escape_xml) {
+            Some(file) => format!(r#"name="{name}" classname="{class}" file="{file}""#),
+            None => format!(r#"name="{name}" classname="{class}""#),
+        }
+    }
+}
+
+/// Returns the attributes that count the cases of some suites.
+fn count_attributes(suites: &[TestSuite<'_>]) -> String {
+    // A suite with no cases is printed with one case that passes.
+    let tests: usize = suites.iter().map(|suite| suite.cases.len().max(1)).sum();
+
+    let mut failures: usize = 0;
+    let mut errors: usize = 0;
+    let mut skipped: usize = 0;
+    for case in suites.iter().flat_map(|suite| &suite.cases) {
+        match case.status {
+            TestStatus::Failure => failures += 1,
+            TestStatus::Error => errors += 1,
+            TestStatus::Skipped => skipped += 1,
+        }
+    }
+
+    format!(r#"tests="{tests}" failures="{failures}" errors="{errors}" skipped="{skipped}""#)
+}
+
+/// Escapes a text for an attribute or an element, so that it takes one line.
+///
+/// The characters that XML 1.0 cannot express are among the control characters, which [`escape`]
+/// replaces in all formats.
+fn escape_xml(text: &str) -> String {
+    escape(text)
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+}
+
+/// Escapes each line, and joins them with newlines.
+fn escape_xml_lines(lines: &[String]) -> String {
+    lines.iter().map(|line| escape_xml(line)).join("\n")
+}

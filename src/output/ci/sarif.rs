@@ -1,0 +1,226 @@
+//! SARIF 2.1.0, for code scanning.
+//!
+//! Findings are results, and accepted ones are suppressed. Input errors and notices are
+//! notifications.
+
+use itertools::Itertools;
+use serde_json::{Value, json};
+
+use super::tracking::{self, TrackedEntry};
+use crate::model::{Finding, Fix, Level, Location, Profile, Report, Rule};
+use crate::output::parts::document;
+use crate::output::parts::entry::{self, Entry};
+use crate::output::parts::printer::escape;
+use crate::output::parts::summary::Summary;
+use crate::output::parts::words;
+use crate::rules;
+use crate::source::RepoPaths;
+
+const SCHEMA: &str =
+    "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
+
+/// Renders a report as a SARIF log with one run.
+pub fn render(report: &Report, paths: &RepoPaths) -> String {
+    let mut results = Vec::new();
+    let mut notifications = Vec::new();
+    for TrackedEntry { entry, fingerprint } in tracking::tracked_entries(report) {
+        match entry.finding() {
+            Some(finding) => results.push(result(&entry, finding, &fingerprint, paths)),
+            None => notifications.push(notification(&entry, paths)),
+        }
+    }
+
+    let has_input_errors = entry::errors(report).next().is_some();
+    let summaries: Vec<String> = Summary::for_each_outcome(report)
+        .map(|(_, summary)| summary.to_string())
+        .collect();
+
+    document::to_string(&json!({
+        "$schema": SCHEMA,
+        "version": "2.1.0",
+        "runs": [{
+            "tool": {"driver": driver()},
+            "columnKind": "unicodeCodePoints",
+            "invocations": [{
+                "executionSuccessful": !has_input_errors,
+                "toolExecutionNotifications": notifications,
+            }],
+            "results": results,
+            "properties": {"verdict": report.verdict().name(), "verdicts": summaries},
+        }],
+    }))
+}
+
+/// Describes this program and all its rules.
+fn driver() -> Value {
+    let version = env!("CARGO_PKG_VERSION");
+    let rules: Vec<Value> = rules::all().map(rule_descriptor).collect();
+    json!({
+        "name": "protoward",
+        "version": version,
+        "semanticVersion": version,
+        "rules": rules,
+    })
+}
+
+/// Describes a rule. The first paragraph of its page is its full description.
+fn rule_descriptor(rule: &Rule) -> Value {
+    let below_title = rule.page.lines().skip(1);
+    let first_paragraph = below_title
+        .skip_while(|line| line.is_empty())
+        .take_while(|line| !line.is_empty())
+        .join(" ");
+    let default_level = rule.levels.in_profile(Profile::default());
+
+    json!({
+        "id": rule.id,
+        "shortDescription": {"text": rule.summary},
+        "fullDescription": {"text": first_paragraph},
+        "help": {"text": rule.page, "markdown": rule.page},
+        "defaultConfiguration": {"level": level_name(default_level)},
+    })
+}
+
+/// Converts a finding, whose entry is `entry`, to a SARIF result.
+fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoPaths) -> Value {
+    // If there is little space, GitHub shows only the first sentence. A period after the first
+    // line, which is the message, keeps the details out of that sentence.
+    let mut lines = entry.lines();
+    lines[0].push('.');
+
+    let path = entry.annotated_path(paths);
+    let range = entry.annotated_range();
+    let mut location = json!({
+        "logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}],
+    });
+    if let Some(path) = &path {
+        location["physicalLocation"] = physical_location(path, range);
+    }
+
+    let mut result = json!({
+        "ruleId": finding.rule.id,
+        "ruleIndex": rules::all().position(|rule| rule == finding.rule),
+        "level": level_name(entry.severity.level()),
+        "message": {"text": lines.join("\n")},
+        "partialFingerprints": {"protoward/v1": fingerprint},
+        "locations": [location],
+        "relatedLocations": existing_location(finding, paths).as_slice(),
+    });
+    if let Some(reason) = finding.accepted() {
+        result["suppressions"] = json!([suppression(&reason.to_string())]);
+    }
+    if let Some(fix) = &finding.fix
+        && range.is_some()
+    {
+        result["fixes"] = json!([proposed_fix(fix, &path.unwrap_or_default())]);
+    }
+    result
+}
+
+/// Says that the settings accept a finding, and for which reason.
+fn suppression(reason: &str) -> Value {
+    json!({
+        "kind": "external",
+        "status": "accepted",
+        "justification": escape(reason),
+    })
+}
+
+/// Converts a fix of the file at `path`. It inserts its text by replacing an empty region.
+fn proposed_fix(fix: &Fix, path: &str) -> Value {
+    json!({
+        "description": {"text": fix.title},
+        "artifactChanges": [{
+            "artifactLocation": {"uri": uri(path)},
+            "replacements": [{
+                "deletedRegion": region(&fix.location),
+                "insertedContent": {"text": fix.parts.concat()},
+            }],
+        }],
+    })
+}
+
+/// Converts an input error or a notice to a SARIF notification.
+fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
+    let mut locations = Vec::new();
+    if let Some(path) = entry.annotated_path(paths) {
+        let location = physical_location(&path, entry.annotated_range());
+        locations.push(json!({"physicalLocation": location}));
+    }
+
+    json!({
+        "descriptor": {"id": entry.id()},
+        "level": level_name(entry.severity.level()),
+        "message": {"text": entry.lines().join("\n")},
+        "locations": locations,
+    })
+}
+
+/// Returns SARIF's name for a level.
+fn level_name(level: Level) -> &'static str {
+    match level {
+        Level::Error => "error",
+        Level::Warning => "warning",
+        Level::Info => "note",
+        Level::Off => "none",
+    }
+}
+
+/// Returns the line of a finding in the newest existing version, as a related location. Returns
+/// `None` if a tool cannot open that line.
+fn existing_location(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
+    let newest = finding.newest();
+    let version = newest.existing.as_ref()?;
+    let location = newest.location.as_ref()?;
+    if !entry::is_checked_out(&location.file) {
+        return None;
+    }
+    let path = paths.path(&location.file)?;
+
+    Some(json!({
+        "id": 1,
+        "message": {"text": format!("existing schema: {}", escape(&version.name()))},
+        "physicalLocation": physical_location(&path, Some(location)),
+    }))
+}
+
+/// Points at a range in the file at `path` or, without a range, at its first line.
+fn physical_location(path: &str, range: Option<&Location>) -> Value {
+    let region = match range {
+        Some(range) => region(range),
+        // Code scanning needs a line.
+        None => json!({"startLine": 1}),
+    };
+    json!({"artifactLocation": {"uri": uri(path)}, "region": region})
+}
+
+fn region(range: &Location) -> Value {
+    json!({
+        "startLine": range.line,
+        "startColumn": range.column,
+        "endLine": range.end_line,
+        "endColumn": range.end_column,
+    })
+}
+
+/// Converts a path to a URI, which is relative if the path is.
+fn uri(path: &str) -> String {
+    let scheme = match path.as_bytes() {
+        [b'/', ..] => "file://",
+        [drive, b':', b'/', ..] if drive.is_ascii_alphabetic() => "file:///",
+        _ => "",
+    };
+    format!("{scheme}{}", words::percent_encode_path(path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::uri;
+
+    #[test]
+    fn a_path_is_a_uri() {
+        assert_eq!(uri("proto/a b:ü%.proto"), "proto/a%20b%3A%C3%BC%25.proto");
+        assert_eq!(uri("/srv/a.proto"), "file:///srv/a.proto");
+        assert_eq!(uri("C:/a.proto"), "file:///C%3A/a.proto");
+    }
+}

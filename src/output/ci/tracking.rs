@@ -1,0 +1,59 @@
+//! Fingerprints, by which tools such as code scanning recognize an entry from run to run.
+//!
+//! They do not depend on line numbers or on the wording of a finding.
+
+use foldhash::HashMap;
+use sha2::{Digest as _, Sha256};
+
+use crate::model::{Fingerprint, Report};
+use crate::output::parts::entry::{self, Entry, EntrySource, Severity};
+
+/// An entry with a fingerprint that no other entry of the run has.
+pub struct TrackedEntry<'a> {
+    pub entry: Entry<'a>,
+    pub fingerprint: String,
+}
+
+/// Returns all entries except harmless changes, each with its fingerprint: first the findings,
+/// then the input errors, then the notices.
+pub fn tracked_entries(report: &Report) -> Vec<TrackedEntry<'_>> {
+    let entries = report
+        .outcomes
+        .iter()
+        .flat_map(entry::findings)
+        .filter(|entry| entry.severity != Severity::Info)
+        .chain(entry::errors(report))
+        .chain(entry::notices(report));
+
+    let mut uses_by_key: HashMap<String, usize> = HashMap::default();
+    let mut tracked = Vec::new();
+    for entry in entries {
+        // Several entries can have the same key. To tell them apart, the hash includes how many
+        // entries had that key before.
+        let key = tracking_key(&entry);
+        let earlier_uses = uses_by_key.entry(key.clone()).or_default();
+        let digest = Sha256::digest(format!("{key}\0{earlier_uses}"));
+        *earlier_uses += 1;
+
+        let fingerprint = Fingerprint(digest.into()).to_string();
+        tracked.push(TrackedEntry { entry, fingerprint });
+    }
+    tracked
+}
+
+/// Returns what identifies an entry: its subject, root message, component, rule and element,
+/// separated by null characters. The parts that it does not have are empty.
+fn tracking_key(entry: &Entry<'_>) -> String {
+    let mut subject = "";
+    let mut root = "";
+    let mut component = String::new();
+    if let EntrySource::Finding(outcome, finding) = entry.source {
+        subject = outcome.name.as_deref().unwrap_or_default();
+        root = outcome.root.as_deref().unwrap_or_default();
+        if let Some(key_or_value) = finding.component {
+            component = key_or_value.to_string();
+        }
+    }
+
+    [subject, root, &component, &entry.id(), &entry.element()].join("\0")
+}

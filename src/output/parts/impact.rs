@@ -1,0 +1,103 @@
+//! Says what a finding does to values, in words and, where possible, with an example.
+
+use std::cmp::Reverse;
+
+use serde_json::Value;
+
+use super::words::{self, Detail};
+use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader};
+
+/// Returns whether a finding fails only because its rule is conservative. The `wire` profile would
+/// pass it.
+pub fn is_policy(finding: &Finding) -> bool {
+    let is_error = finding.fails() && finding.status == Status::Open;
+    is_error && finding.rule.levels == Levels::Break && finding.is_harmless()
+}
+
+/// Says what a finding does to values, usually once for each direction in which they are affected.
+///
+/// ```text
+/// lost: {"id": "abc"} written on main reads as {} here
+/// lost: {"id": 500} written here reads as {} on main
+/// ```
+pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
+    if is_policy(finding) {
+        let objector = match profile {
+            Profile::Pulsar => "Pulsar's contract",
+            _ => "a conservative rule",
+        };
+        let text = format!("no value is affected, but {objector} rejects the change");
+        return vec![Detail::new("policy", text)];
+    }
+
+    // A rule describes the consequence itself if no example can show it.
+    if let Some(consequence) = &finding.description.consequence
+        && !finding.is_harmless()
+    {
+        let keyword = match finding.impact() {
+            None | Some(Impact::None) => "impact",
+            Some(impact) => impact.into(),
+        };
+        return vec![Detail::new(keyword, consequence)];
+    }
+
+    Direction::BOTH
+        .into_iter()
+        .filter_map(|direction| describe_direction(finding, direction))
+        .collect()
+}
+
+/// Describes the worst thing that a finding does to values in one direction. If several existing
+/// versions are affected equally, the newest one is described.
+///
+/// Returns `None` if no value is known to be affected in that direction.
+fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail> {
+    let worst = finding
+        .occurrences
+        .iter()
+        .filter(|occurrence| occurrence.direction == Some(direction))
+        .min_by_key(|occurrence| (Reverse(occurrence.impact), occurrence.age))?;
+
+    let impact = worst.impact?;
+    if impact == Impact::None {
+        return None;
+    }
+    let text = describe_reading(worst, direction, impact);
+    Some(Detail::new(impact.into(), text))
+}
+
+/// Says what a reader gets from a writer, with an example if one can be made.
+fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impact) -> String {
+    // `writer` and `reader` are phrases that name a version, such as `on main` and `here`.
+    let WriterReader { writer, reader } =
+        WriterReader::from_versions(occurrence.places(), direction);
+
+    let Some(example) = occurrence.example() else {
+        return match impact {
+            Impact::Refused => format!("some messages written {writer} cannot be parsed {reader}"),
+            Impact::Misread => format!("some values written {writer} mean something else {reader}"),
+            _ => format!("some values written {writer} are missing {reader}"),
+        };
+    };
+
+    let value = inline_json(&example.written);
+    match example.read.as_ref().map(inline_json) {
+        Some(result) => format!("{value} written {writer} reads as {result} {reader}"),
+        None => format!("{value} written {writer} cannot be parsed {reader}"),
+    }
+}
+
+/// Returns JSON on one line, with a space after colons and commas: `{"ids": [1, 2]}`.
+fn inline_json(value: &Value) -> String {
+    match value {
+        Value::Array(items) => format!("[{}]", words::commas(items.iter().map(inline_json))),
+        Value::Object(members) => {
+            let members = members.iter().map(|(key, value)| {
+                let quoted_key = Value::from(key.as_str());
+                format!("{quoted_key}: {}", inline_json(value))
+            });
+            format!("{{{}}}", words::commas(members))
+        }
+        scalar => scalar.to_string(),
+    }
+}

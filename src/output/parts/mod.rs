@@ -1,0 +1,13 @@
+//! What the formats are made of.
+//!
+//! Start with `entry`: a finding, an error or a notice as all formats see it. `printer` builds
+//! lines for terminals, and `document` builds JSON.
+
+pub mod printer;
+pub mod document;
+pub mod words;
+pub mod impact;
+pub mod entry;
+pub mod diagnostic;
+pub mod listing;
+pub mod summary;

@@ -1,0 +1,122 @@
+//! Phrases that several formats use, so that they all count, list and point in the same way.
+
+use std::fmt::Display;
+
+use itertools::Itertools;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
+use crate::model::Location;
+use crate::wording;
+
+/// Something to say about a finding or an error besides its message, such as `help: keep the
+/// field`.
+pub struct Detail {
+    /// What stands before the colon.
+    pub keyword: &'static str,
+    pub text: String,
+}
+
+impl Detail {
+    pub fn new(keyword: &'static str, text: impl Into<String>) -> Self {
+        Self {
+            keyword,
+            text: text.into(),
+        }
+    }
+}
+
+/// Returns a number with its noun in the singular or plural: `1 version`, `2 versions`.
+pub fn count(number: usize, noun: &str) -> String {
+    let ending = if number == 1 { "" } else { "s" };
+    format!("{number} {noun}{ending}")
+}
+
+/// Lists a [`count`] for each number that is not zero: `1 error, 2 warnings`. Returns `None` if all
+/// numbers are zero.
+pub fn list_counts(numbers: &[(usize, &str)]) -> Option<String> {
+    let counts: Vec<String> = numbers
+        .iter()
+        .filter(|(number, _)| *number > 0)
+        .map(|(number, noun)| count(*number, noun))
+        .collect();
+    if counts.is_empty() {
+        return None;
+    }
+    Some(counts.join(", "))
+}
+
+/// Like [`list_counts`], but continues a list: `, 1 error, 2 warnings`. Returns an empty string if
+/// all numbers are zero.
+pub fn trailing_counts(numbers: &[(usize, &str)]) -> String {
+    match list_counts(numbers) {
+        Some(counts) => format!(", {counts}"),
+        None => String::new(),
+    }
+}
+
+/// Joins items with commas: `a, b, c`.
+pub fn commas(items: impl IntoIterator<Item = impl Display>) -> String {
+    items.into_iter().join(", ")
+}
+
+/// Lists `total` things, of which only the first few are named: `a, b and 5 other versions`. If all
+/// of them are named, that is just `a and b`.
+pub fn abridged_list(
+    first_names: impl IntoIterator<Item = String>,
+    total: usize,
+    noun: &str,
+) -> String {
+    let mut items: Vec<String> = first_names.into_iter().collect();
+    if total > items.len() {
+        items.push(count(total - items.len(), &format!("other {noun}")));
+    }
+    wording::join_with_and(&items)
+}
+
+/// A part of a sentence that is either all prose or all code.
+pub struct SentenceSpan<'a> {
+    pub text: &'a str,
+    /// Whether it stood between backticks.
+    pub is_code: bool,
+}
+
+/// Splits a sentence into prose and code. If its backticks do not pair up, all of it is prose.
+pub fn split_at_backticks(sentence: &str) -> impl Iterator<Item = SentenceSpan<'_>> {
+    // An odd backtick comes from a quoted name or value, and makes it impossible to tell which
+    // parts are code.
+    let is_balanced = sentence.matches('`').count().is_multiple_of(2);
+    let max_spans = if is_balanced { usize::MAX } else { 1 };
+
+    // The spans alternate between prose and code, and start with prose.
+    sentence
+        .splitn(max_spans, '`')
+        .enumerate()
+        .map(|(index, text)| SentenceSpan {
+            text,
+            is_code: index % 2 == 1,
+        })
+}
+
+/// Returns a path as it appears in a URI: `proto/a%20b.proto`.
+pub fn percent_encode_path(path: &str) -> impl Display {
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+        .remove(b'-')
+        .remove(b'.')
+        .remove(b'_')
+        .remove(b'~')
+        .remove(b'/');
+    utf8_percent_encode(path, ENCODED)
+}
+
+/// Appends spaces to a text until it has `width` characters.
+///
+/// Use this if the input decides the width, because `format!` panics on a width above 65,535.
+pub fn pad(text: &str, width: usize) -> String {
+    let missing = width.saturating_sub(text.chars().count());
+    format!("{text}{}", " ".repeat(missing))
+}
+
+/// Returns the file, line and column at which a location starts: `money.proto:9:3`.
+pub fn position(location: &Location) -> String {
+    format!("{}:{}:{}", location.file, location.line, location.column)
+}
