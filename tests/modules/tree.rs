@@ -256,7 +256,7 @@ fn is_for_tests(attribute: &syn::Attribute) -> bool {
         return false;
     };
     let condition = list.tokens.to_string().replace(' ', "");
-    list.path.is_ident("cfg") && (condition == "test" || condition.starts_with("any(test,"))
+    list.path.is_ident("cfg") && (condition == "test" || condition.contains("any(test,"))
 }
 
 /// The name of an item that a path can lead to, unless it is a module.
