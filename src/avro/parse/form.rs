@@ -103,11 +103,9 @@ impl WrittenFile {
         let mut object = SchemaObject::new(node.offset, members);
 
         let name = object.take_string("protocol")?;
-        let stated_namespace = object.take("namespace");
-        let namespace = match stated_namespace.as_ref().map(|node| &node.value) {
-            Some(JsonValue::String(namespace)) if !name.text.contains('.') => namespace.clone(),
-            _ => namespace_of(&name.text).into(),
-        };
+        let stated = object.take("namespace");
+        let stated = stated.as_ref().and_then(|node| node.value.as_str());
+        let namespace = protocol_namespace(&name.text, stated);
 
         let types = object.take_optional_array("types")?;
         let messages = match object.take("messages") {
@@ -129,5 +127,13 @@ impl WrittenFile {
             protocol: Some(protocol),
             ..Self::default()
         })
+    }
+}
+
+/// Returns the namespace of a protocol. One in its `name` wins over one that is `stated` beside it.
+pub(super) fn protocol_namespace(name: &str, stated: Option<&str>) -> Box<str> {
+    match stated {
+        Some(namespace) if !name.contains('.') => namespace.into(),
+        _ => namespace_of(name).into(),
     }
 }

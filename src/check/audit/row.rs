@@ -45,7 +45,7 @@ impl AuditRow {
             }
 
             // A version that cannot be read has undone nothing, so what is known stays.
-            let made_earlier = if are_read(timeline, indices) {
+            let made_earlier = if timeline.are_read(indices) {
                 mem::replace(&mut known, signatures(timeline, &pairs))
             } else {
                 HashSet::default()
@@ -112,7 +112,7 @@ fn add_to_matrix(
     indices: OldNew<usize>,
     selected: &[Pair],
 ) {
-    if !are_read(timeline, indices) {
+    if !timeline.are_read(indices) {
         row.add_unread();
         return;
     }
@@ -147,9 +147,4 @@ fn answer(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
 /// Whether the strategy compares two versions.
 fn is_selected(timeline: &Timeline<'_>, indices: OldNew<usize>) -> bool {
     indices.old + 1 == indices.new || timeline.strategy.is_transitive()
-}
-
-/// Whether both versions could be read.
-fn are_read(timeline: &Timeline<'_>, indices: OldNew<usize>) -> bool {
-    timeline.schemas[indices.old].is_ok() && timeline.schemas[indices.new].is_ok()
 }

@@ -100,18 +100,13 @@ impl<'a> Describer<'a> {
         let location = unaccepted
             .and_then(|judged| locate::in_proposed(timeline, judged))
             .or_else(|| locate::group_in_proposed(timeline, group));
-        let words = self.put_into_words(unaccepted.unwrap_or(main));
-        let examples = if unaccepted.is_none() && words.consequence.is_none() {
+        let description = self.description(group, unaccepted.unwrap_or(main), alternative);
+
+        let examples = if unaccepted.is_none() && description.consequence.is_none() {
             Examples::Shown
         } else {
             Examples::Withheld
         };
-        let help = self.help(group, &words.help);
-        let help = match alternative {
-            Some(alternative) => format!("{help}; or {alternative}"),
-            None => help,
-        };
-
         let occurrences: Vec<Occurrence> = group
             .shown
             .iter()
@@ -126,7 +121,7 @@ impl<'a> Describer<'a> {
             element: main.claim.element.clone(),
             package: locate::package(timeline, main),
             component: main.pair.component,
-            description: Description { help, ..words },
+            description,
             changes: group.changes(),
             registry_reasons: group.registry_reasons(),
             footprint,
@@ -136,6 +131,22 @@ impl<'a> Describer<'a> {
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,
         }
+    }
+
+    /// Puts the `shown` claim of a group into words, with a help that fits the whole group.
+    fn description(
+        &mut self,
+        group: &ClaimGroup<'_>,
+        shown: JudgedClaim<'_>,
+        alternative: Option<String>,
+    ) -> Description {
+        let words = self.put_into_words(shown);
+        let help = self.help(group, &words.help);
+        let help = match alternative {
+            Some(alternative) => format!("{help}; or {alternative}"),
+            None => help,
+        };
+        Description { help, ..words }
     }
 
     fn put_into_words(&mut self, judged: JudgedClaim<'_>) -> Description {

@@ -7,6 +7,8 @@
 mod rules;
 mod live;
 
+use std::mem;
+
 use foldhash::HashSet;
 
 use self::rules::KnownSubjects;
@@ -88,6 +90,7 @@ pub fn ask(
     }
 }
 
+/// Applies the rules of Confluent's registry to the subjects that it does not have already.
 fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswer, Vec<Pair>) {
     // Most edits are taken anyway, which is quicker to find out than what is known.
     let refusals = rules::refusals(timeline, question, &KnownSubjects::default());
@@ -113,8 +116,8 @@ fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswe
 pub struct AuditedRegistry {
     /// The worst answer so far.
     pub answer: RegistryAnswer,
-    /// What the previous version was refused for.
-    previous: HashSet<RefusalKey>,
+    /// What the version that was last asked about is refused for.
+    refusals_of_latest: HashSet<RefusalKey>,
 }
 
 /// What tells whether the refusals of two versions are the same.
@@ -136,7 +139,8 @@ impl RefusalKey {
 }
 
 impl AuditedRegistry {
-    /// Returns the claims about what the next version is refused for, and the previous one was not.
+    /// Asks about the next version, and remembers the answer. Returns its refusals, except for those
+    /// that were already reported with the version before it.
     pub fn new_refusals(
         &mut self,
         timeline: &Timeline<'_>,
@@ -153,21 +157,27 @@ impl AuditedRegistry {
         }
 
         let (answer, mut pairs) = ask(timeline, question, compared);
+        // The audit as a whole gets the worst answer.
         if answer > self.answer {
             self.answer = answer;
         }
 
-        let previous = std::mem::take(&mut self.previous);
+        let reported = mem::replace(&mut self.refusals_of_latest, refusal_keys(&pairs));
         for pair in &mut pairs {
-            let existing = pair.existing;
-            self.previous.extend(
-                pair.claims
-                    .iter()
-                    .map(|claim| RefusalKey::new(existing, claim)),
-            );
-            pair.claims
-                .retain(|claim| !previous.contains(&RefusalKey::new(existing, claim)));
+            let is_new =
+                |claim: &AnyClaim| !reported.contains(&RefusalKey::new(pair.existing, claim));
+            pair.claims.retain(is_new);
         }
         pairs
     }
+}
+
+fn refusal_keys(pairs: &[Pair]) -> HashSet<RefusalKey> {
+    let mut keys = HashSet::default();
+    for pair in pairs {
+        for claim in &pair.claims {
+            keys.insert(RefusalKey::new(pair.existing, claim));
+        }
+    }
+    keys
 }

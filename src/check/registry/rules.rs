@@ -27,6 +27,7 @@ pub(super) struct KnownSubjects {
 }
 
 impl KnownSubjects {
+    /// Looks for each subject of the proposed version in the existing ones, newest first.
     pub(super) fn find(timeline: &Timeline<'_>, question: &Question) -> Self {
         let Some(proposed) = timeline.avro(question.proposed, None) else {
             return Self::find_files(timeline, question);
@@ -46,6 +47,7 @@ impl KnownSubjects {
         }
     }
 
+    /// Does the same for Protobuf, where each file is a subject.
     fn find_files(timeline: &Timeline<'_>, question: &Question) -> Self {
         let digests_of = |index: usize| {
             let files = timeline.history.versions[index].files();
@@ -106,6 +108,7 @@ pub(super) fn refusals(
     pairs
 }
 
+/// Returns what keeps the registry from parsing the version with the index `proposed`.
 fn invalid_parts(timeline: &Timeline<'_>, proposed: usize, known: &KnownSubjects) -> Vec<AnyClaim> {
     if let Some(version) = timeline.avro(proposed, None) {
         return with_site(
@@ -143,9 +146,8 @@ fn refusals_between(
     }
 
     // The errors of a version that cannot be read are reported instead.
-    let are_read = timeline.schemas[indices.old].is_ok() && timeline.schemas[indices.new].is_ok();
     match language::change(timeline, indices) {
-        Some(claim) if are_read => vec![claim.refused_as(None).into()],
+        Some(claim) if timeline.are_read(indices) => vec![claim.refused_as(None).into()],
         _ => Vec::new(),
     }
 }

@@ -12,7 +12,9 @@ use std::sync::Arc;
 use self::lineage::Lineage;
 use super::subject::Subject;
 use crate::avro::{AvroDocument, AvroEncoding, AvroSchema};
-use crate::model::{Component, ErrorKind, InputError, Location, Profile, Strategy, Version};
+use crate::model::{
+    Component, ErrorKind, InputError, Location, OldNew, Profile, Strategy, Version,
+};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::StoredSchema;
@@ -127,6 +129,11 @@ impl<'a> Timeline<'a> {
     /// Returns the index of the last version, which is the proposed one in a check.
     pub fn last(&self) -> usize {
         self.schemas.len().saturating_sub(1)
+    }
+
+    /// Whether both versions could be read.
+    pub fn are_read(&self, indices: OldNew<usize>) -> bool {
+        self.schemas[indices.old].is_ok() && self.schemas[indices.new].is_ok()
     }
 
     /// Returns the name of a version.

@@ -8,7 +8,7 @@ use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::model::{Level, Obstacle, Outcome, Report, WriterReader};
+use crate::model::{Level, Matrix, Obstacle, Outcome, Report, WriterReader};
 use crate::output::audit::admission;
 use crate::output::audit::answer::{self, AuditAnswer};
 use crate::output::audit::excerpt::AuditExcerpt;
@@ -146,17 +146,29 @@ struct HtmlCell {
     obstacles: Vec<usize>,
 }
 
+/// Returns the obstacles of all cells, each once.
+fn distinct_obstacles(matrix: &Matrix) -> Vec<&Obstacle> {
+    // The cells come from a hash map, so sort them to get the same page in each run.
+    let cells = matrix.obstacles.iter();
+    cells
+        .sorted_unstable_by_key(|(pair, _)| (pair.writer, pair.reader))
+        .flat_map(|(_, obstacles)| obstacles)
+        .unique()
+        .collect()
+}
+
+/// Returns the index of the latest version that has introduced an error.
+fn latest_step_with_error(history: &AuditedHistory<'_>) -> Option<usize> {
+    history.steps.iter().rposition(|step| {
+        let mut findings = step.entries.iter().filter_map(Entry::finding);
+        findings.any(|finding| finding.level == Level::Error)
+    })
+}
+
 impl<'a> HtmlGrid<'a> {
+    /// Lays out the latest versions of a history, and opens on its latest break.
     fn new(history: AuditedHistory<'a>) -> Self {
-        // The cells come from a hash map, so sort them to get the same page in each run.
-        let obstacles: Vec<&Obstacle> = history
-            .matrix
-            .obstacles
-            .iter()
-            .sorted_unstable_by_key(|(pair, _)| (pair.writer, pair.reader))
-            .flat_map(|(_, obstacles)| obstacles)
-            .unique()
-            .collect();
+        let obstacles = distinct_obstacles(history.matrix);
         let obstacle_indices = obstacles
             .iter()
             .enumerate()
@@ -168,16 +180,13 @@ impl<'a> HtmlGrid<'a> {
             .matrix
             .latest_conflict(history.outcome.strategy)
             .filter(|pair| pair.writer.min(pair.reader) >= first_shown);
-        let latest_error = history.steps.iter().rposition(|step| {
-            let mut findings = step.entries.iter().filter_map(Entry::finding);
-            findings.any(|finding| finding.level == Level::Error)
-        });
+        let opening_step = latest_step_with_error(&history).unwrap_or(history.steps.len() - 1);
 
         Self {
+            history,
             first_shown,
             opening_cell,
-            opening_step: latest_error.unwrap_or(history.steps.len() - 1),
-            history,
+            opening_step,
             obstacles,
             obstacle_indices,
         }

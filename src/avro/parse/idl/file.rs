@@ -6,8 +6,8 @@ use super::types;
 use super::value::{self, IdlObject};
 use crate::avro::error::ParseError;
 use crate::avro::json::{JsonMember, JsonNode, JsonValue};
+use crate::avro::parse::form::protocol_namespace;
 use crate::avro::parse::form::{AvroForm, AvroImport, WrittenFile, WrittenProtocol};
-use crate::avro::schema::namespace_of;
 
 /// The keys that no annotation of a message can have.
 const RESERVED_FOR_MESSAGES: [&str; 5] = ["doc", "errors", "one-way", "request", "response"];
@@ -71,10 +71,7 @@ fn protocol_file(tokens: &mut IdlTokens<'_>) -> Result<WrittenFile, ParseError> 
 
     let mut file = WrittenFile::default();
     let stated_namespace = take_namespace(&mut attributes)?;
-    file.namespace = match stated_namespace {
-        Some(namespace) if !name.text.contains('.') => namespace,
-        _ => namespace_of(&name.text).into(),
-    };
+    file.namespace = protocol_namespace(&name.text, stated_namespace.as_deref());
 
     let mut messages = Vec::new();
     tokens.expect("{")?;
