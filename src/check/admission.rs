@@ -50,7 +50,7 @@ impl BrokerAnswer {
 
         let claims = pairs.iter().flat_map(|pair| &pair.claims);
         let rejected: Vec<&BrokerFacts> = claims
-            .filter_map(|claim| claim.rejection.as_deref())
+            .filter_map(|claim| claim.pulsar_rejection.as_deref())
             .collect();
         if needs_pip_246(timeline, question, &rejected) {
             return Self::NeedsPip246;

@@ -55,5 +55,6 @@ impl Timeline<'_> {
 /// Whether a registry refuses a claim. Pulsar's broker knows nothing about responses, so it never
 /// sees a claim that only counts because of them.
 fn is_rejected<S>(claim: &Claim<S>, asked: &[Direction]) -> bool {
-    claim.refusal.is_some() || (claim.rejection.is_some() && claim.is_asked_directly(asked))
+    claim.confluent_refusal.is_some()
+        || (claim.pulsar_rejection.is_some() && claim.is_asked_directly(asked))
 }

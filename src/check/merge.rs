@@ -91,7 +91,7 @@ impl JudgedClaim<'_> {
             levels => levels,
         };
         // Our own rules say more about an edit than that a registry refuses it.
-        let is_refusal = self.claim.refusal.is_some();
+        let is_refusal = self.claim.confluent_refusal.is_some();
         (Reverse(self.level), is_refusal, rank)
     }
 }
@@ -194,7 +194,7 @@ impl<'a> ClaimGroup<'a> {
         let rule = self
             .shown_claims()
             .map(|judged| judged.claim)
-            .find(|claim| claim.direction.is_some() || claim.rejection.is_some())
+            .find(|claim| claim.direction.is_some() || claim.pulsar_rejection.is_some())
             .map(|claim| claim.rule);
         self.shown_claims()
             .filter(|judged| rule.is_none_or(|rule| judged.claim.rule == rule))
@@ -206,7 +206,7 @@ impl<'a> ClaimGroup<'a> {
     pub fn registry_reasons(&self) -> Vec<String> {
         let refusals = self
             .claims()
-            .filter_map(|judged| judged.claim.refusal.as_ref());
+            .filter_map(|judged| judged.claim.confluent_refusal.as_ref());
         refusals
             .filter_map(|refusal| refusal.name.clone())
             .unique()

@@ -156,7 +156,7 @@ impl Pair {
     /// Returns the line that Pulsar's broker logs for one of the claims, if it rejects that.
     pub fn broker_line(&self, timeline: &Timeline<'_>, claim: &AnyClaim) -> Option<String> {
         // The broker never sees whole files.
-        if claim.rejection.is_none() || timeline.files(self.proposed).is_some() {
+        if claim.pulsar_rejection.is_none() || timeline.files(self.proposed).is_some() {
             return None;
         }
 

@@ -23,7 +23,7 @@ pub struct LineContext {
 
 /// Returns the line for a claim, or `None` if the broker does not reject it.
 pub fn for_claim<S>(claim: &Claim<S>, context: LineContext) -> Option<String> {
-    let facts = claim.rejection.as_deref()?;
+    let facts = claim.pulsar_rejection.as_deref()?;
     match &facts.form {
         LineForm::Native => {
             let mut line = RuleLine::new(claim.rule);

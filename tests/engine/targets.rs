@@ -314,7 +314,12 @@ fn inspect(input: &Input) {
 /// A schema reads itself, if the contract covers it and it is within the work limit.
 fn reads_itself(schema: &Schema) {
     for claim in can_read(schema, schema).claims {
-        assert_eq!(claim.levels, Levels::Undecided, "{:?}", claim.rejection);
+        assert_eq!(
+            claim.levels,
+            Levels::Undecided,
+            "{:?}",
+            claim.pulsar_rejection
+        );
     }
 }
 

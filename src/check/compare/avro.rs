@@ -34,7 +34,7 @@ pub fn compare(job: &ComparisonJob<'_>, versions: OldNew<&AvroVersion<'_>>) -> P
             continue;
         }
         if asks_broker {
-            claim.rejection = pulsar::avro_rejection(&claim);
+            claim.pulsar_rejection = pulsar::avro_rejection(&claim);
         }
 
         if claim.counts_for_any(request.directions) {

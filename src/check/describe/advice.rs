@@ -91,7 +91,7 @@ impl<'a> Advice<'a> {
             .filter(|claim| timeline.level_for(claim, &[safe]) == Level::Error)
             .collect();
         // The registry would refuse the schema whatever is accepted here.
-        if errors.iter().any(|claim| claim.refusal.is_some()) {
+        if errors.iter().any(|claim| claim.confluent_refusal.is_some()) {
             return None;
         }
         if !errors.is_empty() {
@@ -127,5 +127,5 @@ fn harmful<'c>(claims: &[&'c AnyClaim]) -> impl Iterator<Item = &'c AnyClaim> {
     claims
         .iter()
         .copied()
-        .filter(|claim| claim.impact != Some(Impact::None) && claim.refusal.is_none())
+        .filter(|claim| claim.impact != Some(Impact::None) && claim.confluent_refusal.is_none())
 }

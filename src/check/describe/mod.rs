@@ -221,7 +221,11 @@ impl<'a> Describer<'a> {
             impact: shown.worst.impact,
             evidence,
             fingerprint: pair.fingerprint(timeline),
-            facts: claim.rejection.as_deref().cloned().unwrap_or_default(),
+            facts: claim
+                .pulsar_rejection
+                .as_deref()
+                .cloned()
+                .unwrap_or_default(),
             broker_line: pair.broker_line(timeline, claim),
         }
     }

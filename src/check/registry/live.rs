@@ -100,7 +100,7 @@ impl<'r> PlacedReason<'r> {
     /// Whether it says the same as a claim of our rules.
     fn confirms(&self, claim: &AnyClaim) -> bool {
         let name = claim
-            .refusal
+            .confluent_refusal
             .as_ref()
             .and_then(|refusal| refusal.name.as_ref());
         let at_path = self.at_path.as_ref();

@@ -38,9 +38,9 @@ pub struct Claim<S> {
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
     /// What Pulsar's broker logs, if it is asked and rejects the change. Only `pulsar` sets this.
-    pub rejection: Option<Box<BrokerFacts>>,
+    pub pulsar_rejection: Option<Box<BrokerFacts>>,
     /// Set if the claim is that a registry with Confluent's interface refuses the change.
-    pub refusal: Option<Box<RegistryRefusal>>,
+    pub confluent_refusal: Option<Box<RegistryRefusal>>,
     /// Where the declaration is, and how to describe the claim.
     pub site: S,
 }
@@ -63,8 +63,8 @@ impl<S> Claim<S> {
             direction: None,
             is_in_response: false,
             impact: None,
-            rejection: None,
-            refusal: None,
+            pulsar_rejection: None,
+            confluent_refusal: None,
             site,
         }
     }
@@ -73,7 +73,7 @@ impl<S> Claim<S> {
     #[must_use]
     pub fn refused_as(mut self, name: Option<&str>) -> Self {
         let name = name.map(str::to_owned);
-        self.refusal = Some(Box::new(RegistryRefusal { name }));
+        self.confluent_refusal = Some(Box::new(RegistryRefusal { name }));
         self
     }
 
@@ -97,8 +97,8 @@ impl<S> Claim<S> {
             direction: self.direction,
             is_in_response: self.is_in_response,
             impact: self.impact,
-            rejection: self.rejection,
-            refusal: self.refusal,
+            pulsar_rejection: self.pulsar_rejection,
+            confluent_refusal: self.confluent_refusal,
             site: convert(self.site),
         }
     }

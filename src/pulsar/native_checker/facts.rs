@@ -23,7 +23,7 @@ const MAX_DEFAULT: usize = 64;
 impl ProtobufClaim {
     /// Says that the broker rejects the claim, and what it logs.
     pub(super) fn rejected(mut self, facts: BrokerFacts) -> Self {
-        self.rejection = Some(Box::new(facts));
+        self.pulsar_rejection = Some(Box::new(facts));
         self
     }
 }

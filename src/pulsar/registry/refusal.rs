@@ -58,7 +58,7 @@ impl Refusal {
             claim.concern = Concern::Root;
         }
         if profile == Profile::Pulsar {
-            claim.rejection = Some(Box::new(self.facts(existing)));
+            claim.pulsar_rejection = Some(Box::new(self.facts(existing)));
         }
         claim
     }

@@ -46,7 +46,7 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
 
 /// A claim that the broker rejects, in the format of the reference.
 pub(crate) fn finding(claim: &ProtobufClaim) -> Finding {
-    let facts = claim.rejection.as_deref().expect("a rejection");
+    let facts = claim.pulsar_rejection.as_deref().expect("a rejection");
     let rest = match facts {
         BrokerFacts {
             writer: Some(writer),
