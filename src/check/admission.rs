@@ -116,7 +116,7 @@ pub fn admission(
 
     // A new topic refuses nobody. But one that does not exist has a finding, and was not checked.
     let history = timeline.history;
-    if history.has_no_schema() && history.changes.is_empty() {
+    if history.has_no_schema() && history.observations.changes.is_empty() {
         return Some(Admission::default());
     }
 

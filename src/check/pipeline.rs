@@ -63,6 +63,7 @@ pub fn audit(subject: &Subject) -> Report {
 fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let Loaded {
         histories,
+        decisions,
         versions,
         errors,
         mut notices,
@@ -78,7 +79,7 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let mut outcomes = Vec::new();
     for history in &histories {
         for scope in subject.scopes() {
-            let timeline = Timeline::new(subject, history, scope, mode);
+            let timeline = Timeline::new(subject, history, &decisions, scope, mode);
             outcomes.push(match mode {
                 Mode::Check => check_latest(&timeline),
                 Mode::Audit => check_every_version(&timeline),
@@ -250,17 +251,17 @@ fn outcome(
         proposed: Arc::clone(timeline.version(timeline.last())),
         root: timeline.root_name(),
         strategy: timeline.strategy,
-        is_strategy_of_registry: history.strategy.is_some(),
+        is_strategy_of_registry: history.live.strategy.is_some(),
         profile: timeline.profile,
         broker: subject.broker,
-        compared_with: history.compared_with.clone(),
+        compared_with: history.baseline.description.clone(),
         size: proposed_files.map(size),
         comparisons,
         findings,
         unlisted: 0,
         errors: gaps.errors.into_iter().unique().collect(),
         notices: gaps.notices.into_iter().unique().collect(),
-        unseen: history.unseen.clone(),
+        unseen: history.observations.unseen.clone(),
         broker_line: None,
         refused_consumer: None,
         registry_accepts: None,

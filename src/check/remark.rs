@@ -52,7 +52,7 @@ pub fn for_check(
         return None;
     }
 
-    if !timeline.history.unseen.is_empty() {
+    if !timeline.history.observations.unseen.is_empty() {
         return None;
     }
 
@@ -68,7 +68,7 @@ pub fn for_check(
 
 /// Returns a remark if the user has set no strategy, and that of the registry compares nothing.
 pub fn for_registry(timeline: &Timeline<'_>) -> Option<Remark> {
-    match timeline.history.strategy {
+    match timeline.history.live.strategy {
         Some(Strategy::AlwaysCompatible) => Some(Remark::RegistryAcceptsAll),
         _ => None,
     }

@@ -136,7 +136,7 @@ impl Question {
             registered: &registered,
             compared: &registered[too_old..],
             // An error may hide versions.
-            is_first: self.existing.is_empty() && timeline.history.errors.is_empty(),
+            is_first: self.existing.is_empty() && timeline.history.observations.errors.is_empty(),
             proposed,
             has_other_bytes: self.has_other_bytes,
         };

@@ -41,7 +41,7 @@ pub use branch::{
     Branch, BranchSearch, ForkPoints, SettingsFile, SettingsScope, VersionedDeclaration,
     head_commit, place_of, proto_files_here,
 };
-pub use history::{BranchChanges, Content, History, Input};
+pub use history::{BranchChanges, Content, Decisions, History, Input};
 #[cfg(feature = "registries")]
 pub use http::Registries;
 pub use load::{Loaded, load, load_all, load_history};

@@ -139,7 +139,7 @@ fn cell(
 /// such as a submodule.
 fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
     let version = timeline.version(index);
-    let claim = timeline.history.changes.iter().find(|claim| {
+    let claim = timeline.history.observations.changes.iter().find(|claim| {
         claim.levels == Levels::Undecided && claim.site.existing.as_ref() == Some(version)
     })?;
     Some(Cell {

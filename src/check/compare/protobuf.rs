@@ -122,7 +122,7 @@ fn earlier_versions(job: &ComparisonJob<'_>, types: &[Target]) -> Vec<Earlier> {
 
     // What git remembers is the past of the latest version.
     if job.is_latest() {
-        earlier.extend(timeline.history.memory.iter().cloned());
+        earlier.extend(timeline.history.baseline.memory.iter().cloned());
     }
     earlier.extend(timeline.earlier_versions_of(types, job.indices.old, job.component));
     earlier

@@ -163,7 +163,10 @@ impl<'a> Acceptor<'a> {
         group: &ClaimGroup<'_>,
     ) -> Vec<(&'a Decision, &'a AcceptedBreak)> {
         let existing = judged.pair.existing;
-        let decisions = self.timeline.history.decisions.since(existing);
+        let decisions = self
+            .timeline
+            .decisions
+            .since(self.timeline.history, existing);
         if decisions.is_empty() {
             return Vec::new();
         }

@@ -103,7 +103,7 @@ impl<'a> Advice<'a> {
             };
         }
 
-        if timeline.history.strategy.is_some() {
+        if timeline.history.live.strategy.is_some() {
             return Some(format!("set the strategy in the registry to {strategy}"));
         }
         Some(format!("use `--strategy {strategy}`"))

@@ -30,7 +30,7 @@ impl<'a> ProtobufDescriber<'a> {
         let history = timeline.history;
         let leeway = Leeway::new(
             || history.versions.iter().flat_map(Input::pools).collect(),
-            &history.memory,
+            &history.baseline.memory,
             |rule| timeline.highest_level(rule) == Level::Error,
         );
         Self {

@@ -45,10 +45,10 @@ impl<'a> Gaps<'a> {
         let mut gaps = Self {
             timeline,
             errors: reading_errors(timeline, first_compared),
-            notices: timeline.history.notices.clone(),
+            notices: timeline.history.observations.notices.clone(),
         };
         gaps.notices.extend(registry_notices(timeline));
-        for unseen in &timeline.history.unseen {
+        for unseen in &timeline.history.observations.unseen {
             gaps.add_unseen(unseen);
         }
 
@@ -101,7 +101,8 @@ impl<'a> Gaps<'a> {
         let history = self.timeline.history;
 
         // A registry has an answer for a first version, too.
-        let needs_existing = !history.may_lack_existing && question.broker.operation.is_none();
+        let needs_existing =
+            !history.observations.explains_missing_versions && question.broker.operation.is_none();
         if needs_existing && question.existing.is_empty() && self.errors.is_empty() {
             self.fail(
                 ErrorKind::NothingToCompare,
@@ -110,7 +111,8 @@ impl<'a> Gaps<'a> {
             );
         }
 
-        let has_only_base_commit = history.compared_with.is_some() && history.versions.len() == 2;
+        let has_only_base_commit =
+            history.baseline.description.is_some() && history.versions.len() == 2;
         if question.strategy.is_transitive() && has_only_base_commit {
             let name = self.timeline.version(0).name();
             self.notices.push(format!(
@@ -261,7 +263,7 @@ fn reading_errors(timeline: &Timeline<'_>, first_compared: usize) -> Vec<InputEr
             _ => input.errors(),
         });
     }
-    errors.extend_from_slice(&timeline.history.errors);
+    errors.extend_from_slice(&timeline.history.observations.errors);
     errors
 }
 
@@ -352,7 +354,7 @@ fn missing_types(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
 /// submodule, if it concerns the proposed version.
 fn changes_around_schemas(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
     let mut pairs = Vec::new();
-    for claim in &timeline.history.changes {
+    for claim in &timeline.history.observations.changes {
         let named_version = claim.site.existing.as_ref();
         let existing = named_version.and_then(|version| existing_index(timeline, version));
 

@@ -75,7 +75,7 @@ pub fn ask(
     question: &Question,
     compared: &[Pair],
 ) -> (RegistryAnswer, Vec<Pair>) {
-    match (&timeline.history.verdict, timeline.profile) {
+    match (&timeline.history.live.verdict, timeline.profile) {
         (Some(LiveVerdict::Accepted), _) => (RegistryAnswer::Accepts, Vec::new()),
         (Some(LiveVerdict::Registered(number)), _) => {
             (RegistryAnswer::HasAlready(format!("v{number}")), Vec::new())

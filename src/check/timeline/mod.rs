@@ -18,7 +18,7 @@ use crate::model::{
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::StoredSchema;
-use crate::source::{Content, History, Input, Locator};
+use crate::source::{Content, Decisions, History, Input, Locator};
 
 /// The schema of a version, or all of its errors.
 type SchemaOrErrors<'a> = Result<TimelineSchema<'a>, Vec<InputError>>;
@@ -29,6 +29,8 @@ pub struct Timeline<'a> {
     pub subject: &'a Subject,
     /// What was read. The last version is the proposed one.
     pub history: &'a History,
+    /// The files in `.protoward/` that apply.
+    pub decisions: &'a Decisions,
     /// The subject's profile, or the default for these inputs.
     pub profile: Profile,
     /// The subject's strategy, or that of the registry, or that of the profile.
@@ -82,6 +84,7 @@ impl<'a> Timeline<'a> {
     pub fn new(
         subject: &'a Subject,
         history: &'a History,
+        decisions: &'a Decisions,
         root: Option<&'a str>,
         mode: Mode,
     ) -> Self {
@@ -110,10 +113,11 @@ impl<'a> Timeline<'a> {
             inputs.iter().map(TimelineSchema::as_read).collect()
         };
 
-        let strategy = subject.strategy.or(history.strategy);
+        let strategy = subject.strategy.or(history.live.strategy);
         let mut timeline = Self {
             subject,
             history,
+            decisions,
             profile,
             strategy: strategy.unwrap_or(profile.default_strategy()),
             root,

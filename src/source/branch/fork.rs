@@ -88,7 +88,8 @@ impl<'a> ForkPoints<'a> {
     fn fork_point(&mut self, existing: usize, proposed: &Input) -> Result<Option<&mut ForkPoint>> {
         let history = self.history;
         let origin = &history.versions[existing].version.origin;
-        let (Origin::Commit { revision, .. }, Some(directory)) = (origin, &history.repository)
+        let (Origin::Commit { revision, .. }, Some(directory)) =
+            (origin, &history.baseline.repository)
         else {
             return Ok(None);
         };

@@ -2,25 +2,37 @@
 
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
+use super::versions::History;
 use crate::model::Decision;
+use crate::source::tree::SnapshotId;
 
 /// Some decisions, in the order of their file names.
 pub type DecisionList = Arc<[Arc<Decision>]>;
 
-/// The decisions that apply to the changes in a history.
+/// The decisions that apply to the changes in some histories.
 #[derive(Clone, Debug, Default)]
 pub struct Decisions {
-    /// For each version but the last, those that it does not have yet.
-    pub by_version: Vec<DecisionList>,
-    /// Those for the findings that are about no existing version.
-    pub general: DecisionList,
+    /// For each commit that a history is compared with, the decisions that it does not have yet.
+    pub since_commit: HashMap<SnapshotId, DecisionList>,
+    /// All decisions, which apply to the versions that are not from a commit. They are only read if
+    /// there is such a version.
+    pub all: Option<DecisionList>,
 }
 
 impl Decisions {
-    /// Returns those that apply to a comparison with the version that has this index.
-    pub fn since(&self, existing: Option<usize>) -> &[Arc<Decision>] {
-        existing
-            .and_then(|index| self.by_version.get(index))
-            .unwrap_or(&self.general)
+    /// Returns those that apply to a comparison with the version that has the index `existing`.
+    /// For a finding that is about no existing version, the baseline counts.
+    pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<Decision>] {
+        let commit = match existing {
+            Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,
+            _ => &history.baseline.commit,
+        };
+        let list = match commit {
+            Some(commit) => self.since_commit.get(commit),
+            None => self.all.as_ref(),
+        };
+        list.map_or(&[], |list| list)
     }
 }

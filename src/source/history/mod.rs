@@ -1,9 +1,9 @@
 //! What reading yields: a [`History`] of versions, each of which is an [`Input`].
 
-mod decisions;
 mod input;
 mod versions;
+mod decisions;
 
 pub use decisions::{DecisionList, Decisions};
 pub use input::{AvroCollection, AvroDirectory, Content, Input, ProposedSchema, no_sources};
-pub use versions::{BranchChanges, History};
+pub use versions::{Baseline, BranchChanges, History, LiveAnswers, Observations, RawHistory};

@@ -1,8 +1,9 @@
 //! The versions of one schema, and what was noticed while they were read.
+//!
+//! Readers collect a [`RawHistory`]. When all sources are read, `load` makes a [`History`] of it.
 
 use std::path::PathBuf;
 
-use super::decisions::Decisions;
 use super::input::Input;
 use crate::confluent::LiveVerdict;
 use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Unseen};
@@ -18,42 +19,75 @@ pub struct BranchChanges {
     pub unseen: Vec<Unseen>,
 }
 
-/// The versions of one schema, and what was noticed while they were read.
-#[derive(Clone, Debug, Default)]
+/// The versions of one schema, ready to be compared.
+#[derive(Clone, Debug)]
 pub struct History {
     /// Oldest first. In a check, the last one is the proposed one.
     pub versions: Vec<Input>,
     /// If it is about one of the Avro types in a history of directories, the index of the directory
     /// that each version is from. Otherwise it is empty.
     pub directories: Vec<usize>,
+    /// What was noticed while the versions were read.
+    pub observations: Observations,
+    /// What git says about the existing versions.
+    pub baseline: Baseline,
+    /// What a live registry says besides its versions.
+    pub live: LiveAnswers,
+}
+
+/// What was noticed while some versions were read.
+#[derive(Clone, Debug, Default)]
+pub struct Observations {
     /// Errors that belong to no version.
     pub errors: Vec<InputError>,
     /// Sentences about these versions.
     pub notices: Vec<String>,
     /// What could not be looked at.
     pub unseen: Vec<Unseen>,
-    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this
-    /// branch left main`.
-    pub compared_with: Option<String>,
-    /// Whether it is no error if there is no existing version. Either the schema is new, or one of
-    /// the `changes` says why its versions are left out.
-    pub may_lack_existing: bool,
     /// What changed besides the declarations of these versions.
     pub changes: Vec<StatedClaim>,
-    /// The strategy of a live registry, if it was asked for one.
-    pub strategy: Option<Strategy>,
-    /// What a live registry with Confluent's interface says about the proposed schema, if it was
-    /// asked.
-    pub verdict: Option<LiveVerdict>,
-    /// What git remembers from other commits about the types that have new members.
-    pub memory: Vec<Earlier>,
+    /// Whether there is a good reason if no existing version was found: the schema is new, or one
+    /// of the `changes` says why its versions are left out. Without one, a check fails.
+    pub explains_missing_versions: bool,
+}
+
+/// The state in git that a proposed schema is compared with. It is empty if there is none.
+#[derive(Clone, Debug, Default)]
+pub struct Baseline {
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
     /// The latest commit in which the checked path was looked for, unless a later version is from
     /// elsewhere.
+    pub commit: Option<SnapshotId>,
+    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this
+    /// branch left main`.
+    pub description: Option<String>,
+    /// What git remembers from other commits about the types that have new members.
+    pub memory: Vec<Earlier>,
+}
+
+/// What a live registry answered, apart from the versions themselves.
+#[derive(Clone, Debug, Default)]
+pub struct LiveAnswers {
+    /// Its strategy, if it was asked for one.
+    pub strategy: Option<Strategy>,
+    /// What a registry with Confluent's interface says about the proposed schema, if it was asked.
+    pub verdict: Option<LiveVerdict>,
+}
+
+/// The versions that were read from some sources so far.
+#[derive(Clone, Debug, Default)]
+pub struct RawHistory {
+    /// Oldest first.
+    pub versions: Vec<Input>,
+    /// What was noticed on the way.
+    pub observations: Observations,
+    /// What a live registry says besides its versions.
+    pub live: LiveAnswers,
+    /// Becomes [`Baseline::repository`].
+    pub repository: Option<PathBuf>,
+    /// Becomes [`Baseline::commit`].
     pub base: Option<SnapshotId>,
-    /// The files in `.protoward/` that apply.
-    pub decisions: Decisions,
     /// What was read and skipped, for `--verbose`.
     pub log: Vec<String>,
     /// Whether a registry deleted all versions before these.
@@ -67,6 +101,24 @@ impl History {
             return false;
         };
         only.is_empty()
+    }
+}
+
+impl Observations {
+    /// Adds what was noticed later.
+    pub fn append(&mut self, later: Self) {
+        self.errors.extend(later.errors);
+        self.notices.extend(later.notices);
+        self.unseen.extend(later.unseen);
+        self.changes.extend(later.changes);
+        self.explains_missing_versions |= later.explains_missing_versions;
+    }
+}
+
+impl RawHistory {
+    /// Adds a sentence about these versions.
+    pub fn add_notice(&mut self, notice: impl Into<String>) {
+        self.observations.notices.push(notice.into());
     }
 
     /// Records in the log why something is not a version.
@@ -88,16 +140,12 @@ impl History {
             self.restart();
         }
         self.versions.extend(newer.versions);
-        self.errors.extend(newer.errors);
-        self.notices.extend(newer.notices);
-        self.unseen.extend(newer.unseen);
-        self.log.extend(newer.log);
-        self.changes.extend(newer.changes);
+        self.observations.append(newer.observations);
+        self.live.strategy = newer.live.strategy.or(self.live.strategy);
+        self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
         self.repository = newer.repository.or(self.repository.take());
         self.base = newer.base;
-        self.strategy = newer.strategy.or(self.strategy);
-        self.verdict = newer.verdict.or(self.verdict.take());
-        self.may_lack_existing |= newer.may_lack_existing;
+        self.log.extend(newer.log);
     }
 
     /// The only version. A registry response can contain several, or none.
@@ -116,7 +164,7 @@ impl History {
     }
 }
 
-impl From<Input> for History {
+impl From<Input> for RawHistory {
     fn from(only: Input) -> Self {
         Self {
             versions: vec![only],

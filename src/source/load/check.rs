@@ -4,13 +4,16 @@ use std::mem;
 
 use itertools::Itertools;
 
+use super::avro::AvroTypeHistory;
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use super::{avro, decisions, memory};
 use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Unseen};
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::history::{BranchChanges, History, Input, ProposedSchema};
+use crate::source::history::{
+    Baseline, BranchChanges, History, Input, LiveAnswers, Observations, ProposedSchema, RawHistory,
+};
 use crate::source::imports::LoadContext;
 use crate::source::plan::avro::AvroInterest;
 use crate::source::plan::{FollowedPath, Plan, Proposal, affected};
@@ -44,8 +47,8 @@ pub fn load(inputs: &Inputs, demand: Demand<'_>, branch: &BranchChanges) -> Load
         demand,
         shared_existing: None,
         base: None,
-        claims: Vec::new(),
-        unseen: branch.unseen.clone(),
+        general_claims: Vec::new(),
+        general_unseen: branch.unseen.clone(),
         loaded: Loaded::new(inputs),
     };
     for source in &plan.proposed {
@@ -53,7 +56,7 @@ pub fn load(inputs: &Inputs, demand: Demand<'_>, branch: &BranchChanges) -> Load
             loader.loaded.errors.push(error);
         }
     }
-    loader.claims.extend_from_slice(&branch.claims);
+    loader.general_claims.extend_from_slice(&branch.claims);
     loader.finish()
 }
 
@@ -63,24 +66,26 @@ struct CheckLoader<'a> {
     plan: &'a Plan,
     demand: Demand<'a>,
     /// The existing versions, if they are the same for all proposed schemas and were read.
-    shared_existing: Option<History>,
+    shared_existing: Option<RawHistory>,
     /// The latest commit that any proposed schema was compared with.
     base: Option<SnapshotId>,
     /// The changes that belong to no schema, such as those of submodules.
-    claims: Vec<StatedClaim>,
+    general_claims: Vec<StatedClaim>,
     /// What was not seen, and concerns all schemas.
-    unseen: Vec<Unseen>,
+    general_unseen: Vec<Unseen>,
     loaded: Loaded,
 }
 
 /// A proposed schema and its existing versions.
 struct BothSides {
-    existing: History,
+    existing: RawHistory,
     proposed: Input,
 }
 
 /// From a proposed source to its histories.
 impl CheckLoader<'_> {
+    /// Adds the histories of a proposed source: one for a schema or for Protobuf files, and one for
+    /// each Avro type that is compared on its own.
     fn add(&mut self, source: &Source) -> Result<()> {
         match self.plan.proposal(self.context, source)? {
             Proposal::Schema => {
@@ -124,27 +129,55 @@ impl CheckLoader<'_> {
             self.add_submodules_and_links(&followed, &files)?;
         }
 
-        // A hook must not block the commits of a repository without schemas.
-        let inputs = self.context.inputs;
-        let is_in_hook = inputs.proposed.is_empty() && inputs.is_for_commit();
-        let never_had_schemas =
-            existing.versions.is_empty() && proposed.error_of_kind(ErrorKind::NoSchema).is_some();
-        if never_had_schemas && (is_in_hook || !self.claims.is_empty()) {
+        if self.may_have_no_schemas()
+            && existing.versions.is_empty()
+            && proposed.error_of_kind(ErrorKind::NoSchema).is_some()
+        {
             return Ok(None);
         }
 
         let origin = &proposed.version.origin;
         self.loaded.log.push(format!("proposed: {origin}"));
         let proposed = self.interpret_if_gone(source, proposed, &existing)?;
-        let recalled = memory::recall(self.context, &existing, &proposed)?;
+        self.join(existing, proposed).map(Some)
+    }
 
-        let mut history = existing;
-        history.compared_with = self.compared_with(&history.versions);
-        history.may_lack_existing |= self.plan.against.is_empty();
-        history.memory = recalled.earlier;
-        history.unseen.extend(recalled.unseen);
-        history.versions.push(proposed);
-        Ok(Some(history))
+    /// Whether it is no mistake to check a place that has no schemas and never had any. A hook must
+    /// not block the commits of such a repository, and a changed submodule is a result, too.
+    fn may_have_no_schemas(&self) -> bool {
+        let inputs = self.context.inputs;
+        let is_in_hook = inputs.proposed.is_empty() && inputs.is_for_commit();
+        is_in_hook || !self.general_claims.is_empty()
+    }
+
+    /// Makes a history in which the `proposed` schema follows its `existing` versions.
+    fn join(&self, existing: RawHistory, proposed: Input) -> Result<History> {
+        let recalled = memory::recall(self.context, &existing, &proposed)?;
+        let only_commit = match &existing.versions[..] {
+            [only] if only.content.is_ok() => Some(only.version.name()),
+            _ => None,
+        };
+        let baseline = Baseline {
+            repository: existing.repository,
+            commit: existing.base,
+            description: self.describe_baseline(only_commit.as_deref()),
+            memory: recalled.earlier,
+        };
+
+        let mut observations = existing.observations;
+        observations.unseen.extend(recalled.unseen);
+        // Without a commit to compare with, everything is new.
+        observations.explains_missing_versions |= self.plan.against.is_empty();
+
+        let mut versions = existing.versions;
+        versions.push(proposed);
+        Ok(History {
+            versions,
+            directories: Vec::new(),
+            observations,
+            baseline,
+            live: existing.live,
+        })
     }
 
     /// Decides what it means if git had Protobuf files at the path of a `proposed` schema, and now
@@ -153,7 +186,7 @@ impl CheckLoader<'_> {
         &self,
         source: &Source,
         proposed: Input,
-        existing: &History,
+        existing: &RawHistory,
     ) -> Result<Input> {
         let Some(revision) = self.plan.against.last().and_then(Source::bare_revision) else {
             return Ok(proposed);
@@ -175,61 +208,66 @@ impl CheckLoader<'_> {
         }
     }
 
-    /// Says which commit the `existing` versions are, unless the user knows.
-    fn compared_with(&self, existing: &[Input]) -> Option<String> {
-        if let [base] = existing
-            && base.content.is_ok()
-            && let Some(description) = self.describe_merge_base(&base.version.name())
+    /// Says which commit is compared with, unless the user named it. `only_commit` is the name of
+    /// the existing version, if there is exactly one.
+    fn describe_baseline(&self, only_commit: Option<&str>) -> Option<String> {
+        // `git:main...` does not tell the user which commit it is.
+        if let Some(name) = only_commit
+            && let [against] = &self.plan.against[..]
+            && let Some(Revision::MergeBase(branch, other)) = against.bare_revision()
+            && other.is_empty()
         {
-            return Some(description);
+            return Some(format!("{name}, where this branch left {branch}"));
         }
         self.plan.compared_with.clone()
-    }
-
-    /// Says that `git:main...` means the commit with this `name`, if that is what the user wrote.
-    fn describe_merge_base(&self, name: &str) -> Option<String> {
-        let [against] = &self.plan.against[..] else {
-            return None;
-        };
-        match against.bare_revision()? {
-            Revision::MergeBase(branch, other) if other.is_empty() => {
-                Some(format!("{name}, where this branch left {branch}"))
-            }
-            _ => None,
-        }
     }
 
     /// Adds a history for each Avro type at a path that has to be compared.
     fn add_avro_types(&mut self, followed: &FollowedPath, interest: AvroInterest) -> Result<()> {
         let found = avro::in_git(self.context, self.demand, followed, interest)?;
-        self.claims.extend(found.claims);
+        self.general_claims.extend(found.claims);
+        self.general_unseen.extend_from_slice(&followed.unseen);
         self.base = followed.snapshots.last().map(Snapshot::id);
-        self.unseen.extend_from_slice(&followed.unseen);
 
-        let mut compared_with = self.plan.compared_with.clone();
-        if let [base] = &followed.snapshots[..] {
-            compared_with = compared_with.or_else(|| self.describe_merge_base(&base.name));
-        }
-
-        for mut history in found.histories {
-            if let Some((proposed, existing)) = history.versions.split_last() {
-                let names = existing.iter().map(|input| input.version.name());
-                let log = &mut self.loaded.log;
-                log.extend(names.map(|name| format!("existing: {name}")));
-                log.push(format!("proposed: {}", proposed.version.origin));
-            }
-            self.loaded.record_files(&history);
-
-            // A type in a new version folder is compared with the one beside it, not with a commit.
-            let mut existing = history.versions.iter().rev().skip(1);
-            if existing.all(|input| input.version.origin.is_in_git()) {
-                history.compared_with.clone_from(&compared_with);
-            }
-            history.base.clone_from(&self.base);
-            history.notices.extend_from_slice(&followed.notices);
+        for of_type in found.histories {
+            let history = self.history_of_avro_type(of_type, followed);
+            self.log_versions(&history.versions);
+            self.loaded.record_files(&history.versions);
             self.loaded.histories.push(history);
         }
         Ok(())
+    }
+
+    /// Makes the history of an Avro type that was found at a `followed` path.
+    fn history_of_avro_type(&self, of_type: AvroTypeHistory, followed: &FollowedPath) -> History {
+        // A type in a new version folder is compared with the one beside it, not with a commit.
+        let description = match &followed.snapshots[..] {
+            _ if !of_type.has_only_commits_as_existing() => None,
+            [only] => self.describe_baseline(Some(&only.name)),
+            _ => self.describe_baseline(None),
+        };
+        let baseline = Baseline {
+            commit: followed.snapshots.last().map(Snapshot::id),
+            description,
+            ..Baseline::default()
+        };
+        let about_path = Observations {
+            notices: followed.notices.clone(),
+            ..Observations::default()
+        };
+        of_type.into_history(baseline, about_path)
+    }
+
+    /// Tells `--verbose` about some versions, of which the last is the proposed one.
+    fn log_versions(&mut self, versions: &[Input]) {
+        let Some((proposed, existing)) = versions.split_last() else {
+            return;
+        };
+        let log = &mut self.loaded.log;
+        for input in existing {
+            log.push(format!("existing: {}", input.version.name()));
+        }
+        log.push(format!("proposed: {}", proposed.version.origin));
     }
 
     /// Adds the submodules and links that changed since the latest commit. `files` were read from
@@ -246,20 +284,22 @@ impl CheckLoader<'_> {
 
         let new = &followed.new;
         let claims = new.changed_submodules_and_links(old, files, inputs, repositories)?;
-        self.claims.extend(claims);
+        self.general_claims.extend(claims);
         Ok(())
     }
 }
 
 /// Reading.
 impl CheckLoader<'_> {
-    /// Reads a proposed schema and its existing versions, unless these are known.
+    /// Reads a proposed schema and its existing versions. If all proposed schemas have the same
+    /// existing versions, those are only read for the first one.
     fn read_both_sides(&mut self, source: &Source) -> BothSides {
         if let Some(existing) = self.shared_existing.clone() {
             let proposed = proposed::read_one(self.context, source, None);
             return BothSides { existing, proposed };
         }
 
+        // A directory is only read in part if no other schema needs the same existing versions.
         let is_shared = self.plan.shares_existing_versions();
         let affected = match self.demand.extent {
             Extent::Files if !is_shared => {
@@ -280,10 +320,10 @@ impl CheckLoader<'_> {
 
         let existing = &mut sides.existing;
         if let Some(affected) = affected {
-            existing.unseen.extend(affected.unseen);
+            existing.observations.unseen.extend(affected.unseen);
         }
         self.loaded.log.append(&mut existing.log);
-        self.loaded.record_files(existing);
+        self.loaded.record_files(&existing.versions);
         if is_shared {
             self.shared_existing = Some(existing.clone());
         }
@@ -339,54 +379,71 @@ impl CheckLoader<'_> {
 
 /// What belongs to no schema.
 impl CheckLoader<'_> {
-    /// Puts the claims that belong to no schema, what was not seen and what was accepted into the
-    /// histories.
+    /// Returns what was loaded, with what belongs to no schema and with the accepted breaks.
     fn finish(mut self) -> Loaded {
-        let claims = mem::take(&mut self.claims);
-        if !claims.is_empty() {
-            self.general_history().changes.extend(claims);
-        }
-
-        // What was not seen is said even if no schema changed.
-        let has_result = !self.loaded.histories.is_empty() || !self.loaded.errors.is_empty();
-        if !self.unseen.is_empty() && !has_result {
-            self.general_history();
-        }
-        for history in &mut self.loaded.histories {
-            let all = history.unseen.iter().chain(&self.unseen);
-            history.unseen = all.unique().cloned().collect();
-        }
+        self.distribute_general_observations();
 
         let find_rule = self.demand.find_rule;
         let base = self.base.as_ref();
-        if let Err(error) = decisions::add(self.context, find_rule, &mut self.loaded, base) {
+        if let Err(error) = decisions::load(self.context, find_rule, &mut self.loaded, base) {
             self.loaded.errors.push(error);
         }
         self.loaded
     }
 
-    /// Returns the history that reports what belongs to no schema: that of the Protobuf files, or
-    /// else a new one without any. An Avro schema will not do, because its summary is about itself.
-    fn general_history(&mut self) -> &mut History {
-        let histories = &mut self.loaded.histories;
+    /// Only histories have outcomes. So one of them has to report the claims that belong to no
+    /// schema, and each says what was not seen.
+    fn distribute_general_observations(&mut self) {
+        let claims = mem::take(&mut self.general_claims);
+        let has_no_result = self.loaded.histories.is_empty() && self.loaded.errors.is_empty();
+        let needs_outcome =
+            !claims.is_empty() || (has_no_result && !self.general_unseen.is_empty());
+
+        if let Some(index) = self.position_of_general_history() {
+            self.loaded.histories[index]
+                .observations
+                .changes
+                .extend(claims);
+        } else if needs_outcome {
+            let history = self.history_without_schemas(claims);
+            self.loaded.histories.insert(0, history);
+        }
+
+        for History { observations, .. } in &mut self.loaded.histories {
+            let all = observations.unseen.iter().chain(&self.general_unseen);
+            observations.unseen = all.unique().cloned().collect();
+        }
+    }
+
+    /// Finds a history that can report what belongs to no schema: that of the Protobuf files. An
+    /// Avro schema will not do, because its summary is about itself.
+    fn position_of_general_history(&self) -> Option<usize> {
         let is_general = |history: &History| match self.demand.extent {
             Extent::Roots => true,
             Extent::Files => !history.versions.last().is_some_and(Input::names_root),
         };
-        if let Some(index) = histories.iter().position(is_general) {
-            return &mut histories[index];
-        }
+        self.loaded.histories.iter().position(is_general)
+    }
 
+    /// Makes a history whose only purpose is to report these `claims`, or what was not seen.
+    fn history_without_schemas(&self, claims: Vec<StatedClaim>) -> History {
         let first_source = self.plan.proposed.first();
         let origin = first_source.map_or(Origin::Stdin, Source::origin);
-        let without_schemas = History {
-            may_lack_existing: true,
-            compared_with: self.plan.compared_with.clone(),
-            base: self.base.clone(),
-            ..Input::empty(origin).into()
-        };
-        histories.insert(0, without_schemas);
-        &mut histories[0]
+        History {
+            versions: vec![Input::empty(origin)],
+            directories: Vec::new(),
+            observations: Observations {
+                changes: claims,
+                explains_missing_versions: true,
+                ..Observations::default()
+            },
+            baseline: Baseline {
+                commit: self.base.clone(),
+                description: self.describe_baseline(None),
+                ..Baseline::default()
+            },
+            live: LiveAnswers::default(),
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::model::{ErrorKind, InputError, OldNew, Result};
-use crate::source::history::{History, Input};
+use crate::source::history::{Input, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::read::directory::PathKind;
 use crate::source::read::{ChosenFiles, Reader};
@@ -29,7 +29,7 @@ pub(super) struct CommitReader<'a> {
     /// The sources that have to be read, unless all have to.
     pub(super) chosen: Option<&'a ChosenFiles>,
     /// What was read so far.
-    pub(super) history: History,
+    pub(super) history: RawHistory,
 }
 
 /// Who chose the path that is read.
@@ -49,52 +49,58 @@ enum CommitAge {
 }
 
 impl CommitReader<'_> {
-    /// Reads the commits, oldest first. Those that lack the path are skipped.
-    pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<History> {
+    /// Reads a version from each commit, oldest first. Commits that lack the path are skipped.
+    pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<RawHistory> {
+        let Some(latest) = snapshots.last() else {
+            // A revision can name no commit at all, such as the tags before the first release.
+            self.history.observations.explains_missing_versions = true;
+            return Ok(self.history);
+        };
+
         let paths = match self.choice {
             PathChoice::Named => vec![self.tracked.path.clone(); snapshots.len()],
             PathChoice::Followed => self.tracked.old_paths(snapshots)?,
         };
-        match snapshots.last() {
-            Some(latest) if self.choice == PathChoice::Followed => self.note_surprises(latest)?,
-            Some(_) => {}
-            None => self.history.may_lack_existing = true,
+        if self.choice == PathChoice::Followed {
+            self.warn_if_comparison_misleads(latest)?;
         }
 
-        let mut lacking = Vec::new();
+        let mut without_path = Vec::new();
         for (index, (snapshot, path)) in snapshots.iter().zip(&paths).enumerate() {
             let origin = snapshot.origin(path);
             match snapshot.contains(path) {
                 Ok(true) => {
-                    if !self.may_have_outdated_path() {
-                        lacking.clear();
-                    }
                     self.read_commit(snapshots, index, path)?;
+                    // The commits so far without the path are just older than this schema.
+                    if !self.may_have_outdated_path() {
+                        without_path.clear();
+                    }
                 }
                 Ok(false) => {
                     self.history.skip(origin.argument(), "does not exist there");
-                    lacking.push(snapshot);
+                    without_path.push(snapshot);
                 }
                 Err(error) => self.history.versions.push(Input::unreadable(origin, error)),
             }
         }
+        self.report_commits_without_path(&without_path)?;
 
-        self.note_lacking(&lacking)?;
-        self.history.base = snapshots.last().and_then(|latest| self.past_commit(latest));
+        self.history.base = self.past_commit(latest);
         Ok(self.history)
     }
 
-    /// Notes why a comparison with the `latest` commit may not be what the user wants.
-    fn note_surprises(&mut self, latest: &Snapshot) -> Result<()> {
+    /// Adds a notice if the `latest` commit is the checked one itself, or if files seem to have
+    /// moved into the path since. The comparison then sees less than the user expects.
+    fn warn_if_comparison_misleads(&mut self, latest: &Snapshot) -> Result<()> {
         let tracked = self.tracked;
-        let notices = &mut self.history.notices;
+        let notices = &mut self.history.observations.notices;
         notices.extend(tracked.notice_if_compared_with_itself(self.revision, latest)?);
         notices.extend(tracked.notice_if_moved_into(latest)?);
         Ok(())
     }
 
-    /// Whether it is worth a notice that early commits lack the path. Before a schema was added,
-    /// that is normal. But a path that the user named may be wrong for old releases.
+    /// Whether early commits may lack the path because the schema was elsewhere then. A path that
+    /// the user named is not followed through moves, so it may be wrong for old releases.
     fn may_have_outdated_path(&self) -> bool {
         self.choice == PathChoice::Named && matches!(self.revision, Revision::Tags { .. })
     }
@@ -103,7 +109,7 @@ impl CommitReader<'_> {
     fn read_commit(&mut self, snapshots: &[Snapshot], index: usize, path: &Path) -> Result<()> {
         let snapshot = &snapshots[index];
         if path != self.tracked.path {
-            self.history.notices.push(format!(
+            self.history.add_notice(format!(
                 "`{}` was moved: comparing with `{}`",
                 self.tracked.path.display(),
                 snapshot.origin(path).argument()
@@ -157,13 +163,16 @@ impl CommitReader<'_> {
 
         for claim in next.changed_submodules_and_links(commits.old, &files, inputs, repositories)? {
             let existing = Some(Arc::clone(&last.version));
-            self.history.changes.push(claim.against(existing));
+            self.history
+                .observations
+                .changes
+                .push(claim.against(existing));
         }
         Ok(())
     }
 
     /// Adds what was read from one commit.
-    fn add(&mut self, read: History, age: CommitAge) {
+    fn add(&mut self, read: RawHistory, age: CommitAge) {
         let is_followed = self.choice == PathChoice::Followed;
         let [input] = &read.versions[..] else {
             self.history.append(read);
@@ -186,14 +195,14 @@ impl CommitReader<'_> {
 
     /// Leaves out a commit from before the first schema was added.
     fn skip_before_first_schema(&mut self, input: &Input, age: CommitAge) {
-        self.history.may_lack_existing = true;
+        self.history.observations.explains_missing_versions = true;
         let name = input.version.origin.argument();
         self.history.skip(name, "has no schemas");
 
         if age == CommitAge::Latest {
             let revision = self.revision;
             let notice = format!("all schemas are new: there are none in `git:{revision}`");
-            self.history.notices.push(notice);
+            self.history.add_notice(notice);
         }
     }
 
@@ -208,34 +217,37 @@ impl CommitReader<'_> {
         match age {
             CommitAge::Earlier => {
                 let existing = Some(Arc::clone(&input.version));
-                self.history.changes.push(claim.against(existing));
+                self.history
+                    .observations
+                    .changes
+                    .push(claim.against(existing));
             }
             CommitAge::Latest => {
-                self.history.may_lack_existing = true;
-                self.history.changes.push(claim);
+                self.history.observations.explains_missing_versions = true;
+                self.history.observations.changes.push(claim);
             }
         }
     }
 
     /// Says which commits lack the path. Fails if the user named it, and no commit has it.
-    fn note_lacking(&mut self, lacking: &[&Snapshot]) -> Result<()> {
-        let Some(last) = lacking.last() else {
+    fn report_commits_without_path(&mut self, commits: &[&Snapshot]) -> Result<()> {
+        let Some(last) = commits.last() else {
             return Ok(());
         };
         let path = self.tracked.path.display();
 
         if !self.history.versions.is_empty() {
-            let names = wording::list(lacking.iter().map(|snapshot| &snapshot.name));
+            let names = wording::list(commits.iter().map(|snapshot| &snapshot.name));
             let notice = format!("not compared with {names}, where `{path}` does not exist");
-            self.history.notices.push(notice);
+            self.history.add_notice(notice);
             return Ok(());
         }
         if self.choice == PathChoice::Named {
             return Err(last.missing(&self.tracked.path));
         }
 
-        self.history.may_lack_existing = true;
-        self.history.notices.push(format!(
+        self.history.observations.explains_missing_versions = true;
+        self.history.add_notice(format!(
             "`{path}` is new: it does not exist in {}; \
              if it was moved, name its old path: `--against git:{}:OLD-PATH`",
             last.name, self.revision

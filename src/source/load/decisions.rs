@@ -3,6 +3,7 @@
 //! A file applies unless the old version already has it. So it holds for its branch and for the
 //! next release, and later branches do not even read it. A file is known by its name.
 
+use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -27,15 +28,17 @@ struct DecisionFolder<'a> {
     files: Vec<Child>,
     /// By the name of the file. `None` if it is damaged.
     read: HashMap<String, Option<Arc<Decision>>>,
-    /// The results of [`Self::since`].
-    lists: HashMap<Option<SnapshotId>, DecisionList>,
+    /// Which of them apply since each commit that was asked about.
+    applying: Decisions,
+    /// Why the damaged files cannot be read.
     errors: Vec<InputError>,
 }
 
-/// Finds the decisions for all histories. A file that applies and is damaged becomes an error.
+/// Completes what was `loaded` with the decisions for its histories. A file that applies and is
+/// damaged becomes an error.
 ///
 /// `base` is the commit that the proposed schemas are compared with, if there is one.
-pub(super) fn add(
+pub(super) fn load(
     context: &LoadContext<'_>,
     find_rule: RuleLookup,
     loaded: &mut Loaded,
@@ -47,11 +50,12 @@ pub(super) fn add(
 
     // A branch must not bring in a damaged file, even if it changes no schema.
     if base.is_some() {
-        folder.since(base)?;
+        folder.read_since(base)?;
     }
-    for history in &mut loaded.histories {
-        history.decisions = folder.decisions_for(history)?;
+    for history in &loaded.histories {
+        folder.read_for(history)?;
     }
+    loaded.decisions = mem::take(&mut folder.applying);
 
     let notices = folder.notices_about_unstaged_files()?;
     loaded.notices.extend(notices);
@@ -85,48 +89,48 @@ impl<'a> DecisionFolder<'a> {
             path: on_disk.unwrap_or(path),
             files,
             read: HashMap::default(),
-            lists: HashMap::default(),
+            applying: Decisions::default(),
             errors: Vec::new(),
         }))
     }
 
-    fn decisions_for(&mut self, history: &History) -> Result<Decisions> {
+    /// Reads the decisions that apply to any comparison in a history.
+    fn read_for(&mut self, history: &History) -> Result<()> {
         let Some((_, existing)) = history.versions.split_last() else {
-            return Ok(Decisions::default());
+            return Ok(());
         };
-
-        let mut by_version = Vec::new();
         for input in existing {
-            by_version.push(self.since(input.commit.as_ref())?);
+            self.read_since(input.commit.as_ref())?;
         }
-        let general = self.since(history.base.as_ref())?;
-        Ok(Decisions {
-            by_version,
-            general,
-        })
+        self.read_since(history.baseline.commit.as_ref())
     }
 
-    /// Returns the decisions that a commit lacks. Without a commit, all of them apply.
-    fn since(&mut self, commit: Option<&SnapshotId>) -> Result<DecisionList> {
-        let key = commit.cloned();
-        if let Some(list) = self.lists.get(&key) {
-            return Ok(Arc::clone(list));
+    /// Reads the decisions that a commit lacks, unless that was done before. Without a commit, all
+    /// of them apply.
+    fn read_since(&mut self, commit: Option<&SnapshotId>) -> Result<()> {
+        match commit {
+            Some(commit) if !self.applying.since_commit.contains_key(commit) => {
+                let known = self.names_in(&commit.open(&self.context.repositories)?)?;
+                let list = self.decisions_except(&known);
+                self.applying.since_commit.insert(commit.clone(), list);
+            }
+            None if self.applying.all.is_none() => {
+                self.applying.all = Some(self.decisions_except(&HashSet::default()));
+            }
+            _ => {}
         }
+        Ok(())
+    }
 
-        let known = match commit {
-            Some(commit) => self.names_in(&commit.open(&self.context.repositories)?)?,
-            None => HashSet::default(),
-        };
+    /// Returns the decisions in all files that do not have one of these `names`.
+    fn decisions_except(&mut self, names: &HashSet<String>) -> DecisionList {
         let mut decisions = Vec::new();
         for index in 0..self.files.len() {
-            if !known.contains(&self.files[index].name) {
+            if !names.contains(&self.files[index].name) {
                 decisions.extend(self.decision(index));
             }
         }
-
-        let list = DecisionList::from(decisions);
-        self.lists.insert(key, Arc::clone(&list));
-        Ok(list)
+        decisions.into()
     }
 
     /// Returns the names of the files that the folder has in a snapshot.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::commits::{CommitReader, PathChoice};
 use crate::model::{ErrorKind, InputError, Result, Strategy};
-use crate::source::history::{History, Input, ProposedSchema};
+use crate::source::history::{Input, Observations, ProposedSchema, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::read::directory::{self, PathKind};
 use crate::source::read::{ChosenFiles, Reader, proposed};
@@ -44,8 +44,8 @@ impl<'a> ExistingReader<'a> {
     }
 
     /// Reads the versions of all sources, oldest first.
-    pub(super) fn read(self, against: &[Source]) -> History {
-        let mut history = History::default();
+    pub(super) fn read(self, against: &[Source]) -> RawHistory {
+        let mut history = RawHistory::default();
         for source in against {
             history.append(match self.read_source(source) {
                 Ok(versions) => versions,
@@ -54,7 +54,7 @@ impl<'a> ExistingReader<'a> {
         }
 
         let disorder = directory::out_of_order(&history.versions);
-        history.notices.extend(disorder);
+        history.observations.notices.extend(disorder);
         for input in &history.versions {
             if input.content.is_ok() {
                 let name = input.version.name();
@@ -64,7 +64,7 @@ impl<'a> ExistingReader<'a> {
         history
     }
 
-    fn read_source(self, source: &Source) -> Result<History> {
+    fn read_source(self, source: &Source) -> Result<RawHistory> {
         match source {
             Source::Path(path) => self.read_from_disk(path),
             Source::Git { revision, path, .. } => {
@@ -84,7 +84,7 @@ impl<'a> ExistingReader<'a> {
     }
 
     /// Reads a file, or a directory that may contain several versions.
-    fn read_from_disk(self, path: &Path) -> Result<History> {
+    fn read_from_disk(self, path: &Path) -> Result<RawHistory> {
         let reader = self.reader(FileTree::Disk);
         if disk::is_dir(path)? {
             return reader.history(path, &self.proposed_names());
@@ -107,14 +107,17 @@ impl<'a> ExistingReader<'a> {
         source: &Source,
         revision: &Revision,
         path: Option<&GitPath>,
-    ) -> Result<History> {
+    ) -> Result<RawHistory> {
         let tracked = self.find_in_git(path)?;
         let commits = tracked.history(revision)?;
-        let mut history = History {
-            notices: Vec::from_iter(commits.notice),
-            unseen: Vec::from_iter(commits.unseen),
+        let mut history = RawHistory {
+            observations: Observations {
+                notices: Vec::from_iter(commits.notice),
+                unseen: Vec::from_iter(commits.unseen),
+                ..Observations::default()
+            },
             repository: Some(tracked.repository.directory().to_owned()),
-            ..History::default()
+            ..RawHistory::default()
         };
 
         let is_checked_path = path.is_none() || self.is_checked(&tracked);
@@ -126,6 +129,8 @@ impl<'a> ExistingReader<'a> {
         {
             let reader = self.reader(FileTree::Git(only.clone()));
             history.append(reader.history(&tracked.path, &self.proposed_names())?);
+
+            // If the directory is one version after all, it is what the checked path was then.
             if is_checked_path && let [input] = &mut history.versions[..] {
                 input.commit = Some(only.id());
                 history.base = Some(only.id());

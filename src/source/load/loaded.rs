@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::model::{InputError, Version};
-use crate::source::history::History;
+use crate::source::history::{Decisions, History, Input};
 use crate::source::request::{Inputs, Source};
 
 /// Everything that was read for one subject.
@@ -13,6 +13,8 @@ pub struct Loaded {
     /// One for each proposed schema. There may be none without an error: if no Avro type has
     /// changed, or if a hook runs in a repository without schemas.
     pub histories: Vec<History>,
+    /// The files in `.protoward/` that apply to the histories.
+    pub decisions: Decisions,
     /// In an audit, the versions that the user named, oldest first. A history may lack some.
     pub versions: Vec<Arc<Version>>,
     /// Errors that belong to no history.
@@ -36,9 +38,9 @@ impl Loaded {
         }
     }
 
-    /// Notes which files were read for a history.
-    pub(super) fn record_files(&mut self, history: &History) {
-        for input in &history.versions {
+    /// Notes which files were read for some versions.
+    pub(super) fn record_files(&mut self, versions: &[Input]) {
+        for input in versions {
             self.files.extend(input.paths());
         }
     }

@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 use super::version_name;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::history::{History, Input};
+use crate::source::history::{Input, RawHistory};
 use crate::source::imports::{ImportResolver, IndexedPath, LoadContext, NamedFile};
 use crate::source::request::{InputType, Source};
 use crate::source::system::{Child, disk};
@@ -24,7 +24,7 @@ const MAX_DEPTH: usize = 64;
 const MAX_NAMES: usize = 1_000_000;
 
 /// Reads a file or a directory that is one version, and may have a version number in its name.
-type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> History;
+type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> RawHistory;
 
 /// What the path of one version may lead to.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ pub fn versions(
     directory: &Path,
     proposed: &[String],
     read: ReadVersion<'_>,
-) -> Result<History> {
+) -> Result<RawHistory> {
     let children = tree.list(directory)?;
     let read_whole = || read(directory, PathKind::Directory, None);
     if mirrors(&children, proposed) {
@@ -64,7 +64,7 @@ pub fn versions(
     let mut history = entries.empty_history(tree);
     if entries.numbered.is_empty() && children.iter().all(is_hidden_or_document) {
         let notice = format!("`{origin}` contains no version yet");
-        history.notices.push(notice);
+        history.add_notice(notice);
         return Ok(history);
     }
 
@@ -85,7 +85,10 @@ pub fn versions(
     } else {
         let names = names(&entries.unnumbered);
         let message = format!("no version number in the name of {names}");
-        history.errors.push(no_history(&origin, message));
+        history
+            .observations
+            .errors
+            .push(no_history(&origin, message));
     }
     for (version, children) in &entries.numbered {
         history.append(read_version(tree, &origin, version, children, read)?);
@@ -97,7 +100,7 @@ pub fn versions(
     // Registry responses contain version numbers, which can contradict the names of their files.
     if let Some(message) = out_of_order(&history.versions) {
         let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
-        history.errors.push(error);
+        history.observations.errors.push(error);
     }
     Ok(history)
 }
@@ -156,12 +159,12 @@ impl<'c> DirectoryEntries<'c> {
     }
 
     /// Returns a history without versions, which says what is left out of it.
-    fn empty_history(&self, tree: &FileTree) -> History {
-        let mut history = History::default();
+    fn empty_history(&self, tree: &FileTree) -> RawHistory {
+        let mut history = RawHistory::default();
         for child in &self.unnumbered_directories {
             let origin = tree.origin(&child.path);
             let notice = format!("`{origin}` has no version number, and is left out");
-            history.notices.push(notice);
+            history.add_notice(notice);
         }
         for child in &self.others {
             let reason = "hidden, or neither a schema file nor a numbered directory";
@@ -189,7 +192,7 @@ fn read_version(
     version: &[u64],
     children: &[&Child],
     read: ReadVersion<'_>,
-) -> Result<History> {
+) -> Result<RawHistory> {
     let [child] = children else {
         let message = format!("several files for the same version: {}", names(children));
         let error = InputError::new(ErrorKind::InvalidInput, directory, message);
@@ -205,7 +208,7 @@ fn read_version(
         return Ok(read(&child.path, PathKind::Any, number));
     }
 
-    let mut history = History::default();
+    let mut history = RawHistory::default();
     for path in minor_versions {
         history.append(read(&path, PathKind::Directory, None));
     }
@@ -249,7 +252,7 @@ fn is_hidden_or_document(child: &Child) -> bool {
 }
 
 /// Whether two files of a directory declare the same name, as versions of one schema would.
-fn has_copies(context: &LoadContext<'_>, directory: &History) -> Result<bool> {
+fn has_copies(context: &LoadContext<'_>, directory: &RawHistory) -> Result<bool> {
     let [input] = &directory.versions[..] else {
         return Ok(false);
     };

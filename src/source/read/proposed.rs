@@ -5,7 +5,7 @@ use std::path::Path;
 use super::directory::PathKind;
 use super::reader::{ChosenFiles, Reader};
 use crate::model::{Result, Strategy};
-use crate::source::history::{History, Input};
+use crate::source::history::{Input, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::registry;
 use crate::source::request::{Revision, Source};
@@ -15,7 +15,11 @@ use crate::source::tree::{FileTree, LocatedPath, Repositories, TrackedPath, Tree
 /// Reads a source. Only a registry or its response has several versions.
 ///
 /// Of a directory, only the `chosen` sources are read, if there are any.
-pub fn read(context: &LoadContext<'_>, source: &Source, chosen: Option<&ChosenFiles>) -> History {
+pub fn read(
+    context: &LoadContext<'_>,
+    source: &Source,
+    chosen: Option<&ChosenFiles>,
+) -> RawHistory {
     try_read(context, source, chosen)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
@@ -45,7 +49,7 @@ fn try_read(
     context: &LoadContext<'_>,
     source: &Source,
     chosen: Option<&ChosenFiles>,
-) -> Result<History> {
+) -> Result<RawHistory> {
     if let Source::Registry(locator) = source {
         // With this strategy, the registry is asked for all versions.
         return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);

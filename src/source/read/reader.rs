@@ -10,7 +10,7 @@ use crate::avro::{AvroDocument, AvroFile, AvroForm, AvroNames};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::protobuf::{Exclusions, FileSelection, SourceText, descriptor_set};
 use crate::pulsar::StoredSchema;
-use crate::source::history::{AvroCollection, AvroDirectory, Content, History, Input};
+use crate::source::history::{AvroCollection, AvroDirectory, Content, Input, RawHistory};
 use crate::source::imports::{ImportResolver, IndexedPath, InputSources, LoadContext, NamedFile};
 use crate::source::request::InputType;
 use crate::source::system::{is_avro, is_proto};
@@ -19,7 +19,7 @@ use crate::source::{imports, registry};
 use crate::wording;
 
 /// The versions in a file or directory, or all errors of its only version.
-type HistoryOrErrors = Result<History, Vec<InputError>>;
+type HistoryOrErrors = Result<RawHistory, Vec<InputError>>;
 
 /// A schema, or all of its errors.
 type ContentOrErrors = Result<Content, Vec<InputError>>;
@@ -57,7 +57,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a directory with one version per numbered name, or else as one version. `proposed` are
     /// the names in the proposed directory.
-    pub fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
+    pub fn history(&self, directory: &Path, proposed: &[String]) -> Result<RawHistory> {
         self.tree.refuse_escaping_links(directory)?;
         let read = |path: &Path, kind, number| self.numbered_schema(path, kind, number);
         directory::versions(self.context, &self.tree, directory, proposed, &read)
@@ -65,12 +65,12 @@ impl<'a> Reader<'a> {
 
     /// Reads a file, or a directory that is one version. Only the response of a registry can have
     /// another number of versions than one.
-    pub fn schema(&self, path: &Path, kind: PathKind) -> History {
+    pub fn schema(&self, path: &Path, kind: PathKind) -> RawHistory {
         self.numbered_schema(path, kind, None)
     }
 
     /// Reads the text from standard input. It imports files from this tree.
-    pub fn piped(&self, bytes: Vec<u8>) -> History {
+    pub fn piped(&self, bytes: Vec<u8>) -> RawHistory {
         let version = Arc::new(Version {
             origin: Origin::Stdin,
             number: None,
@@ -83,7 +83,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Does the same as [`Self::schema`], for a path with this version number in its name.
-    fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
+    fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> RawHistory {
         let origin = self.tree.origin(path);
         let version = Arc::new(Version { origin, number });
         self.file_or_directory(path, kind, &version)

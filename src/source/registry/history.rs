@@ -17,7 +17,7 @@ use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
 use crate::pulsar::envelope;
-use crate::source::history::{Content, History, Input};
+use crate::source::history::{Content, Input, Observations, RawHistory};
 use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
 use crate::wording;
 
@@ -36,7 +36,7 @@ pub fn read<'r>(
     json: &[u8],
     file: &Version,
     new_resolver: impl Fn() -> Result<ImportResolver<'r>>,
-) -> Result<History> {
+) -> Result<RawHistory> {
     let origin = &file.origin;
     let text = envelope::to_utf8(json);
     let mut responses = parse_versions(&text, file)
@@ -50,7 +50,7 @@ pub fn read<'r>(
         .iter()
         .any(|response| !response.references.is_empty());
     if has_sources || has_references {
-        let mut history = History::default();
+        let mut history = RawHistory::default();
         let versions = select_versions(&responses, origin, &mut history)?;
         let resolver = new_resolver()?;
         let built_in = [];
@@ -64,14 +64,14 @@ pub fn read<'r>(
     let mut history = of_stored_schemas(responses, origin);
     if is_empty {
         let notice = format!("`{origin}` contains no versions; check the name of the topic");
-        history.notices.push(notice);
+        history.add_notice(notice);
     }
     Ok(history)
 }
 
 /// Reads the versions that a running broker lists for a topic. Fails with a message if the list is
 /// malformed.
-pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
+pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<RawHistory, String> {
     let items: Vec<&RawValue> = versions.iter().map(|json| &**json).collect();
     let mut responses = parse_list(&items, topic)?;
 
@@ -100,9 +100,9 @@ pub(super) fn of_subject(
     built_in: &[BuiltInFile],
     origin: &Origin,
     resolver: &ImportResolver<'_>,
-) -> Result<History> {
+) -> Result<RawHistory> {
     let index = ResponseIndex::new(responses);
-    let mut history = History::default();
+    let mut history = RawHistory::default();
     let mut total_size = 0;
     let mut total_declarations = 0;
     for response in versions {
@@ -121,9 +121,12 @@ pub(super) fn of_subject(
         // Such a version is left out of the history, which may then be empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
-                history.changes.push(report_missing(reference, &version));
+                history
+                    .observations
+                    .changes
+                    .push(report_missing(reference, &version));
             }
-            history.may_lack_existing = true;
+            history.observations.explains_missing_versions = true;
             continue;
         }
 
@@ -131,7 +134,7 @@ pub(super) fn of_subject(
         for reference in missing {
             let mut finding = report_missing(reference, &version);
             finding.site.existing = Some(Arc::clone(&version));
-            history.changes.push(finding);
+            history.observations.changes.push(finding);
         }
 
         let input = Input::new(version, content);
@@ -151,7 +154,7 @@ pub(super) fn of_subject(
 /// finding, so that a misspelled name never passes.
 ///
 /// `noun` is "topic" or "subject", and `similar` is a name that the user may have meant.
-pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> History {
+pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> RawHistory {
     let message = format!("the {noun} `{origin}` does not exist");
     let help = match similar {
         Some(similar) => format!(
@@ -160,16 +163,19 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         ),
         None => "check the name; or if it is yet to be created, accept this".to_owned(),
     };
-    History {
-        changes: vec![not_compared::change(origin.to_string(), message, help)],
-        may_lack_existing: true,
-        ..History::default()
+    RawHistory {
+        observations: Observations {
+            changes: vec![not_compared::change(origin.to_string(), message, help)],
+            explains_missing_versions: true,
+            ..Observations::default()
+        },
+        ..RawHistory::default()
     }
 }
 
 /// Returns the history of sorted responses whose schemas are complete without any other file.
-fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
-    let mut history = History::default();
+fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> RawHistory {
+    let mut history = RawHistory::default();
     for response in responses {
         if response.is_deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
@@ -221,7 +227,7 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
 fn select_versions<'r>(
     responses: &'r [Response],
     origin: &Origin,
-    history: &mut History,
+    history: &mut RawHistory,
 ) -> Result<Vec<&'r Response>> {
     let mut referenced_subjects = HashSet::new();
     for response in responses {

@@ -12,7 +12,7 @@ use strum::VariantArray as _;
 
 use super::history;
 use crate::model::{Origin, Strategy, Version};
-use crate::source::history::{History, Input};
+use crate::source::history::{Input, RawHistory};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::request::{Topic, is_name};
 use crate::{parallel, wording};
@@ -42,7 +42,7 @@ pub(super) fn fetch_history(
     origin: &Origin,
     chosen_strategy: Option<Strategy>,
     proposed: Option<&Input>,
-) -> Result<History, RequestFailure> {
+) -> Result<RawHistory, RequestFailure> {
     let path = format!("/schemas/{}/schemas", topic.encoded_name());
     let schemas = server.get::<TopicSchemas>(&path)?.get_schema_responses;
 
@@ -62,25 +62,25 @@ pub(super) fn fetch_history(
     };
     let mut history =
         history::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
-    history.may_lack_existing = true;
+    history.observations.explains_missing_versions = true;
     if schemas.is_empty() {
-        history.notices.push(format!("`{topic}` has no schema yet"));
+        history.add_notice(format!("`{topic}` has no schema yet"));
     }
 
     if chosen_strategy.is_none() {
-        history.strategy = fetch_strategy(server, topic).map_err(|failure| {
+        history.live.strategy = fetch_strategy(server, topic).map_err(|failure| {
             failure.with_help_if_denied("name the topic's strategy with `--strategy`")
         })?;
-        if history.strategy.is_none() {
+        if history.live.strategy.is_none() {
             let notice = "the broker does not tell its default strategy, so FULL is assumed: \
                           set `--strategy` if it has another one";
-            history.notices.push(notice.to_owned());
+            history.add_notice(notice);
         }
     }
 
     if proposed.is_some() && is_auto_update_off(server, topic)? {
         let notice = "auto-update is off: upload a new schema before producers use it";
-        history.notices.push(notice.to_owned());
+        history.add_notice(notice);
     }
     Ok(history)
 }

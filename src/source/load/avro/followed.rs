@@ -24,9 +24,12 @@ pub fn in_git(
         return Ok(AvroHistories::default());
     }
 
+    // The versions are the commits, and then the proposed state. In each, the types of the whole
+    // repository are paired, but only those at the path are checked.
     let mut contents = Vec::new();
     let mut inputs = Vec::new();
-    for snapshot in snapshots.iter().map(Some).chain([new.snapshot.as_ref()]) {
+    let all_snapshots = snapshots.iter().map(Some).chain([new.snapshot.as_ref()]);
+    for (position, snapshot) in all_snapshots.enumerate() {
         contents.push(AvroContents::Files(AvroScope {
             index: context.avro_in_git(&new.repository, snapshot)?,
             paired: PathBuf::new(),
@@ -37,8 +40,9 @@ pub fn in_git(
             Some(snapshot) => snapshot.origin(&new.path),
             None => new.repository.origin_on_disk(&new.path),
         };
-        // A lower version folder beside the proposed one is as old as the latest commit.
-        let commit = snapshots.get(inputs.len()).or(snapshots.last());
+        // The proposed state can hold an existing version, too: a lower version folder. That counts
+        // as being from the latest commit.
+        let commit = snapshots.get(position).or(snapshots.last());
         inputs.push(Input {
             commit: commit.map(Snapshot::id),
             ..Input::empty(origin)
@@ -48,7 +52,7 @@ pub fn in_git(
     let versions = AvroVersions {
         inputs: &inputs,
         contents: &contents,
-        are_reported: false,
+        are_versions_of_history: false,
     };
     loader::load(context, versions, interest, demand.unions)
 }

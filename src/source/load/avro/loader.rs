@@ -10,10 +10,10 @@ use super::protocol;
 use crate::model::{ErrorKind, InputError, Location, OldNew, Origin, Result, StatedClaim, Version};
 use crate::protobuf::is_test_or_third_party;
 use crate::protobuf::rules::{added, message_removed};
-use crate::source::history::{Content, History, Input};
+use crate::source::history::{Baseline, Content, History, Input, LiveAnswers, Observations};
 use crate::source::imports::{AvroIndex, IndexedPath, LoadContext};
 use crate::source::plan::avro::{
-    self, AvroContents, AvroDefinition, AvroInterest, AvroPlan, AvroUnit, CollectionPair,
+    self, AvroContents, AvroDefinition, AvroInterest, AvroPlan, CollectionPair, VersionedType,
 };
 use crate::source::read::indexed_avro_file;
 use crate::source::request::UnionFiles;
@@ -37,16 +37,52 @@ pub(super) struct AvroVersions<'a> {
     pub(super) contents: &'a [AvroContents],
     /// Whether the inputs are the versions of the history that gets the claims. Only then can a
     /// claim say which of them it is about.
-    pub(super) are_reported: bool,
+    pub(super) are_versions_of_history: bool,
 }
 
 /// What is compared of the Avro schemas in some versions.
 #[derive(Default)]
 pub struct AvroHistories {
     /// One for each type that is compared, or is new.
-    pub histories: Vec<History>,
+    pub histories: Vec<AvroTypeHistory>,
     /// The changes that belong to none of them, such as a removed type.
     pub claims: Vec<StatedClaim>,
+}
+
+/// The versions of one Avro type.
+#[derive(Default)]
+pub struct AvroTypeHistory {
+    /// Oldest first.
+    versions: Vec<Input>,
+    /// The position of each of them among the [`AvroVersions`].
+    directories: Vec<usize>,
+    observations: Observations,
+}
+
+impl AvroTypeHistory {
+    /// Whether all versions but the last are from git.
+    pub fn has_only_commits_as_existing(&self) -> bool {
+        let mut existing = self.versions.iter().rev().skip(1);
+        existing.all(|input| input.version.origin.is_in_git())
+    }
+
+    /// Completes it with what is known about the directories or commits that the type was in.
+    pub fn into_history(self, baseline: Baseline, about_sources: Observations) -> History {
+        let mut observations = self.observations;
+        observations.append(about_sources);
+        History {
+            versions: self.versions,
+            directories: self.directories,
+            observations,
+            baseline,
+            live: LiveAnswers::default(),
+        }
+    }
+
+    fn push(&mut self, input: Input, position: usize) {
+        self.versions.push(input);
+        self.directories.push(position);
+    }
 }
 
 /// Pairs the types of some versions, and reads those that are compared.
@@ -58,8 +94,8 @@ pub(super) fn load(
 ) -> Result<AvroHistories> {
     let last = versions.inputs.len() - 1;
     let origin = &versions.inputs[last].version.origin;
-    let units = avro::list_units(versions.contents, context.inputs, unions);
-    let plan = avro::plan(&units, last, interest, origin)?;
+    let types = avro::list_types(versions.contents, context.inputs, unions);
+    let plan = avro::plan(&types, last, interest, origin)?;
 
     let mut loader = AvroLoader {
         context,
@@ -67,17 +103,18 @@ pub(super) fn load(
         interest,
         files: HashMap::default(),
         extracted_size: 0,
-        mistakes: HashSet::default(),
+        reported_mistakes: HashSet::default(),
         skipped: HashSet::default(),
         found: AvroHistories::default(),
     };
     loader.add_types(&plan)?;
 
-    let first_asked = match interest {
+    // A check only reports what the proposed version has changed.
+    let first_reported = match interest {
         AvroInterest::Changes | AvroInterest::NamedFile => last,
         AvroInterest::History => 0,
     };
-    for version in first_asked..=last {
+    for version in first_reported..=last {
         loader.add_collections(version)?;
     }
     Ok(loader.found)
@@ -93,38 +130,43 @@ struct AvroLoader<'a> {
     /// The total size of the types that were copied out of those.
     extracted_size: usize,
     /// The mistakes that were reported. One file can have many types, and many importers.
-    mistakes: HashSet<Location>,
+    reported_mistakes: HashSet<Location>,
     /// The files for tests that were skipped.
     skipped: HashSet<Origin>,
     found: AvroHistories,
 }
 
 impl AvroLoader<'_> {
-    /// Adds the types that were removed or added, and the histories of those that are compared.
+    /// Adds a claim for each type that was removed or added, and a history for each type whose
+    /// versions are compared.
     fn add_types(&mut self, plan: &AvroPlan<'_>) -> Result<()> {
-        for unit in &plan.removed {
-            let claim = self.removed(unit).against(self.reported(unit.version));
+        for removed in &plan.removed {
+            let last_with_it = self.version_for_claim(removed.version);
+            let claim = self.claim_removal(removed).against(last_with_it);
             self.found.claims.push(claim);
         }
 
-        // In a check, a new type has a history of its own, which says that it is new.
+        // An audit lists the added types like the removed ones. In a check, each has a history of
+        // its own, which says that it is new.
         let mut new_ids = HashSet::default();
-        for unit in &plan.added {
-            if self.interest == AvroInterest::History {
-                let claim = self.added(unit).against(self.reported(unit.version - 1));
+        let is_audit = self.interest == AvroInterest::History;
+        for added in &plan.added {
+            if is_audit {
+                // The types of the first version never count as added, so there is an earlier one.
+                let last_without_it = self.version_for_claim(added.version - 1);
+                let claim = self.claim_addition(added).against(last_without_it);
                 self.found.claims.push(claim);
             } else {
-                new_ids.insert(unit.id);
+                new_ids.insert(added.id);
             }
         }
 
-        for chain in &plan.chains {
-            let mut history = History::default();
-            if new_ids.contains(&chain[0].id) {
-                history.changes.push(self.added(chain[0]));
-                history.may_lack_existing = true;
-            }
-            self.add_chain(chain, history)?;
+        for versions in &plan.chains {
+            let oldest = versions[0];
+            let addition = new_ids
+                .contains(&oldest.id)
+                .then(|| self.claim_addition(oldest));
+            self.add_history(versions, addition)?;
         }
         Ok(())
     }
@@ -140,12 +182,13 @@ impl AvroLoader<'_> {
 
         for pair in avro::pair_collections(contents, self.context.inputs) {
             let claims = protocol::claims(&pair)?;
+            // Such a change can make the file invalid, although none of its types has changed.
             if !claims.is_empty() || has_other_statements(&pair) {
                 self.add_errors(&pair, version);
             }
             if let Some(previous) = previous {
                 for claim in claims {
-                    let existing = self.reported(previous);
+                    let existing = self.version_for_claim(previous);
                     self.found.claims.push(claim.against(existing));
                 }
             }
@@ -160,17 +203,26 @@ impl AvroLoader<'_> {
         };
         let input = self.read_file(version, new.index, new.file).clone();
 
+        if input.content.is_ok() {
+            return;
+        }
+
         if let Some(error) = input.error_of_kind(ErrorKind::InvalidSchema)
             && self.is_test_or_third_party(version, new.file, "")
         {
             self.skip(&with_slashes(new.file), error);
-        } else if input.content.is_err() && !self.is_reported(&input) {
-            self.found.histories.push(History {
-                directories: vec![version],
-                may_lack_existing: true,
-                ..input.into()
-            });
+            return;
         }
+        if let Some(location) = location_of_mistake(&input)
+            && !self.reported_mistakes.insert(location)
+        {
+            return;
+        }
+
+        let mut history = AvroTypeHistory::default();
+        history.observations.explains_missing_versions = true;
+        history.push(input, version);
+        self.found.histories.push(history);
     }
 
     /// Reports that a file is skipped because of its error, once for all of its types.
@@ -181,84 +233,97 @@ impl AvroLoader<'_> {
         }
     }
 
-    /// Whether an input has a mistake that was reported before. From now on, it counts as reported.
-    fn is_reported(&mut self, input: &Input) -> bool {
-        let location = input
-            .errors()
-            .first()
-            .and_then(|error| error.location.clone());
-        location.is_some_and(|location| !self.mistakes.insert(location))
-    }
-
-    /// Reads the versions of a type into its `history`, and adds that if it has something to say.
-    fn add_chain(&mut self, chain: &[&AvroUnit<'_>], mut history: History) -> Result<()> {
-        let Some((newest, older)) = chain.split_last() else {
+    /// Reads the `versions` of one type, oldest first, and adds them as a history. `addition` is
+    /// the claim that the type is new, if it is.
+    fn add_history(
+        &mut self,
+        versions: &[&VersionedType<'_>],
+        addition: Option<StatedClaim>,
+    ) -> Result<()> {
+        let Some((newest, older)) = versions.split_last() else {
             return Ok(());
         };
         let file = newest.file_name();
 
-        let proposed = self.read_in_chain(newest, chain)?;
+        let proposed = self.read_version(newest, versions)?;
         if let Some(error) = proposed.error_of_kind(ErrorKind::InvalidSchema)
-            && let Some(definition) = newest.definition
-            && let name = newest.name.unwrap_or_default()
-            && self.is_test_or_third_party(newest.version, definition.file, name)
+            && self.may_be_invalid(newest)
         {
             self.skip(&file, error);
             return Ok(());
         }
-        if self.is_reported(&proposed) {
+        // A mistake in a file makes all of its types unreadable, but is reported only once.
+        if let Some(location) = location_of_mistake(&proposed)
+            && !self.reported_mistakes.insert(location)
+        {
             return Ok(());
         }
 
-        for unit in older {
-            let input = self.read_in_chain(unit, chain)?;
-            match input.error_of_kind(ErrorKind::InvalidSchema) {
-                // An old version cannot be corrected any more.
-                Some(error) if self.interest != AvroInterest::History => {
-                    history.changes.push(file_skipped::had_errors(&file, error));
-                    history.may_lack_existing = true;
-                }
-                _ => {
-                    history.versions.push(input);
-                    history.directories.push(unit.version);
-                }
-            }
+        // A valid type without older versions was only read to find mistakes in it.
+        let is_named_by_user = self.interest == AvroInterest::NamedFile;
+        if older.is_empty() && proposed.content.is_ok() && addition.is_none() && !is_named_by_user {
+            return Ok(());
         }
 
-        let is_asked = self.interest == AvroInterest::NamedFile || !history.changes.is_empty();
-        if is_asked || !older.is_empty() || proposed.content.is_err() {
-            history.versions.push(proposed);
-            history.directories.push(newest.version);
-            self.found.histories.push(history);
+        let mut history = AvroTypeHistory::default();
+        history.observations.explains_missing_versions = addition.is_some();
+        history.observations.changes.extend(addition);
+        for old in older {
+            let input = self.read_version(old, versions)?;
+            match input.error_of_kind(ErrorKind::InvalidSchema) {
+                // An old version cannot be corrected any more, so only an audit fails for it.
+                Some(error) if self.interest != AvroInterest::History => {
+                    let claim = file_skipped::had_errors(&file, error);
+                    history.observations.changes.push(claim);
+                    history.observations.explains_missing_versions = true;
+                }
+                _ => history.push(input, old.version),
+            }
         }
+        history.push(proposed, newest.version);
+        self.found.histories.push(history);
         Ok(())
     }
 
-    /// Reads one of the versions of a type. If a commit has several of them, its name alone would
-    /// not tell them apart, so they get the numbers of their version folders.
-    fn read_in_chain(&mut self, unit: &AvroUnit<'_>, chain: &[&AvroUnit<'_>]) -> Result<Input> {
-        let mut input = self.read(unit)?;
-        let version = &self.versions.inputs[unit.version];
+    /// Whether a type is for tests or from a third party, so that a mistake in it fails no check.
+    fn may_be_invalid(&self, avro_type: &VersionedType<'_>) -> bool {
+        let name = avro_type.name.unwrap_or_default();
+        avro_type.definition.is_some_and(|definition| {
+            self.is_test_or_third_party(avro_type.version, definition.file, name)
+        })
+    }
+
+    /// Reads one of `all` versions of a type. If a commit has several of them, the name of the
+    /// commit would not tell them apart, so they get the numbers of their version folders.
+    fn read_version(
+        &mut self,
+        avro_type: &VersionedType<'_>,
+        all: &[&VersionedType<'_>],
+    ) -> Result<Input> {
+        let mut input = self.read_as_schema(avro_type)?;
+        let version = &self.versions.inputs[avro_type.version];
         input.commit.clone_from(&version.commit);
 
-        let has_folders = matches!(chain, [first, second, ..] if first.version == second.version);
+        let has_folders = matches!(all, [first, second, ..] if first.version == second.version);
         if has_folders && input.version.origin.is_in_git() {
             input.version = Arc::new(Version {
                 origin: input.version.origin.clone(),
-                number: unit.folder_number(),
+                number: avro_type.folder_number(),
             });
         }
         Ok(input)
     }
 
-    /// Reads the schema that has a unit at its top level.
-    fn read(&mut self, unit: &AvroUnit<'_>) -> Result<Input> {
-        let Some(AvroDefinition { index, file, .. }) = unit.definition else {
-            return Ok(self.versions.inputs[unit.version].clone());
+    /// Reads a type as a schema of its own. Unless it is the top level of its file, it is copied
+    /// out of that, with the types that it uses.
+    fn read_as_schema(&mut self, avro_type: &VersionedType<'_>) -> Result<Input> {
+        let Some(AvroDefinition { index, file, .. }) = avro_type.definition else {
+            return Ok(self.versions.inputs[avro_type.version].clone());
         };
-        let whole_file = self.read_file(unit.version, index, file).clone();
+        let whole_file = self.read_file(avro_type.version, index, file).clone();
 
-        let (Some(name), Some(document)) = (unit.name, whole_file.avro_document()) else {
+        // A file with errors or without a name has no type that could be copied.
+        let (Some(name), Some(document)) = (avro_type.name, whole_file.avro_document()) else {
             return Ok(whole_file);
         };
         if document.name() == Some(name) && !document.is_collection() {
@@ -291,8 +356,8 @@ impl AvroLoader<'_> {
             .or_insert_with(|| indexed_avro_file(self.context, &indexed, number))
     }
 
-    /// Whether a file of a version is in such a directory below the one that the user asks about.
-    /// `name` is the full name of a type in it, or empty.
+    /// Whether a file of a version is for tests or from a third party, judging by its path below
+    /// the checked directory. `name` is the full name of a type in it, or empty.
     fn is_test_or_third_party(&self, version: usize, file: &Path, name: &str) -> bool {
         let AvroContents::Files(scope) = &self.versions.contents[version] else {
             return false;
@@ -304,34 +369,43 @@ impl AvroLoader<'_> {
         is_test_or_third_party(&with_slashes(path.unwrap_or(file)), name)
     }
 
-    fn added(&self, unit: &AvroUnit<'_>) -> StatedClaim {
-        let name = unit.element();
+    fn claim_addition(&self, avro_type: &VersionedType<'_>) -> StatedClaim {
+        let name = avro_type.element();
         let description = added::describe("schema", &name);
-        StatedClaim::stated(&added::RULE, name, description).in_file(&self.origin(unit))
+        StatedClaim::stated(&added::RULE, name, description).in_file(&self.origin(avro_type))
     }
 
-    fn removed(&self, unit: &AvroUnit<'_>) -> StatedClaim {
-        let name = unit.element();
+    fn claim_removal(&self, avro_type: &VersionedType<'_>) -> StatedClaim {
+        let name = avro_type.element();
         let description = message_removed::describe_removed("schema", &name);
-        StatedClaim::stated(&message_removed::RULE, name, description).in_file(&self.origin(unit))
+        StatedClaim::stated(&message_removed::RULE, name, description)
+            .in_file(&self.origin(avro_type))
     }
 
-    /// Returns the file that findings about a unit point to.
-    fn origin(&self, unit: &AvroUnit<'_>) -> Origin {
-        match unit.definition {
+    /// Returns the file that findings about a type point to.
+    fn origin(&self, avro_type: &VersionedType<'_>) -> Origin {
+        match avro_type.definition {
             Some(AvroDefinition { index, file, .. }) => index.editable(file),
-            None => self.versions.inputs[unit.version].version.origin.clone(),
+            None => self.versions.inputs[avro_type.version]
+                .version
+                .origin
+                .clone(),
         }
     }
 
     /// Returns the version at this position, if a claim can be about it.
-    fn reported(&self, position: usize) -> Option<Arc<Version>> {
-        if !self.versions.are_reported {
+    fn version_for_claim(&self, position: usize) -> Option<Arc<Version>> {
+        if !self.versions.are_versions_of_history {
             return None;
         }
         let input = self.versions.inputs.get(position)?;
         Some(Arc::clone(&input.version))
     }
+}
+
+/// Returns where the first error of an unreadable version is, if it has a place.
+fn location_of_mistake(input: &Input) -> Option<Location> {
+    input.errors().first()?.location.clone()
 }
 
 /// Whether a collection is new, has other imports or another list of types, or has lost a file that

@@ -10,4 +10,5 @@ mod split;
 mod followed;
 
 pub(super) use followed::in_git;
+pub(super) use loader::AvroTypeHistory;
 pub(super) use split::split;

@@ -1,12 +1,13 @@
 //! Starts from versions that were read, of which some are directories, IDL files or protocols.
 
+use std::mem;
 use std::path::PathBuf;
 use std::rc::Rc;
 
 use super::loader::{self, AvroHistories, AvroVersions};
 use crate::avro::AvroRoot;
-use crate::model::Result;
-use crate::source::history::{History, Input};
+use crate::model::{Result, StatedClaim};
+use crate::source::history::{Baseline, History, Input, Observations};
 use crate::source::imports::{IndexedPath, LoadContext};
 use crate::source::plan::avro::{AvroContents, AvroInterest, AvroScope};
 use crate::source::read::indexed_avro_file;
@@ -110,7 +111,8 @@ fn with_one_root(history: History) -> History {
     }
 }
 
-/// Makes a history of each type that is compared.
+/// Makes a history of each Avro type that is compared. The first history of the result has all
+/// that is left, such as Protobuf files and removed types, unless nothing is.
 fn split_by_type(
     context: &LoadContext<'_>,
     demand: Demand<'_>,
@@ -131,36 +133,42 @@ fn split_by_type(
     let versions = AvroVersions {
         inputs: &history.versions,
         contents: &contents,
-        are_reported: true,
+        are_versions_of_history: true,
     };
     let AvroHistories { histories, claims } =
         loader::load(context, versions, interest, demand.unions)?;
 
-    let mut split = Vec::new();
-    for of_type in histories {
-        split.push(History {
-            compared_with: history.compared_with.clone(),
-            base: history.base.clone(),
-            ..of_type
-        });
-    }
-
-    let mut rest = History {
-        versions: history.versions.iter().map(without_avro).collect(),
-        ..history
+    let baseline = Baseline {
+        commit: history.baseline.commit.clone(),
+        description: history.baseline.description.clone(),
+        ..Baseline::default()
     };
-    rest.changes.extend(claims);
+    let rest = remainder(history, claims);
 
-    // Notices alone are no reason for another history.
-    if let Some(first) = split.first_mut()
-        && !has_more_than_avro(&rest, interest)
-    {
-        first.notices.extend(rest.notices);
-        first.unseen.extend(rest.unseen);
+    // Notices alone are no reason for another history. The first type can report them.
+    let mut split = Vec::new();
+    let mut for_first_type = Observations::default();
+    if histories.is_empty() || has_more_than_avro(&rest, interest) {
+        split.push(rest);
     } else {
-        split.insert(0, rest);
+        for_first_type.notices = rest.observations.notices;
+        for_first_type.unseen = rest.observations.unseen;
+    }
+    for of_type in histories {
+        split.push(of_type.into_history(baseline.clone(), mem::take(&mut for_first_type)));
     }
     Ok(split)
+}
+
+/// Returns a history without its Avro schemas, and with the `claims` that belong to none of them.
+fn remainder(history: History, claims: Vec<StatedClaim>) -> History {
+    let mut observations = history.observations;
+    observations.changes.extend(claims);
+    History {
+        versions: history.versions.iter().map(without_avro).collect(),
+        observations,
+        ..history
+    }
 }
 
 /// Returns what is left of a version once its Avro schemas have histories of their own.
@@ -171,6 +179,7 @@ fn without_avro(input: &Input) -> Input {
     input.clone()
 }
 
+/// Finds the Avro schemas that a version consists of or contains.
 fn contents_of(
     context: &LoadContext<'_>,
     input: &Input,
@@ -194,6 +203,7 @@ fn contents_of(
     };
 
     let IndexedPath { index, path } = context.avro_around(directory)?;
+    // Beside a file that the user named, the directory only supplies the other versions of it.
     let checked = match interest {
         AvroInterest::NamedFile => None,
         AvroInterest::Changes | AvroInterest::History => Some(path.clone()),
@@ -219,22 +229,17 @@ fn read_as_one_schema(
 
     let mut only_files = Vec::new();
     for (input, contents) in inputs.iter().zip(contents) {
-        let (Some(directory), AvroContents::Files(scope)) = (&input.avro, contents) else {
+        if let (Some(_), AvroContents::Files(scope)) = (&input.avro, contents) {
+            let file = only_schema_in(input, scope, context.inputs)?;
+            // A list of types is compared type by type, unless it meets a file that the user named.
+            let is_list = file.index.files.get(&file.path)?.names.defined.len() > 1;
+            if is_list && !has_named_file {
+                return None;
+            }
+            only_files.push(Some(file));
+        } else {
             only_files.push(None);
-            continue;
-        };
-        let [name] = &directory.names[..] else {
-            return None;
-        };
-        let file = scope.paired.join(name);
-        let is_list = scope.index.files.get(&file)?.names.defined.len() > 1;
-        let is_one_schema = input.has_only_avro_files() && (has_named_file || !is_list);
-        let is_excluded = context.inputs.excludes_path(name);
-        if !is_one_schema || scope.index.is_collection(&file) || is_excluded {
-            return None;
         }
-        let index = Rc::clone(&scope.index);
-        only_files.push(Some(IndexedPath { index, path: file }));
     }
 
     let mut versions = Vec::new();
@@ -250,9 +255,26 @@ fn read_as_one_schema(
     Some(versions)
 }
 
+/// Returns the Avro file of a directory, if it has no other schema, and if that file is neither an
+/// IDL file or a protocol nor excluded.
+fn only_schema_in(directory: &Input, scope: &AvroScope, inputs: &Inputs) -> Option<IndexedPath> {
+    let [name] = &directory.avro.as_ref()?.names[..] else {
+        return None;
+    };
+    let path = scope.paired.join(name);
+    if !scope.index.files.contains_key(&path) || !directory.has_only_avro_files() {
+        return None;
+    }
+    if scope.index.is_collection(&path) || inputs.excludes_path(name) {
+        return None;
+    }
+    let index = Rc::clone(&scope.index);
+    Some(IndexedPath { index, path })
+}
+
 /// Whether there is anything to say about a history from which the Avro schemas were taken.
 fn has_more_than_avro(history: &History, interest: AvroInterest) -> bool {
-    if !history.changes.is_empty() || !history.errors.is_empty() {
+    if !history.observations.changes.is_empty() || !history.observations.errors.is_empty() {
         return true;
     }
     history.versions.iter().any(|input| match input.files() {

@@ -21,7 +21,7 @@ use itertools::Itertools;
 use crate::model::{OldNew, Origin, Result, Unseen};
 use crate::protobuf::schema::{ElementId, Target};
 use crate::protobuf::{Diff, Earlier, FileSet, Matching, PackageHistory, TypeAddress};
-use crate::source::history::{History, Input};
+use crate::source::history::{Input, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::tree::{CheckedRevision, OtherBranches};
 use archive::{Archive, Trail};
@@ -37,7 +37,11 @@ pub struct Recalled {
 
 /// Finds the other versions of the types that have or need new members, if the latest existing
 /// version is a commit.
-pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -> Result<Recalled> {
+pub fn recall(
+    context: &LoadContext<'_>,
+    existing: &RawHistory,
+    proposed: &Input,
+) -> Result<Recalled> {
     let (Some(directory), Some(latest)) = (&existing.repository, existing.versions.last()) else {
         return Ok(Recalled::default());
     };

@@ -9,7 +9,7 @@ use std::ptr;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::units::{AvroDefinition, AvroUnit};
+use super::types::{AvroDefinition, VersionedType};
 use crate::avro::AvroShape;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 
@@ -22,57 +22,79 @@ const STEPS_PER_IMPORT: usize = 3;
 /// Identifies two definitions by the addresses of their shapes.
 type DefinitionIds = OldNew<*const AvroShape>;
 
-/// Compares the outlines of paired units, and remembers what it has seen.
+/// Compares the outlines of paired types, and remembers what it has seen.
 pub struct AvroChanges<'a> {
     /// What errors are about.
     origin: &'a Origin,
-    /// The pairs that need no look from their users: they are compared on their own, or are known
-    /// to be the same.
-    settled: HashSet<DefinitionIds>,
-    /// The pairs that are part of a comparison, because a changed type uses them.
-    covered: HashSet<DefinitionIds>,
+    /// The pairs that do not make the types that use them count as changed: they are compared on
+    /// their own, or are known to be the same.
+    irrelevant_to_users: HashSet<DefinitionIds>,
+    /// The pairs that need no comparison of their own, because that of a changed type includes them.
+    compared_within_others: HashSet<DefinitionIds>,
     steps: usize,
+}
+
+/// The result of comparing two versions of a definition with all that they use.
+struct OutlineComparison {
+    differs: bool,
+    /// The pairs of definitions that were compared.
+    reached: HashSet<DefinitionIds>,
 }
 
 impl<'a> AvroChanges<'a> {
     /// Starts with the chains that are compared on their own if they changed.
     pub fn new<'u>(
         origin: &'a Origin,
-        independent: impl IntoIterator<Item = &'u Vec<&'u AvroUnit<'u>>>,
+        independent: impl IntoIterator<Item = &'u Vec<&'u VersionedType<'u>>>,
     ) -> Self {
-        let mut settled = HashSet::default();
+        let mut irrelevant_to_users = HashSet::default();
         for chain in independent {
-            settled.extend(links(chain).flatten().map(ids));
+            irrelevant_to_users.extend(links(chain).flatten().map(ids));
         }
         Self {
             origin,
-            settled,
-            covered: HashSet::default(),
+            irrelevant_to_users,
+            compared_within_others: HashSet::default(),
             steps: 0,
         }
     }
 
-    /// Whether any version in a chain differs from the one before it in a way that no other
-    /// comparison covers.
-    pub fn has_changed(&mut self, chain: &[&AvroUnit<'_>]) -> Result<bool> {
+    /// Compares each version in a chain with the one before it. Returns whether any differs in a
+    /// way that the comparison of no other type is going to show.
+    ///
+    /// What is found out about the types on the way is remembered for later calls.
+    pub fn find_change(&mut self, chain: &[&VersionedType<'_>]) -> Result<bool> {
         let mut has_changed = false;
         for link in links(chain) {
-            has_changed |= match link {
-                Some(pair) => !self.covered.contains(&ids(pair)) && self.differ(pair)?,
-                // A schema that is a whole version has no outline.
-                None => true,
+            // A schema that is a whole version has no outline, so it may have changed.
+            let Some(pair) = link else {
+                has_changed = true;
+                continue;
             };
+            if self.compared_within_others.contains(&ids(pair)) {
+                continue;
+            }
+
+            let OutlineComparison { differs, reached } = self.compare_outlines(pair)?;
+            if differs {
+                has_changed = true;
+                self.compared_within_others.extend(reached);
+            } else {
+                self.irrelevant_to_users.extend(reached);
+            }
         }
         Ok(has_changed)
     }
 
-    /// Whether two definitions differ, or the types that they use.
-    fn differ(&mut self, start: OldNew<AvroDefinition<'_>>) -> Result<bool> {
-        let mut differ = false;
-        let mut seen = HashSet::from_iter([ids(start)]);
+    /// Compares two versions of a definition, and of the types that both use, directly or not.
+    ///
+    /// It goes on after the first difference, because the caller needs all pairs that are reached.
+    fn compare_outlines(&mut self, start: OldNew<AvroDefinition<'_>>) -> Result<OutlineComparison> {
+        let mut differs = false;
+        let mut reached = HashSet::from_iter([ids(start)]);
         let mut pending = vec![start];
         while let Some(pair) = pending.pop() {
-            differ |= pair.old.shape.digest != pair.new.shape.digest;
+            differs |= pair.old.shape.digest != pair.new.shape.digest;
 
             let old_uses: HashSet<&String> = pair.old.shape.uses.iter().collect();
             self.spend(old_uses.len() + pair.new.shape.uses.len())?;
@@ -80,31 +102,26 @@ impl<'a> AvroChanges<'a> {
                 if !old_uses.contains(name) {
                     continue;
                 }
-                let used = OldNew {
-                    old: self.resolve(name, pair.old)?,
-                    new: self.resolve(name, pair.new)?,
-                };
-
-                // A type that neither version has is from an `-I` directory, which both share.
-                differ |= used.old.is_some() != used.new.is_some();
-                if let Some(used) = used.both()
-                    && !self.settled.contains(&ids(used))
-                    && seen.insert(ids(used))
-                {
-                    pending.push(used);
+                match (self.resolve(name, pair.old)?, self.resolve(name, pair.new)?) {
+                    (Some(old), Some(new)) => {
+                        let used = OldNew { old, new };
+                        if !self.irrelevant_to_users.contains(&ids(used))
+                            && reached.insert(ids(used))
+                        {
+                            pending.push(used);
+                        }
+                    }
+                    (Some(_), None) | (None, Some(_)) => differs = true,
+                    // The type is from an `-I` directory, which both versions share.
+                    (None, None) => {}
                 }
             }
         }
-
-        if differ {
-            self.covered.extend(seen);
-        } else {
-            self.settled.extend(seen);
-        }
-        Ok(differ)
+        Ok(OutlineComparison { differs, reached })
     }
 
-    /// Finds the definition that `user` means by a name.
+    /// Finds the definition that `user` means by a name: in its own file, or else in the files that
+    /// it imports. A plain schema has no imports, and gets the nearest definition.
     fn resolve<'d>(
         &mut self,
         name: &str,
@@ -146,12 +163,14 @@ impl<'a> AvroChanges<'a> {
 }
 
 /// Returns the definitions of all neighbors in a chain, or `None` where one has no definition.
-fn links<'u>(chain: &[&AvroUnit<'u>]) -> impl Iterator<Item = Option<OldNew<AvroDefinition<'u>>>> {
+fn links<'u>(
+    chain: &[&VersionedType<'u>],
+) -> impl Iterator<Item = Option<OldNew<AvroDefinition<'u>>>> {
     let neighbors = chain
         .iter()
         .tuple_windows()
         .map(|(old, new)| OldNew { old, new });
-    neighbors.map(|units| units.map(|unit| unit.definition).both())
+    neighbors.map(|types| types.map(|avro_type| avro_type.definition).both())
 }
 
 fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {

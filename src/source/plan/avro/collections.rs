@@ -8,7 +8,7 @@ use std::hash::Hash;
 
 use foldhash::HashMap;
 
-use super::units::{AvroContents, PairedFile};
+use super::types::{AvroContents, PairedFile};
 use crate::model::OldNew;
 use crate::source::request::Inputs;
 
@@ -34,7 +34,8 @@ pub fn pairs<'a>(versions: OldNew<&'a AvroContents>, inputs: &Inputs) -> Vec<Col
     pairs
 }
 
-/// Takes the files that have the same key out of those that are `left`.
+/// Pairs the old and new files that have the same key, in their order, and takes them out of those
+/// that are `left`.
 fn pair_by<'a, K: Eq + Hash>(
     left: &mut OldNew<Vec<PairedFile<'a>>>,
     key: impl Fn(&PairedFile<'a>) -> Option<K>,

@@ -6,7 +6,7 @@ use std::ffi::OsStr;
 
 use foldhash::HashMap;
 
-use super::units::AvroUnit;
+use super::types::VersionedType;
 use super::version_folder::VersionFolder;
 
 /// What the types in two version folders must have in common.
@@ -28,37 +28,39 @@ enum FolderKey<'a> {
     FileName(&'a [&'a OsStr], &'a OsStr),
 }
 
-/// Some units, sorted into their version folders.
+/// Some types, sorted into their version folders.
 pub struct FolderVersions<'a> {
     likeness: FolderLikeness,
-    by_key: HashMap<FolderKey<'a>, UnitsByVersion<'a>>,
+    by_key: HashMap<FolderKey<'a>, TypesByVersion<'a>>,
 }
 
 /// The versions of one type, by the numbers of their folders.
-type UnitsByVersion<'a> = BTreeMap<&'a [u64], &'a AvroUnit<'a>>;
+type TypesByVersion<'a> = BTreeMap<&'a [u64], &'a VersionedType<'a>>;
 
 impl<'a> FolderVersions<'a> {
-    /// Sorts those of the units that are not nested.
+    /// Sorts those of the types that are not nested.
     pub fn new(
-        units: impl IntoIterator<Item = &'a AvroUnit<'a>>,
+        types: impl IntoIterator<Item = &'a VersionedType<'a>>,
         likeness: FolderLikeness,
     ) -> Self {
         let mut by_key: HashMap<_, BTreeMap<_, _>> = HashMap::default();
-        for unit in units {
-            for key in keys(unit, likeness) {
+        for avro_type in types {
+            for key in keys(avro_type, likeness) {
                 let versions = by_key.entry(key).or_default();
-                versions.entry(&unit.folder.numbers[..]).or_insert(unit);
+                versions
+                    .entry(&avro_type.folder.numbers[..])
+                    .or_insert(avro_type);
             }
         }
         Self { likeness, by_key }
     }
 
-    /// Returns the most similar unit in the highest version folder below that of `unit`.
-    pub fn next_lower(&self, unit: &'a AvroUnit<'a>) -> Option<&'a AvroUnit<'a>> {
-        let numbers = &unit.folder.numbers[..];
+    /// Returns the most similar type in the highest version folder below that of `avro_type`.
+    pub fn next_lower(&self, avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'a>> {
+        let numbers = &avro_type.folder.numbers[..];
 
-        let mut best: Option<&AvroUnit<'_>> = None;
-        for key in keys(unit, self.likeness) {
+        let mut best: Option<&VersionedType<'_>> = None;
+        for key in keys(avro_type, self.likeness) {
             if let Some(versions) = self.by_key.get(&key)
                 && let Some((_, &lower)) = versions.range::<&[u64], _>(..numbers).next_back()
                 && best.is_none_or(|best| best.folder.numbers < lower.folder.numbers)
@@ -70,15 +72,15 @@ impl<'a> FolderVersions<'a> {
     }
 }
 
-/// Returns the keys of a unit, starting with the one that says the most.
-fn keys<'a>(unit: &'a AvroUnit<'a>, likeness: FolderLikeness) -> Vec<FolderKey<'a>> {
-    let VersionFolder { layout, numbers } = &*unit.folder;
+/// Returns the keys of a type, starting with the one that says the most.
+fn keys<'a>(avro_type: &'a VersionedType<'a>, likeness: FolderLikeness) -> Vec<FolderKey<'a>> {
+    let VersionFolder { layout, numbers } = &*avro_type.folder;
     let mut keys = Vec::new();
-    if unit.is_nested {
+    if avro_type.is_nested {
         return keys;
     }
 
-    if let Some(name) = unit.name {
+    if let Some(name) = avro_type.name {
         keys.push(FolderKey::NameBeside(layout, name));
         if !numbers.is_empty() {
             keys.push(FolderKey::NameAnywhere(name));
@@ -88,11 +90,11 @@ fn keys<'a>(unit: &'a AvroUnit<'a>, likeness: FolderLikeness) -> Vec<FolderKey<'
         return keys;
     }
 
-    if let Some(name) = unit.simple_name() {
+    if let Some(name) = avro_type.simple_name() {
         keys.push(FolderKey::SimpleName(layout, name));
     }
-    if unit.fills_file()
-        && let Some(name) = unit.path.file_name()
+    if avro_type.fills_file()
+        && let Some(name) = avro_type.path.file_name()
     {
         keys.push(FolderKey::FileName(layout, name));
     }

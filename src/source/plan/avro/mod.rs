@@ -1,12 +1,12 @@
 //! Decides which Avro types of several versions are compared, before any is fully parsed.
 //!
 //! This is one way for checks and audits, in git and on disk. Files are only containers: they may
-//! be split, merged and moved. `units` lists the types, `pairing` finds the versions of each, with
+//! be split, merged and moved. `types` lists the types, `pairing` finds the versions of each, with
 //! the help of `folders`, and `changes` tells which of them changed. `collections` pairs IDL files
 //! and protocols, for what they have besides types.
 
 mod version_folder;
-mod units;
+mod types;
 mod folders;
 mod pairing;
 mod changes;
@@ -18,8 +18,8 @@ use changes::AvroChanges;
 pub use collections::{CollectionPair, pairs as pair_collections};
 use folders::{FolderLikeness, FolderVersions};
 pub use pairing::AvroChain;
-pub use units::{
-    AvroContents, AvroDefinition, AvroScope, AvroUnit, PairedFile, list as list_units,
+pub use types::{
+    AvroContents, AvroDefinition, AvroScope, PairedFile, VersionedType, list as list_types,
 };
 
 use crate::model::{Origin, Result};
@@ -44,22 +44,22 @@ pub struct AvroPlan<'a> {
     /// The versions of each type that is read, oldest first. A new type may have only one.
     pub chains: Vec<AvroChain<'a>>,
     /// The first versions of the types that were added, unless they continue a version folder.
-    pub added: Vec<&'a AvroUnit<'a>>,
+    pub added: Vec<&'a VersionedType<'a>>,
     /// The last versions of the types that were removed.
-    pub removed: Vec<&'a AvroUnit<'a>>,
+    pub removed: Vec<&'a VersionedType<'a>>,
 }
 
-/// Plans the comparison of the `units` of all versions up to the position `last`. `origin` is what
+/// Plans the comparison of the `types` of all versions up to the position `last`. `origin` is what
 /// an error is about.
 pub fn plan<'a>(
-    units: &'a [AvroUnit<'a>],
+    types: &'a [VersionedType<'a>],
     last: usize,
     interest: AvroInterest,
     origin: &'a Origin,
 ) -> Result<AvroPlan<'a>> {
-    let mut chains = pairing::chains(units);
+    let mut chains = pairing::chains(types);
     chains.retain(is_checked);
-    let removed = removed(units, &chains, last, interest);
+    let removed = removed(types, &chains, last, interest);
 
     let mut independent = Vec::new();
     let mut nested = Vec::new();
@@ -76,7 +76,7 @@ pub fn plan<'a>(
     }
 
     let mut planner = AvroPlanner {
-        units,
+        types,
         last,
         interest,
         changes: AvroChanges::new(origin, &independent),
@@ -91,53 +91,56 @@ pub fn plan<'a>(
     }
     // A nested type is compared with the types around it, unless it has moved away from them.
     for chain in nested {
-        if planner.changes.has_changed(&chain)? {
+        if planner.changes.find_change(&chain)? {
             planner.plan.chains.push(chain);
         }
     }
 
     let mut plan = planner.plan;
     plan.chains
-        .sort_by_key(|chain| chain.last().map(|unit| unit.id));
+        .sort_by_key(|chain| chain.last().map(|avro_type| avro_type.id));
     Ok(plan)
 }
 
 /// Whether the user asks about any version of a type.
 fn is_checked(chain: &AvroChain<'_>) -> bool {
-    chain.iter().any(|unit| unit.is_checked)
+    chain.iter().any(|avro_type| avro_type.is_checked)
 }
 
 /// Whether the version at this position has a type.
 fn exists_in(chain: &AvroChain<'_>, version: usize) -> bool {
-    chain.iter().any(|unit| unit.version == version)
+    chain.iter().any(|avro_type| avro_type.version == version)
 }
 
 /// Whether a type is defined inside of another one in each of its versions.
 fn is_always_nested(chain: &AvroChain<'_>) -> bool {
-    chain.iter().all(|unit| unit.is_nested)
+    chain.iter().all(|avro_type| avro_type.is_nested)
 }
 
 /// Returns the last versions of the types that were removed. A check only asks about those of the
 /// latest existing version.
 fn removed<'a>(
-    units: &[AvroUnit<'_>],
+    types: &[VersionedType<'_>],
     chains: &[AvroChain<'a>],
     last: usize,
     interest: AvroInterest,
-) -> Vec<&'a AvroUnit<'a>> {
-    let nested = units.iter().filter(|unit| unit.is_nested);
-    let nested_names: HashSet<_> = nested.map(|unit| (unit.version, unit.name)).collect();
+) -> Vec<&'a VersionedType<'a>> {
+    let nested = types.iter().filter(|avro_type| avro_type.is_nested);
+    let nested_names: HashSet<_> = nested
+        .map(|avro_type| (avro_type.version, avro_type.name))
+        .collect();
 
     let mut removed = Vec::new();
-    for &unit in chains.iter().filter_map(|chain| chain.last()) {
-        let next = unit.version + 1;
-        let is_asked = match interest {
+    for &avro_type in chains.iter().filter_map(|chain| chain.last()) {
+        let next = avro_type.version + 1;
+        let is_reported = match interest {
             AvroInterest::Changes => next == last,
             AvroInterest::NamedFile => false,
             AvroInterest::History => next <= last,
         };
-        if is_asked && !unit.is_nested && !nested_names.contains(&(next, unit.name)) {
-            removed.push(unit);
+        // A nested type goes with the one around it, and a type that became nested is still there.
+        if is_reported && !avro_type.is_nested && !nested_names.contains(&(next, avro_type.name)) {
+            removed.push(avro_type);
         }
     }
     removed
@@ -145,7 +148,7 @@ fn removed<'a>(
 
 /// Collects an [`AvroPlan`].
 struct AvroPlanner<'a> {
-    units: &'a [AvroUnit<'a>],
+    types: &'a [VersionedType<'a>],
     last: usize,
     interest: AvroInterest,
     changes: AvroChanges<'a>,
@@ -155,13 +158,14 @@ struct AvroPlanner<'a> {
 }
 
 impl<'a> AvroPlanner<'a> {
-    /// Adds a type that is at the top level of a file in some version.
+    /// Plans the comparison of a type that is at the top level of a file in some version. A new
+    /// type is compared with those in lower version folders, or else reported as added.
     fn add_independent(&mut self, mut chain: AvroChain<'a>) -> Result<()> {
         let first = chain[0];
         let is_audit = self.interest == AvroInterest::History;
         let is_new = first.version > 0 && (is_audit || first.version == self.last);
-        let is_only_proposed = first.version == self.last;
-        let has_changed = self.changes.has_changed(&chain)?;
+        let is_only_in_last = first.version == self.last;
+        let has_changed = self.changes.find_change(&chain)?;
 
         if is_new {
             let lower = self.lower_versions(first)?;
@@ -174,9 +178,9 @@ impl<'a> AvroPlanner<'a> {
 
         // A type without earlier versions is read to find its errors.
         let is_needed = match self.interest {
-            AvroInterest::Changes => has_changed || is_only_proposed,
+            AvroInterest::Changes => has_changed || is_only_in_last,
             AvroInterest::NamedFile => true,
-            AvroInterest::History => chain.len() > 1 || is_only_proposed,
+            AvroInterest::History => chain.len() > 1 || is_only_in_last,
         };
         if is_needed {
             self.plan.chains.push(chain);
@@ -185,20 +189,20 @@ impl<'a> AvroPlanner<'a> {
     }
 
     /// Returns the versions of a new type in the lower version folders next to it, oldest first.
-    fn lower_versions(&mut self, unit: &'a AvroUnit<'a>) -> Result<AvroChain<'a>> {
-        if unit.folder.numbers.is_empty() {
+    fn lower_versions(&mut self, avro_type: &'a VersionedType<'a>) -> Result<AvroChain<'a>> {
+        if avro_type.folder.numbers.is_empty() {
             return Ok(Vec::new());
         }
-        let folders = self.folders.entry(unit.version).or_insert_with(|| {
+        let folders = self.folders.entry(avro_type.version).or_insert_with(|| {
             let beside = self
-                .units
+                .types
                 .iter()
-                .filter(|other| other.version == unit.version);
+                .filter(|other| other.version == avro_type.version);
             FolderVersions::new(beside, FolderLikeness::AnyName)
         });
 
         let mut lower = Vec::new();
-        let mut current = unit;
+        let mut current = avro_type;
         while let Some(next) = folders.next_lower(current) {
             self.changes.spend(STEPS_PER_LOWER_VERSION)?;
             lower.push(next);

@@ -1,4 +1,4 @@
-//! Decides which units are versions of each other.
+//! Decides which types are versions of each other.
 //!
 //! The best evidence comes first, and each step only pairs what the earlier ones have left over.
 
@@ -9,7 +9,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::folders::{FolderLikeness, FolderVersions};
-use super::units::AvroUnit;
+use super::types::VersionedType;
 use crate::model::OldNew;
 use crate::protobuf::{is_for_tests, shared_parts};
 
@@ -17,19 +17,21 @@ use crate::protobuf::{is_for_tests, shared_parts};
 const MAX_RANKED_PAIRS: usize = 10_000;
 
 /// The versions of one type, oldest first. It is never empty.
-pub type AvroChain<'a> = Vec<&'a AvroUnit<'a>>;
+pub type AvroChain<'a> = Vec<&'a VersionedType<'a>>;
 
-/// An old and a new unit.
-type UnitPair<'a> = OldNew<&'a AvroUnit<'a>>;
+/// An old and a new type.
+type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
 
-/// Puts each unit into one chain. The units are ordered by version.
-pub fn chains<'a>(units: &'a [AvroUnit<'a>]) -> Vec<AvroChain<'a>> {
+/// Groups the types of all versions into chains, each of which has the versions of one type. The
+/// `types` must be ordered by version.
+pub fn chains<'a>(types: &'a [VersionedType<'a>]) -> Vec<AvroChain<'a>> {
     let mut chains: Vec<AvroChain<'a>> = Vec::new();
-    let mut chain_of = vec![0; units.len()];
-    let mut latest: Vec<&AvroUnit<'_>> = Vec::new();
+    // For the id of each type, the index of its chain.
+    let mut chain_of = vec![0; types.len()];
+    let mut latest: Vec<&VersionedType<'_>> = Vec::new();
     let mut removed = Vec::new();
 
-    for version in units.chunk_by(|one, other| one.version == other.version) {
+    for version in types.chunk_by(|one, other| one.version == other.version) {
         let with_latest = AvroPairing::new(&latest, version.iter().collect());
         // A type that was removed may come back, and its old values may still be around.
         let with_removed = AvroPairing::new(&removed, with_latest.left.new);
@@ -38,33 +40,33 @@ pub fn chains<'a>(units: &'a [AvroUnit<'a>]) -> Vec<AvroChain<'a>> {
             chain_of[new.id] = chain_of[old.id];
             chains[chain_of[new.id]].push(new);
         }
-        for unit in with_removed.left.new {
-            chain_of[unit.id] = chains.len();
-            chains.push(vec![unit]);
+        for avro_type in with_removed.left.new {
+            chain_of[avro_type.id] = chains.len();
+            chains.push(vec![avro_type]);
         }
 
         latest = version.iter().collect();
         removed = with_latest.left.old;
         removed.extend(with_removed.left.old);
-        removed.retain(|unit| !unit.is_nested);
+        removed.retain(|avro_type| !avro_type.is_nested);
     }
     chains
 }
 
-/// The pairs between two sets of units.
+/// The pairs between two sets of types.
 struct AvroPairing<'a> {
-    pairs: Vec<UnitPair<'a>>,
-    /// The units that have no partner.
-    left: OldNew<Vec<&'a AvroUnit<'a>>>,
-    /// The ids of the units that have one.
+    pairs: Vec<VersionedTypePair<'a>>,
+    /// The types that have no partner.
+    left: OldNew<Vec<&'a VersionedType<'a>>>,
+    /// The ids of the types that have one.
     paired: HashSet<usize>,
-    /// The ids of the new units whose next lower version folder is still there. They continue that,
+    /// The ids of the new types whose next lower version folder is still there. They continue that,
     /// so no copy elsewhere is their old version.
     successors: HashSet<usize>,
 }
 
 impl<'a> AvroPairing<'a> {
-    fn new(old: &[&'a AvroUnit<'a>], new: Vec<&'a AvroUnit<'a>>) -> Self {
+    fn new(old: &[&'a VersionedType<'a>], new: Vec<&'a VersionedType<'a>>) -> Self {
         let mut pairing = Self {
             pairs: Vec::new(),
             left: OldNew {
@@ -79,11 +81,14 @@ impl<'a> AvroPairing<'a> {
         pairing
     }
 
-    fn pair_by_full_name(&mut self, old: &[&'a AvroUnit<'a>]) {
-        self.pair_in_file(|unit| Some((unit.name, unit.is_nested)));
-        self.pair_anywhere(|unit| Some((top_level(unit)?.name?, &unit.folder.numbers)));
+    /// Pairs the types that kept their full name, starting with those that also kept their place.
+    fn pair_by_full_name(&mut self, old: &[&'a VersionedType<'a>]) {
+        self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
+        self.pair_anywhere(|avro_type| {
+            Some((top_level(avro_type)?.name?, &avro_type.folder.numbers))
+        });
         self.pair_with_lower_folder(old, FolderLikeness::FullName);
-        self.pair_anywhere(|unit| top_level(unit)?.name);
+        self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
 
         // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
         for pair in self.sole_pairs_in_files() {
@@ -94,8 +99,8 @@ impl<'a> AvroPairing<'a> {
 
         // What remains is nested on at least one side. Schemas often have their own copies of
         // nested types, which have nothing to do with each other.
-        self.pair_in_file(|unit| unit.name);
-        for group in self.groups(|unit| unit.name) {
+        self.pair_in_file(|avro_type| avro_type.name);
+        for group in self.groups(|avro_type| avro_type.name) {
             for pair in ranked_pairs(&group) {
                 let is_nested = pair.old.is_nested && pair.new.is_nested;
                 let has_copies = pair.old.has_copies || pair.new.has_copies;
@@ -106,8 +111,9 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    fn pair_renamed(&mut self, old: &[&'a AvroUnit<'a>]) {
-        self.pair_in_file(|unit| top_level(unit)?.simple_name());
+    /// Pairs the remaining types by weaker evidence, such as their simple name or an alias.
+    fn pair_renamed(&mut self, old: &[&'a VersionedType<'a>]) {
+        self.pair_in_file(|avro_type| top_level(avro_type)?.simple_name());
         self.pair_by_alias();
         for pair in self.sole_pairs_in_files() {
             self.add(pair);
@@ -115,15 +121,22 @@ impl<'a> AvroPairing<'a> {
         self.pair_with_lower_folder(old, FolderLikeness::AnyName);
 
         // A file has moved with its namespace, or has no name but its own.
-        self.pair_anywhere(|unit| Some((top_level(unit)?.simple_name(), unit.path.file_name()?)));
+        self.pair_anywhere(|avro_type| {
+            Some((
+                top_level(avro_type)?.simple_name(),
+                avro_type.path.file_name()?,
+            ))
+        });
         self.drop_paired();
     }
 
     /// Pairs each new type with an old one whose name is among its aliases.
     fn pair_by_alias(&mut self) {
         self.drop_paired();
-        let old_units = self.left.old.iter().copied().filter_map(top_level);
-        let old_by_name: HashMap<_, _> = old_units.map(|unit| (unit.name, unit)).collect();
+        let old_types = self.left.old.iter().copied().filter_map(top_level);
+        let old_by_name: HashMap<_, _> = old_types
+            .map(|avro_type| (avro_type.name, avro_type))
+            .collect();
 
         for new in self.left.new.clone() {
             let Some(definition) = new.definition else {
@@ -137,17 +150,17 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    /// Pairs the units that have the same path and the same key.
-    fn pair_in_file<K: Eq + Hash>(&mut self, key: impl Fn(&'a AvroUnit<'a>) -> Option<K>) {
-        for group in self.groups(|unit| Some((unit.path, key(unit)?))) {
+    /// Pairs the types that have the same path and the same key.
+    fn pair_in_file<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
+        for group in self.groups(|avro_type| Some((avro_type.path, key(avro_type)?))) {
             for pair in ranked_pairs(&group) {
                 self.add(pair);
             }
         }
     }
 
-    /// Pairs the units that have the same key.
-    fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a AvroUnit<'a>) -> Option<K>) {
+    /// Pairs the types that have the same key.
+    fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
         for group in self.groups(key) {
             for pair in ranked_pairs(&group) {
                 self.add_unless_successor(pair);
@@ -155,15 +168,15 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    /// Pairs each new unit with the one in its next lower version folder, if that one is gone.
-    fn pair_with_lower_folder(&mut self, old: &[&'a AvroUnit<'a>], likeness: FolderLikeness) {
+    /// Pairs each new type with the one in its next lower version folder, if that one is gone.
+    fn pair_with_lower_folder(&mut self, old: &[&'a VersionedType<'a>], likeness: FolderLikeness) {
         self.drop_paired();
         let mut versioned = self.left.new.clone();
-        versioned.retain(|unit| !unit.folder.numbers.is_empty());
+        versioned.retain(|avro_type| !avro_type.folder.numbers.is_empty());
         if versioned.is_empty() {
             return;
         }
-        versioned.sort_by_key(|unit| &unit.folder.numbers);
+        versioned.sort_by_key(|avro_type| &avro_type.folder.numbers);
 
         let folders = FolderVersions::new(old.iter().copied(), likeness);
         for new in versioned {
@@ -178,12 +191,12 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    /// Returns the units that are the only ones left at the top level of both versions of a file.
+    /// Returns the types that are the only ones left at the top level of both versions of a file.
     ///
     /// Types come and go in a collection, so there this is no sign of a rename.
-    fn sole_pairs_in_files(&mut self) -> Vec<UnitPair<'a>> {
+    fn sole_pairs_in_files(&mut self) -> Vec<VersionedTypePair<'a>> {
         let mut pairs = Vec::new();
-        for group in self.groups(|unit| Some(top_level(unit)?.path)) {
+        for group in self.groups(|avro_type| Some(top_level(avro_type)?.path)) {
             if let (&[old], &[new]) = (&group.old[..], &group.new[..])
                 && !old.is_one_of_many()
                 && !new.is_one_of_many()
@@ -194,35 +207,35 @@ impl<'a> AvroPairing<'a> {
         pairs
     }
 
-    /// Groups the units that are left by a key. Each group has new units, and may have old ones.
+    /// Groups the types that are left by a key. Each group has new types, and may have old ones.
     fn groups<K: Eq + Hash>(
         &mut self,
-        key: impl Fn(&'a AvroUnit<'a>) -> Option<K>,
-    ) -> Vec<OldNew<Vec<&'a AvroUnit<'a>>>> {
+        key: impl Fn(&'a VersionedType<'a>) -> Option<K>,
+    ) -> Vec<OldNew<Vec<&'a VersionedType<'a>>>> {
         self.drop_paired();
 
         let mut groups: HashMap<K, OldNew<Vec<_>>> = HashMap::default();
-        for &unit in &self.left.new {
-            if let Some(key) = key(unit) {
-                groups.entry(key).or_default().new.push(unit);
+        for &avro_type in &self.left.new {
+            if let Some(key) = key(avro_type) {
+                groups.entry(key).or_default().new.push(avro_type);
             }
         }
-        for &unit in &self.left.old {
-            if let Some(group) = key(unit).and_then(|key| groups.get_mut(&key)) {
-                group.old.push(unit);
+        for &avro_type in &self.left.old {
+            if let Some(group) = key(avro_type).and_then(|key| groups.get_mut(&key)) {
+                group.old.push(avro_type);
             }
         }
         groups.into_values().collect()
     }
 
-    fn add_unless_successor(&mut self, pair: UnitPair<'a>) {
+    fn add_unless_successor(&mut self, pair: VersionedTypePair<'a>) {
         if !self.successors.contains(&pair.new.id) {
             self.add(pair);
         }
     }
 
-    /// Pairs two units, unless one of them already has a partner.
-    fn add(&mut self, pair: UnitPair<'a>) {
+    /// Pairs two types, unless one of them already has a partner.
+    fn add(&mut self, pair: VersionedTypePair<'a>) {
         if self.paired.contains(&pair.old.id) || self.paired.contains(&pair.new.id) {
             return;
         }
@@ -232,20 +245,28 @@ impl<'a> AvroPairing<'a> {
     }
 
     fn drop_paired(&mut self) {
-        self.left.old.retain(|unit| !self.paired.contains(&unit.id));
-        self.left.new.retain(|unit| !self.paired.contains(&unit.id));
+        self.left
+            .old
+            .retain(|avro_type| !self.paired.contains(&avro_type.id));
+        self.left
+            .new
+            .retain(|avro_type| !self.paired.contains(&avro_type.id));
     }
 }
 
-/// Returns a unit unless it is nested.
-fn top_level<'a>(unit: &'a AvroUnit<'a>) -> Option<&'a AvroUnit<'a>> {
-    if unit.is_nested { None } else { Some(unit) }
+/// Returns a type unless it is nested.
+fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'a>> {
+    if avro_type.is_nested {
+        None
+    } else {
+        Some(avro_type)
+    }
 }
 
 /// Returns the possible pairs in a group, starting with those whose paths are the most similar.
 /// A copy for tests does not take the place of a real schema.
-fn ranked_pairs<'a>(group: &OldNew<Vec<&'a AvroUnit<'a>>>) -> Vec<UnitPair<'a>> {
-    let OldNew { old, new } = group.as_ref().map(|units| units.iter().copied());
+fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
+    let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };
     if old.len().saturating_mul(new.len()) > MAX_RANKED_PAIRS {
         return old.zip(new).map(to_pair).collect();
@@ -253,7 +274,7 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a AvroUnit<'a>>>) -> Vec<UnitPair<'a>> 
 
     let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
     pairs.sort_by_cached_key(|pair| {
-        let OldNew { old, new } = pair.map(|unit| unit.path);
+        let OldNew { old, new } = pair.map(|avro_type| avro_type.path);
         let has_one_fixture = is_for_tests(old) != is_for_tests(new);
         (has_one_fixture, Reverse(shared_parts(old, new)))
     });

@@ -17,7 +17,7 @@ use super::history::{self, BuiltInFile};
 use super::response::{Reference, Response, parse_confluent_text};
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
 use crate::protobuf::rules::not_compared;
-use crate::source::history::{History, Input, ProposedSchema};
+use crate::source::history::{Input, ProposedSchema, RawHistory};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::{ImportResolver, LoadContext};
 use crate::source::request::is_name;
@@ -100,7 +100,7 @@ impl ConfluentSubject<'_> {
         &self,
         chosen_strategy: Option<Strategy>,
         proposed: Option<ProposedSchema<'_>>,
-    ) -> Result<History> {
+    ) -> Result<RawHistory> {
         let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
 
         let all_numbers = self.fetch_version_numbers().map_err(to_error)?;
@@ -124,11 +124,11 @@ impl ConfluentSubject<'_> {
         let versions = responses_with_numbers(&fetched.responses, self.name, &numbers);
         let input = proposed.map(|proposed| proposed.input);
         let mut history = self.read_versions(&versions, &fetched.responses, input)?;
-        history.strategy = registry_strategy;
+        history.live.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
             // Schemas in other languages are left out, so the history may well be empty.
-            history.may_lack_existing = true;
-            history.changes.extend(fetched.unsupported);
+            history.observations.explains_missing_versions = true;
+            history.observations.changes.extend(fetched.unsupported);
         }
 
         if let Some(proposed) = proposed
@@ -137,9 +137,9 @@ impl ConfluentSubject<'_> {
             && let Some(latest) = versions.last()
         {
             match self.ask(proposed, latest, &all_numbers) {
-                Ok(verdict) => history.verdict = Some(verdict),
+                Ok(verdict) => history.live.verdict = Some(verdict),
                 Err(NoVerdict::Failed(error)) => return Err(error),
-                Err(NoVerdict::NotAsked(why)) => history.notices.push(format!(
+                Err(NoVerdict::NotAsked(why)) => history.add_notice(format!(
                     "the registry was not asked whether it accepts the schema: {why}"
                 )),
             }
@@ -148,7 +148,7 @@ impl ConfluentSubject<'_> {
     }
 
     /// Returns a history which reports that the subject does not exist, and suggests a similar one.
-    fn history_of_unknown_subject(&self) -> History {
+    fn history_of_unknown_subject(&self) -> RawHistory {
         // The list only serves the suggestion, so it does not matter if it cannot be read.
         let subjects = matching_subjects(self.server, "*").unwrap_or_default();
         let similar = wording::nearest(self.name, subjects.iter().map(String::as_str));
@@ -292,7 +292,7 @@ impl ConfluentSubject<'_> {
         versions: &[&Response],
         responses: &[Response],
         proposed: Option<&Input>,
-    ) -> Result<History> {
+    ) -> Result<RawHistory> {
         let working_directory = Path::new("");
         let resolver = ImportResolver::new(self.context, &FileTree::Disk, working_directory)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();

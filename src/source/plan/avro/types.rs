@@ -39,9 +39,10 @@ pub struct AvroScope {
     pub collection: Option<PathBuf>,
 }
 
-/// One version of a named type, or of a schema without a name.
-pub struct AvroUnit<'a> {
-    /// Its position among the units of all versions.
+/// One version of a named type. The top level of a file counts as a type, too, if it is compared
+/// as a whole.
+pub struct VersionedType<'a> {
+    /// Its position among the types of all versions.
     pub id: usize,
     /// The position of its version.
     pub version: usize,
@@ -53,7 +54,7 @@ pub struct AvroUnit<'a> {
     pub definition: Option<AvroDefinition<'a>>,
     /// What its path says about its version.
     pub(super) folder: Rc<VersionFolder<'a>>,
-    /// Whether it is defined inside of another unit.
+    /// Whether it is defined inside of another type.
     pub(super) is_nested: bool,
     /// Whether its version defines its name more than once.
     pub(super) has_copies: bool,
@@ -71,7 +72,7 @@ pub struct AvroDefinition<'a> {
     pub(super) shape: &'a AvroShape,
 }
 
-impl<'a> AvroUnit<'a> {
+impl<'a> VersionedType<'a> {
     /// Returns what findings call it: its full name, or else its path.
     pub fn element(&self) -> String {
         match self.name {
@@ -197,34 +198,37 @@ impl AvroScope {
     }
 }
 
-/// Lists the units of all versions, ordered by version and then by path.
+/// Lists the types of all versions, ordered by version and then by path.
 pub fn list<'a>(
     versions: &'a [AvroContents],
     inputs: &Inputs,
     unions: UnionFiles,
-) -> Vec<AvroUnit<'a>> {
+) -> Vec<VersionedType<'a>> {
     let mut files_by_version = Vec::new();
     for contents in versions {
         files_by_version.push(contents.paired_files(inputs));
     }
     let whole_paths = whole_paths(&files_by_version, unions);
 
-    let mut units = Vec::new();
+    let mut types = Vec::new();
     for (version, files) in files_by_version.iter().enumerate() {
-        let start = units.len();
+        let start = types.len();
         if let AvroContents::Schema { name } = &versions[version] {
-            units.push(whole_version(start, version, name.as_deref()));
+            types.push(whole_version(start, version, name.as_deref()));
         }
         for file in files {
-            add_file(&mut units, version, file, &whole_paths);
+            add_file(&mut types, version, file, &whole_paths);
         }
 
-        let counts = units[start..].iter().map(|unit| unit.name).counts();
-        for unit in &mut units[start..] {
-            unit.has_copies = counts[&unit.name] > 1;
+        let counts = types[start..]
+            .iter()
+            .map(|avro_type| avro_type.name)
+            .counts();
+        for avro_type in &mut types[start..] {
+            avro_type.has_copies = counts[&avro_type.name] > 1;
         }
     }
-    units
+    types
 }
 
 /// Returns the files whose top level is compared as one schema, and not just type by type. That is
@@ -250,8 +254,8 @@ fn whole_paths<'a>(
     whole
 }
 
-fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> {
-    AvroUnit {
+fn whole_version(id: usize, version: usize, name: Option<&str>) -> VersionedType<'_> {
+    VersionedType {
         id,
         version,
         name,
@@ -264,16 +268,17 @@ fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> 
     }
 }
 
-/// Adds the units of a file.
+/// Adds the named types of a file. If the file is compared as one schema, its top level is added
+/// first, as a type without a name.
 fn add_file<'a>(
-    units: &mut Vec<AvroUnit<'a>>,
+    types: &mut Vec<VersionedType<'a>>,
     version: usize,
     file: &PairedFile<'a>,
     whole_paths: &HashSet<&Path>,
 ) {
     let outline = file.outline;
     let folder = Rc::new(VersionFolder::around(file.path));
-    let unit = |id, name, shape| AvroUnit {
+    let new_type = |id, name, shape| VersionedType {
         id,
         version,
         name,
@@ -292,7 +297,7 @@ fn add_file<'a>(
     let is_list = outline.form.is_collection() || outline.is_union;
     let is_whole = !outline.is_named || (is_list && whole_paths.contains(file.path));
     if is_whole {
-        units.push(unit(units.len(), None, &outline.whole));
+        types.push(new_type(types.len(), None, &outline.whole));
     }
 
     // With `schema array<Order>;`, the types stand beside the schema, and not inside of it.
@@ -302,9 +307,9 @@ fn add_file<'a>(
     }
 
     for (name, shape) in &outline.types {
-        units.push(AvroUnit {
+        types.push(VersionedType {
             is_nested: !top_level.contains(name),
-            ..unit(units.len(), Some(name), shape)
+            ..new_type(types.len(), Some(name), shape)
         });
     }
 }
