@@ -30,40 +30,71 @@ pub fn compare(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
     claims.unwrap_or_else(|| vec![claim::limit_exceeded(schemas.new, None)])
 }
 
-/// Does the work of [`compare`] on the current thread.
+/// Does the work of [`compare`] on the current thread: lists what differs, claims what that does to
+/// readers, and then claims all changes that are left.
 fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<Claim<AvroSite>> {
     let mut budget = AvroBudget::default();
     let matching = AvroMatching::new(schemas, &mut budget);
     let diff = AvroDiff::new(&matching, &mut budget);
 
     let mut claimer = AvroClaimer::new(schemas, &diff);
-    let mut claims = Vec::new();
-    let mut limits = Vec::new();
+    let mut readings = AvroReadingClaims::new(schemas, request.encoding);
     for &direction in request.directions.iter().rev() {
-        let reading = AvroReading::new(schemas, direction, request.encoding);
-        if reading.is_incomplete {
-            limits.push(claim::limit_exceeded(schemas.new, Some(direction)));
-        }
-        claims.extend(claimer.claim_reading(reading, direction));
+        readings.add(direction, &mut claimer);
     }
 
-    // The advice for a break depends on whether the other direction works. What is claimed there
-    // does not count, so a claimer of its own leaves those changes to be reported below.
-    let is_affected = !claims.is_empty() || !limits.is_empty();
-    for direction in Direction::BOTH {
-        if is_affected && !request.directions.contains(&direction) {
-            let reading = AvroReading::new(schemas, direction, request.encoding);
-            if reading.is_incomplete {
-                limits.push(claim::limit_exceeded(schemas.new, Some(direction)));
+    // The advice for a break depends on whether the other direction works.
+    if !readings.is_empty() {
+        for direction in Direction::BOTH {
+            if !request.directions.contains(&direction) {
+                // Nobody asked about this direction, so its claims must not use up any changes.
+                // With a separate claimer, `claim_rest` still reports them.
+                readings.add(direction, &mut AvroClaimer::new(schemas, &diff));
             }
-            claims.extend(AvroClaimer::new(schemas, &diff).claim_reading(reading, direction));
         }
     }
 
+    let mut claims = readings.problems;
     claims.extend(claimer.claim_rest(&matching));
-    claims.extend(limits);
+    claims.extend(readings.exceeded_limits);
     if budget.is_exhausted() {
         claims.push(claim::limit_exceeded(schemas.new, None));
     }
     claims
+}
+
+/// Collects the claims about how two versions read each other's values.
+struct AvroReadingClaims<'a> {
+    schemas: OldNew<&'a AvroSchema>,
+    encoding: AvroEncoding,
+    /// What a reader does not get as it was written.
+    problems: Vec<Claim<AvroSite>>,
+    /// One claim for each direction that was too complex to be checked completely.
+    exceeded_limits: Vec<Claim<AvroSite>>,
+}
+
+impl<'a> AvroReadingClaims<'a> {
+    fn new(schemas: OldNew<&'a AvroSchema>, encoding: AvroEncoding) -> Self {
+        Self {
+            schemas,
+            encoding,
+            problems: Vec::new(),
+            exceeded_limits: Vec::new(),
+        }
+    }
+
+    /// Checks one direction, and adds its claims. `claimer` notes which changes they explain.
+    fn add(&mut self, direction: Direction, claimer: &mut AvroClaimer<'_>) {
+        let reading = AvroReading::new(self.schemas, direction, self.encoding);
+        if reading.is_incomplete {
+            let claim = claim::limit_exceeded(self.schemas.new, Some(direction));
+            self.exceeded_limits.push(claim);
+        }
+        self.problems
+            .extend(claimer.claim_reading(reading, direction));
+    }
+
+    fn is_empty(&self) -> bool {
+        self.problems.is_empty() && self.exceeded_limits.is_empty()
+    }
 }

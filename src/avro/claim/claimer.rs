@@ -1,5 +1,7 @@
 //! Hands the changes of a diff to the rules, so that each is claimed and none is dropped.
 
+use std::mem;
+
 use foldhash::{HashMap, HashSet};
 
 use super::leftovers::AvroLeftovers;
@@ -52,50 +54,58 @@ impl<'a> AvroClaimer<'a> {
         }
     }
 
-    /// Returns the claims about one direction: what Avro's own check rejects and then the rest,
-    /// each in the order of the new version's text.
+    /// Turns the problems of a reader into claims, and gives each the changes that cause it.
+    ///
+    /// What Avro's own check rejects comes first, and then the rest. Both groups are in the order
+    /// of the new version's text.
     pub(in crate::avro) fn claim_reading(
         &mut self,
-        reading: AvroReading,
+        mut reading: AvroReading,
         direction: Direction,
     ) -> Vec<Claim<AvroSite>> {
-        let mut problems = reading.problems;
+        let mut problems = mem::take(&mut reading.problems);
+
+        // A renamed field loses its values, unless an alias makes the reader match both names.
         for rename in &self.diff.renamed_fields {
-            // If an alias takes effect, the reader matches the two fields.
-            let fields = WriterReader::from_versions(rename.fields, direction);
-            let unmatched = &reading.unmatched_fields;
-            if unmatched.writer.contains(&fields.writer)
-                && unmatched.reader.contains(&fields.reader)
-            {
-                problems.push(self.claim_rename(rename, direction));
+            if reading.leaves_unmatched(WriterReader::from_versions(rename.fields, direction)) {
+                self.mark_names_as_claimed(rename);
+                problems.push(self.lost_values_problem(rename, direction));
             }
         }
         problems.sort_by_key(|problem| (!problem.kind.is_rejected(), problem.offsets.new));
 
         let mut claims = Vec::with_capacity(problems.len());
         for mut problem in problems {
-            let causes = std::mem::take(&mut problem.causes);
+            let causes = mem::take(&mut problem.causes);
             let mut claim = problem.into_claim();
             for key in &causes {
-                self.cover(key, &mut claim);
+                self.give_changes(key, &mut claim);
             }
             claims.push(claim);
         }
         claims
     }
 
-    /// Returns the claims that are not about reading, in the order of the new version's text. They
-    /// cover all changes that are left.
+    /// Returns the claims that are not about reading, in the order of the new version's text. After
+    /// them, no change is left without a claim.
     pub(in crate::avro) fn claim_rest(
         mut self,
         matching: &AvroMatching<'_>,
     ) -> Vec<Claim<AvroSite>> {
         let mut claims = displaced_fields::find(matching);
         for (key, mut claim) in unneeded_defaults::find(self.schemas) {
-            self.cover(&key, &mut claim);
+            self.give_changes(&key, &mut claim);
             claims.push(claim);
         }
+        claims.extend(self.claim_leftovers());
 
+        claims.sort_by_key(|claim| claim.site.offsets.new);
+        claims
+    }
+
+    /// Returns one claim for each change that no other claim has.
+    fn claim_leftovers(&self) -> Vec<Claim<AvroSite>> {
+        let mut claims = Vec::new();
         let mut leftovers = AvroLeftovers::new(self.schemas);
         for (edit_index, edit) in self.diff.edits.iter().enumerate() {
             for (change_index, change) in edit.changes.iter().enumerate() {
@@ -110,17 +120,18 @@ impl<'a> AvroClaimer<'a> {
                 }
             }
         }
-
-        claims.sort_by_key(|claim| claim.site.offsets.new);
         claims
     }
 
-    /// Claims the names of a renamed field, and returns the problem that its values are lost.
-    fn claim_rename(&mut self, rename: &AvroFieldRename, direction: Direction) -> Problem {
+    /// Keeps the old and the new name of a renamed field from being reported once more.
+    fn mark_names_as_claimed(&mut self, rename: &AvroFieldRename) {
         // If the name of a field changes, comes or goes, that is the first change of its edit.
         let OldNew { old, new } = rename.edits.map(|edit| AvroChangeId { edit, change: 0 });
         self.claimed.extend([old, new]);
+    }
 
+    /// Returns the problem that the values of a renamed field are lost.
+    fn lost_values_problem(&self, rename: &AvroFieldRename, direction: Direction) -> Problem {
         let edits = rename.edits.map(|index| &self.diff.edits[index]);
         Problem {
             kind: ProblemKind::RenamedField,
@@ -136,12 +147,14 @@ impl<'a> AvroClaimer<'a> {
     }
 
     /// Gives the changes with this key to a claim, unless an earlier claim has them.
-    fn cover(&mut self, key: &ChangeKey, claim: &mut Claim<AvroSite>) {
+    fn give_changes(&mut self, key: &ChangeKey, claim: &mut Claim<AvroSite>) {
         for id in self.by_key.remove(key).unwrap_or_default() {
             self.claimed.insert(id);
 
             let edit = &self.diff.edits[id.edit];
             let change = &edit.changes[id.change];
+
+            // The claim may have been made with this very change, which it should not list twice.
             let own_change = claim.changes.first();
             if own_change.is_some_and(|own_change| own_change.values == change.values) {
                 continue;

@@ -13,7 +13,8 @@ use crate::model::{Change, Claim, Concern, Impact, OldNew, Property};
 /// The fields of a record, by their aliases.
 type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;
 
-/// Returns a claim for each field that both versions have, and that is displaced in the new one.
+/// Returns a claim for each field that both versions have, but whose old name is now an alias of
+/// another field. That other field then takes its old values.
 pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Claim<AvroSite>> {
     // A record can be in many pairs, so its aliases are only collected once.
     let aliases = matching.schemas.map(aliases_of_each_type);
@@ -25,11 +26,13 @@ pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Claim<AvroSite>> {
             let old = &records.old.kind.fields()[fields.indices.old];
             let new = &records.new.kind.fields()[fields.indices.new];
 
-            let was_displaced = aliases.old[pair.ids.old].contains_key(&*old.name);
-            if let Some(taker) = aliases.new[pair.ids.new].get(&*old.name)
-                && taker.name != new.name
-                && !was_displaced
-            {
+            let Some(taker) = aliases.new[pair.ids.new].get(&*old.name) else {
+                continue;
+            };
+            // A field that was renamed has an alias for its own old name, and keeps its values.
+            let is_own_alias = taker.name == new.name;
+            let was_already_displaced = aliases.old[pair.ids.old].contains_key(&*old.name);
+            if !is_own_alias && !was_already_displaced {
                 claims.push(claim(records.new, OldNew { old, new }, taker));
             }
         }

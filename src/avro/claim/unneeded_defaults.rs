@@ -26,10 +26,29 @@ impl UnusableField<'_> {
     fn name_without_namespace(&self) -> String {
         format!("{}.{}", simple_name(self.record), self.field.name)
     }
+
+    /// Returns the key under which the diff lists an edit of this default, if there was one.
+    fn key_of_default(&self) -> ChangeKey {
+        ChangeKey::new(self.declaration, Property::Default)
+    }
+
+    /// Returns the claim about this field of the new version. It points at the default.
+    fn claim(&self) -> Claim<AvroSite> {
+        let element = format!("{}.{}", self.record, self.field.name);
+        let offsets = OldNew {
+            old: None,
+            new: self.field.default.as_ref().map(|default| default.offset),
+        };
+        let mut claim = AvroCause::UnneededDefault.claim(element, Vec::new(), offsets);
+
+        // If the field is new, this and its addition are one finding.
+        claim.concern = Concern::Identity;
+        claim
+    }
 }
 
 /// Returns a claim for each unusable default in the new version, unless the same field had one in
-/// the old version already. Each comes with the key of the change that it covers.
+/// the old version already. Each comes with the key of the change that it explains.
 pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Claim<AvroSite>)> {
     let new_fields = unusable_fields(schemas.new);
     if new_fields.is_empty() {
@@ -41,26 +60,11 @@ pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Claim<AvroSi
         .map(UnusableField::name_without_namespace)
         .collect();
 
-    let mut claims = Vec::new();
-    for unusable in new_fields {
-        if old_names.contains(&unusable.name_without_namespace()) {
-            continue;
-        }
-        let element = format!("{}.{}", unusable.record, unusable.field.name);
-        let default = unusable.field.default.as_ref();
-        let offsets = OldNew {
-            old: None,
-            new: default.map(|default| default.offset),
-        };
-
-        // If the field is new, this and its addition are one finding.
-        let mut claim = AvroCause::UnneededDefault.claim(element, Vec::new(), offsets);
-        claim.concern = Concern::Identity;
-
-        let key = ChangeKey::new(unusable.declaration, Property::Default);
-        claims.push((key, claim));
-    }
-    claims
+    new_fields
+        .iter()
+        .filter(|unusable| !old_names.contains(&unusable.name_without_namespace()))
+        .map(|unusable| (unusable.key_of_default(), unusable.claim()))
+        .collect()
 }
 
 fn unusable_fields(schema: &AvroSchema) -> Vec<UnusableField<'_>> {

@@ -99,7 +99,8 @@ impl IncompatiblePlace {
         })
     }
 
-    /// Returns what each version has there.
+    /// Returns the change that a finding shows for this place: the old and the new type, name or
+    /// size. A version has no value if it lacks the field or the symbol.
     pub(super) fn change(self, schemas: OldNew<&AvroSchema>, direction: Direction) -> Change {
         let ids = self.types.versions(direction);
         let types = schemas.types(ids);
@@ -114,6 +115,7 @@ impl IncompatiblePlace {
                 let sizes = types.map(|fixed| Some(fixed.kind.describe_size()));
                 (Property::option("size"), sizes)
             }
+            // The symbol is part of the element's name, so the values only say who has it.
             IncompatiblePart::Symbol(_) => {
                 let presence = WriterReader {
                     writer: Some("present".to_owned()),
@@ -123,8 +125,9 @@ impl IncompatiblePlace {
             }
             IncompatiblePart::Field(indices) => {
                 let sides = schemas.zip(fields_at(types, indices.versions(direction)));
-                let types = sides.map(|(schema, field)| Some(schema.describe(field?.type_id)));
-                (Property::Type, types)
+                let field_types =
+                    sides.map(|(schema, field)| Some(schema.describe(field?.type_id)));
+                (Property::Type, field_types)
             }
         };
         Change::optional(property, values.map(|value| value.map(shorten_value)))

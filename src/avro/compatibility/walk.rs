@@ -38,7 +38,7 @@ pub(super) fn incompatibilities(
         part: IncompatiblePart::Root,
     };
     let flaws = walk.compare(roots, place)?;
-    Some(walk.collect(flaws, direction))
+    Some(walk.trace_to_causes(flaws, direction))
 }
 
 /// A lead to an [`Incompatibility`]. It only consists of ids, because most leads are dropped.
@@ -76,6 +76,8 @@ struct CompatibilityWalk<'a> {
 }
 
 impl CompatibilityWalk<'_> {
+    /// Compares a type of the writer with one of the reader. `place` is the field that has them, or
+    /// the top level, and is blamed if they do not fit.
     fn compare(
         &mut self,
         ids: WriterReader<TypeId>,
@@ -92,6 +94,7 @@ impl CompatibilityWalk<'_> {
         flaws
     }
 
+    /// Applies the rule for the kinds of the two types. An empty list means that they fit.
     fn compare_by_kind(
         &mut self,
         ids: WriterReader<TypeId>,
@@ -112,7 +115,7 @@ impl CompatibilityWalk<'_> {
             | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
                 self.compare(WriterReader { writer, reader }, place)
             }
-            _ if !are_same_kind(types) => Some(vec![place.flaw(IncompatibilityKind::Type)]),
+            _ if !have_matching_kinds(types) => Some(vec![place.flaw(IncompatibilityKind::Type)]),
             (AvroKind::Primitive(_), _) => Some(Vec::new()),
             _ => self.compare_named_types(ids),
         }
@@ -132,7 +135,7 @@ impl CompatibilityWalk<'_> {
         for &reader in members {
             let ids = WriterReader { writer, reader };
             let types = self.schemas.types(ids);
-            if !are_same_kind(types) || !have_same_name(types) {
+            if !have_matching_kinds(types) || !have_matching_names(types) {
                 continue;
             }
             let flaws = self.compare(ids, place)?;
@@ -167,6 +170,8 @@ impl CompatibilityWalk<'_> {
         }])
     }
 
+    /// Compares two named types of the same kind: their names, and their sizes, symbols or fields.
+    /// A check that is for another kind finds nothing.
     fn compare_definitions(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         let kinds = types.map(|avro_type| &avro_type.kind);
@@ -174,36 +179,32 @@ impl CompatibilityWalk<'_> {
         self.steps += kinds.writer.member_names().count() + kinds.reader.member_names().count();
 
         let mut flaws = Vec::new();
-        if !have_same_name(types) {
+        if !have_matching_names(types) {
             flaws.push(flaw(IncompatibilityKind::Name, IncompatiblePart::Name));
         }
         if kinds.writer.fixed_size() != kinds.reader.fixed_size() {
             flaws.push(flaw(IncompatibilityKind::Size, IncompatiblePart::Size));
         }
-        if kinds.reader.default_symbol().is_none() {
-            let known: HashSet<&str> = kinds.reader.member_names().collect();
-            let symbols = kinds.writer.symbols().iter();
-            for index in symbols.positions(|symbol| !known.contains(&**symbol)) {
-                flaws.push(flaw(
-                    IncompatibilityKind::MissingSymbol,
-                    IncompatiblePart::Symbol(index),
-                ));
-            }
+        for index in unreadable_symbols(kinds) {
+            let symbol = IncompatiblePart::Symbol(index);
+            flaws.push(flaw(IncompatibilityKind::MissingSymbol, symbol));
         }
         flaws.extend(self.compare_fields(ids)?);
         Some(flaws)
     }
 
-    /// Finds the writer's field for each one of the reader. The writer's other fields are skipped.
+    /// Checks that each field of the reader's record gets a value: from exactly one field of the
+    /// writer, whose type has to fit, or else from its default. Other fields of the writer are
+    /// skipped.
     fn compare_fields(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let fields = self.schemas.types(ids).map(|record| record.kind.fields());
         let names = fields.writer.iter().map(|field| &*field.name);
-        let written: HashMap<&str, usize> = names.zip(0..).collect();
+        let writer_indices: HashMap<&str, usize> = names.zip(0..).collect();
 
         let mut flaws = Vec::new();
         for (index, field) in fields.reader.iter().enumerate() {
             self.steps += field.aliases.len();
-            let matches = matching_fields(field, &written);
+            let matches = matching_fields(field, &writer_indices);
             let place = IncompatiblePlace {
                 types: ids,
                 part: IncompatiblePart::Field(WriterReader {
@@ -228,15 +229,18 @@ impl CompatibilityWalk<'_> {
         Some(flaws)
     }
 
-    /// Follows the flaws at the top level to the places that cause them.
-    fn collect(&self, mut pending: Vec<Flaw>, direction: Direction) -> Vec<Incompatibility> {
+    /// Follows the flaws at the top level into the named types that they point at, and describes
+    /// each place where something does not fit. Stops at [`MAX_INCOMPATIBILITIES`].
+    fn trace_to_causes(&self, top_level: Vec<Flaw>, direction: Direction) -> Vec<Incompatibility> {
         let versions = self.schemas.versions(direction);
 
         let mut found = Vec::new();
+        let mut pending = top_level;
         let mut seen = HashSet::default();
         while let Some(flaw) = pending.pop()
             && found.len() < MAX_INCOMPATIBILITIES
         {
+            // A named type can be used in many places.
             if !seen.insert(flaw) {
                 continue;
             }
@@ -249,6 +253,7 @@ impl CompatibilityWalk<'_> {
                     is_in_union: flaw.is_in_union,
                 }),
                 FlawCause::Inside(ids) => {
+                    // The last one that is pushed is the first to be taken.
                     for inner in self.flaws_by_types[&ids].iter().rev() {
                         pending.push(Flaw {
                             cause: inner.cause,
@@ -262,14 +267,27 @@ impl CompatibilityWalk<'_> {
     }
 }
 
+/// Returns the indices of the writer's symbols that the reader's enum cannot read. If it has a
+/// default, it can read all.
+fn unreadable_symbols(kinds: WriterReader<&AvroKind>) -> Vec<usize> {
+    if kinds.reader.default_symbol().is_some() {
+        return Vec::new();
+    }
+    let known: HashSet<_> = kinds.reader.symbols().iter().collect();
+    let symbols = kinds.writer.symbols().iter();
+    symbols
+        .positions(|symbol| !known.contains(symbol))
+        .collect()
+}
+
 /// Whether two types are of the same kind, or are primitives of which the writer's can be promoted.
-fn are_same_kind(types: WriterReader<&AvroType>) -> bool {
+fn have_matching_kinds(types: WriterReader<&AvroType>) -> bool {
     types.writer.kind.keyword() == types.reader.kind.keyword()
         || types.writer.promotes_to(types.reader)
 }
 
 /// Whether two types have the same short name or none, or the reader has an alias for the writer.
-fn have_same_name(types: WriterReader<&AvroType>) -> bool {
+fn have_matching_names(types: WriterReader<&AvroType>) -> bool {
     let Some(names) = types.map(AvroType::full_name).both() else {
         return true;
     };
@@ -280,11 +298,11 @@ fn have_same_name(types: WriterReader<&AvroType>) -> bool {
     writer.short_name() == reader.short_name() || (can_be_alias && reader.has_alias(names.writer))
 }
 
-/// Returns the indices of the `written` fields that have the name or an alias of a reader's field.
-fn matching_fields(field: &AvroField, written: &HashMap<&str, usize>) -> Vec<usize> {
+/// Returns the indices of the writer's fields that have the name or an alias of a reader's field.
+fn matching_fields(field: &AvroField, writer_indices: &HashMap<&str, usize>) -> Vec<usize> {
     let aliases = field.aliases.iter().map(|alias| &**alias).unique();
     let names = std::iter::once(&*field.name).chain(aliases);
     names
-        .filter_map(|name| written.get(name).copied())
+        .filter_map(|name| writer_indices.get(name).copied())
         .collect()
 }

@@ -41,10 +41,11 @@ impl<'a> AttributeChanges<'a> {
         self.compare(AttributePlace::Declaration, OldNew { old, new });
     }
 
-    /// Compares the attributes in one place. They are sorted by key.
+    /// Records the attributes that were added, removed or changed in one place. Both lists of
+    /// `members` have to be sorted by key.
     pub(super) fn compare(&mut self, place: AttributePlace, members: OldNew<&'a [JsonMember]>) {
-        let by_key = |old: &&JsonMember, new: &&JsonMember| old.key.cmp(&new.key);
-        for merged in members.old.iter().merge_join_by(members.new, by_key) {
+        let key_order = |old: &&JsonMember, new: &&JsonMember| old.key.cmp(&new.key);
+        for merged in members.old.iter().merge_join_by(members.new, key_order) {
             let key = match merged {
                 EitherOrBoth::Both(old, new) if old == new => continue,
                 EitherOrBoth::Left(old) if is_implied(old, members.old) => continue,

@@ -36,20 +36,9 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     } = old;
     let mut changes = Vec::new();
 
-    if let (Some(DeclaredName { full, aliases }), Some(new_name)) = (name, &new.name) {
-        // Otherwise, both names are still in use, and it is a field that has another type.
-        if matching.is_rename(ids) {
-            changes.push(name_change(OldNew {
-                old: full,
-                new: &new_name.full,
-            }));
-        }
-        changes.extend(aliases_change(OldNew {
-            old: aliases,
-            new: &new_name.aliases,
-        }));
+    if let (Some(old), Some(new)) = (name, &new.name) {
+        changes.extend(declared_name_changes(matching, ids, OldNew { old, new }));
     }
-
     if *is_error != new.is_error {
         let is_error = OldNew {
             old: *is_error,
@@ -70,7 +59,33 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     changes
 }
 
-/// Returns the changes of a field, including those of the `parts` of its type.
+/// Returns the changes in the full name and the aliases of the types with these `ids`.
+fn declared_name_changes(
+    matching: &AvroMatching<'_>,
+    ids: OldNew<TypeId>,
+    names: OldNew<&DeclaredName>,
+) -> Vec<Change> {
+    let DeclaredName { full, aliases } = names.old;
+    let mut changes = Vec::new();
+
+    // Two names can differ without a rename. A field then has another type, which is its change.
+    if matching.is_rename(ids) {
+        changes.push(name_change(OldNew {
+            old: full,
+            new: &names.new.full,
+        }));
+    }
+    changes.extend(aliases_change(OldNew {
+        old: aliases,
+        new: &names.new.aliases,
+    }));
+    changes
+}
+
+/// Returns the changes of a field.
+///
+/// `parts` are the unnamed types in the field's type, such as the `long` in `null | long`. Their
+/// attributes count as those of the field.
 pub(super) fn of_field(
     matching: &AvroMatching<'_>,
     fields: OldNew<&AvroField>,
@@ -133,7 +148,8 @@ fn compare_parts<'a>(
     }
 }
 
-/// Returns the changes in what two named types of the same kind are made of.
+/// Returns the changes that only one kind of named type can have: the size of a fixed type, or the
+/// order of the symbols and the default of an enum. Both versions are of the same kind.
 fn kind_changes(kinds: OldNew<&AvroKind>) -> Vec<Change> {
     let mut changes = Vec::new();
     match kinds.old {

@@ -14,6 +14,7 @@ mod renames;
 
 use foldhash::HashSet;
 
+use self::renames::{AvroRenameGuesser, UnpairedField};
 use super::budget::AvroBudget;
 use super::matching::{AvroMatching, AvroTypePair};
 use super::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
@@ -57,7 +58,7 @@ impl AvroDiff {
     pub(super) fn new(matching: &AvroMatching<'_>, budget: &mut AvroBudget) -> Self {
         let mut differ = AvroDiffer {
             matching,
-            successors: renames::AvroSuccessors::new(matching),
+            rename_guesser: AvroRenameGuesser::new(matching),
             budget,
             diff: Self::default(),
         };
@@ -76,7 +77,7 @@ impl AvroDiff {
 /// Goes through a matching, and collects the edits.
 struct AvroDiffer<'a> {
     matching: &'a AvroMatching<'a>,
-    successors: renames::AvroSuccessors<'a>,
+    rename_guesser: AvroRenameGuesser<'a>,
     budget: &'a mut AvroBudget,
     diff: AvroDiff,
 }
@@ -116,7 +117,7 @@ impl AvroDiffer<'_> {
         self.list_unpaired_symbols(types);
     }
 
-    /// Compares the fields that both versions of a record have.
+    /// Adds an edit for each field that both versions of a record have, and that differs.
     fn compare_fields(&mut self, pair: &AvroTypePair) {
         let records = self.matching.schemas.types(pair.ids);
         for field_pair in &pair.fields {
@@ -133,6 +134,8 @@ impl AvroDiffer<'_> {
                 offsets: fields.map(|field| Some(field.offset)),
                 changes,
             });
+
+            // An alias has paired two names. So the rename is no guess, and has a single edit.
             if fields.old.name != fields.new.name {
                 let edits = OldNew {
                     old: edit,
@@ -143,46 +146,76 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Lists the fields that only one version of a record has.
+    /// Lists the fields that only one version of a record has, and guesses which of the added ones
+    /// are removed ones with a new name.
     fn list_unpaired_fields(&mut self, pair: &AvroTypePair) {
         let records = self.matching.schemas.types(pair.ids);
         let fields = records.map(|record| record.kind.fields());
         if fields.old.len() == pair.fields.len() && fields.new.len() == pair.fields.len() {
             return;
         }
+
         let unpaired = renames::unpaired_fields(pair, fields.map(<[AvroField]>::len));
+        let Some(removals) = self.list_removed_fields(pair.ids, &unpaired.old) else {
+            return;
+        };
+        let additions = self.list_added_fields(pair.ids, &unpaired.new);
 
-        let first_removal = self.diff.edits.len();
-        for unpaired in &unpaired.old {
-            // These edits repeat the new name of the record, which the parser has not counted.
-            if self.budget.is_exhausted() {
-                return;
-            }
-            let (record, index) = (pair.ids.old, unpaired.index);
-            let field = &fields.old[index];
-            let declaration = AvroDeclaration::Field { record, index };
-            let edit = AvroEdit::removed_member(records, declaration, &field.name, field.offset);
-            self.add(edit);
-        }
-
-        let first_addition = self.diff.edits.len();
-        for unpaired in &unpaired.new {
-            let (record, index) = (pair.ids.new, unpaired.index);
-            let field = &fields.new[index];
-            let declaration = AvroDeclaration::Field { record, index };
-            let edit = AvroEdit::added_member(records, declaration, &field.name, field.offset);
-            self.add(edit);
-        }
-
-        for positions in renames::guess(&self.successors, fields, &unpaired, self.budget) {
-            let indices = unpaired.as_ref().zip(positions);
-            let indices = indices.map(|(unpaired, position)| unpaired[position].index);
+        for OldNew { old, new } in self.rename_guesser.guess(fields, &unpaired, self.budget) {
+            let indices = OldNew {
+                old: unpaired.old[old].index,
+                new: unpaired.new[new].index,
+            };
             let edits = OldNew {
-                old: first_removal + positions.old,
-                new: first_addition + positions.new,
+                old: removals[old],
+                new: additions[new],
             };
             self.add_rename(pair.ids, indices, edits);
         }
+    }
+
+    /// Adds an edit for each field that was removed from a record. Returns the indices of these
+    /// edits, or `None` if the budget runs out.
+    fn list_removed_fields(
+        &mut self,
+        record_ids: OldNew<TypeId>,
+        removed: &[UnpairedField],
+    ) -> Option<Vec<usize>> {
+        let records = self.matching.schemas.types(record_ids);
+        let record = record_ids.old;
+
+        let mut edits = Vec::with_capacity(removed.len());
+        for &UnpairedField { index, .. } in removed {
+            // Each edit repeats the new name of the record. The parser's limit on names does not
+            // count that, because the new record lacks these fields.
+            if self.budget.is_exhausted() {
+                return None;
+            }
+            let field = &records.old.kind.fields()[index];
+            let declaration = AvroDeclaration::Field { record, index };
+            let edit = AvroEdit::removed_member(records, declaration, &field.name, field.offset);
+            edits.push(self.add(edit));
+        }
+        Some(edits)
+    }
+
+    /// Adds an edit for each field that was added to a record. Returns the indices of these edits.
+    fn list_added_fields(
+        &mut self,
+        record_ids: OldNew<TypeId>,
+        added: &[UnpairedField],
+    ) -> Vec<usize> {
+        let records = self.matching.schemas.types(record_ids);
+        let record = record_ids.new;
+
+        let mut edits = Vec::with_capacity(added.len());
+        for &UnpairedField { index, .. } in added {
+            let field = &records.new.kind.fields()[index];
+            let declaration = AvroDeclaration::Field { record, index };
+            let edit = AvroEdit::added_member(records, declaration, &field.name, field.offset);
+            edits.push(self.add(edit));
+        }
+        edits
     }
 
     /// Lists the symbols that only one version of an enum has.
@@ -214,27 +247,22 @@ impl AvroDiffer<'_> {
     /// Lists the named types that only one version has. Their members get no edits of their own.
     fn list_unpaired_types(&mut self) {
         let matching = self.matching;
-        let mut kept = matching
-            .schemas
-            .map(|schema| vec![false; schema.types.len()]);
-        for pair in &matching.types {
-            let names = matching.schemas.types(pair.ids).map(AvroType::label);
-            if names.old == names.new || matching.is_rename(pair.ids) {
-                kept.old[pair.ids.old] = true;
-                kept.new[pair.ids.new] = true;
+        let is_kept = kept_types(matching);
+
+        for &id in &matching.used.old.ids {
+            if !is_kept.old[id] {
+                self.add(self.added_or_removed_type(OldNew::only_old(id)));
             }
         }
-
-        for &id in matching.used.old.ids.iter().filter(|&&id| !kept.old[id]) {
-            self.add(self.lone_type(OldNew::only_old(id)));
-        }
-        for &id in matching.used.new.ids.iter().filter(|&&id| !kept.new[id]) {
-            self.add(self.lone_type(OldNew::only_new(id)));
+        for &id in &matching.used.new.ids {
+            if !is_kept.new[id] {
+                self.add(self.added_or_removed_type(OldNew::only_new(id)));
+            }
         }
     }
 
     /// Returns the edit of a named type that only one version has.
-    fn lone_type(&self, ids: OldNew<Option<TypeId>>) -> AvroEdit {
+    fn added_or_removed_type(&self, ids: OldNew<Option<TypeId>>) -> AvroEdit {
         let types = self
             .matching
             .schemas
@@ -260,6 +288,7 @@ impl AvroDiffer<'_> {
         self.diff.edits.len() - 1
     }
 
+    /// Notes that the fields at `indices` in the records `ids` are one field under two names.
     fn add_rename(&mut self, ids: OldNew<TypeId>, indices: OldNew<usize>, edits: OldNew<usize>) {
         let fields = fields_at(self.matching.schemas.types(ids), indices);
         self.diff.renamed_fields.push(AvroFieldRename {
@@ -306,6 +335,22 @@ impl AvroEdit {
             changes: vec![Change::removed(Property::Name, name)],
         }
     }
+}
+
+/// Returns for each type of each version whether the other version has it, too: under the same
+/// name, or renamed. It is not enough that a type has the place of another one in a field.
+fn kept_types(matching: &AvroMatching<'_>) -> OldNew<Vec<bool>> {
+    let mut is_kept = matching
+        .schemas
+        .map(|schema| vec![false; schema.types.len()]);
+    for pair in &matching.types {
+        let names = matching.schemas.types(pair.ids).map(AvroType::label);
+        if names.old == names.new || matching.is_rename(pair.ids) {
+            is_kept.old[pair.ids.old] = true;
+            is_kept.new[pair.ids.new] = true;
+        }
+    }
+    is_kept
 }
 
 fn fields_at(records: OldNew<&AvroType>, indices: OldNew<usize>) -> OldNew<&AvroField> {

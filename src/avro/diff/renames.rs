@@ -49,58 +49,24 @@ pub(super) fn unpaired_fields(
     })
 }
 
-/// Returns the positions in `unpaired` of the fields that have the same slot. Several fields in one
-/// slot are paired in order.
-pub(super) fn guess(
-    successors: &AvroSuccessors<'_>,
-    fields: OldNew<&[AvroField]>,
-    unpaired: &OldNew<Vec<UnpairedField>>,
-    budget: &mut AvroBudget,
-) -> Vec<OldNew<usize>> {
-    if unpaired.old.is_empty() || unpaired.new.is_empty() {
-        return Vec::new();
-    }
-
-    let mut slot = |schema, fields: &[AvroField], field: &UnpairedField| {
-        let type_family = successors.type_family(schema, fields[field.index].type_id);
-        budget.spend_bytes(type_family.len());
-        FieldSlot {
-            previous_pair: field.previous_pair,
-            type_family,
-        }
-    };
-
-    let mut candidates: HashMap<FieldSlot, VecDeque<usize>> = HashMap::default();
-    for (new, field) in unpaired.new.iter().enumerate() {
-        let slot = slot(successors.schemas.new, fields.new, field);
-        candidates.entry(slot).or_default().push_back(new);
-    }
-
-    let mut guesses = Vec::new();
-    for (old, field) in unpaired.old.iter().enumerate() {
-        let slot = slot(successors.schemas.old, fields.old, field);
-        if let Some(new) = candidates.get_mut(&slot).and_then(VecDeque::pop_front) {
-            guesses.push(OldNew { old, new });
-        }
-    }
-    guesses
-}
-
 /// What stays the same about a field if it is renamed.
 #[derive(PartialEq, Eq, Hash)]
 struct FieldSlot {
+    /// Its place in the record. See [`UnpairedField::previous_pair`].
     previous_pair: Option<usize>,
+    /// Roughly its type. See [`AvroRenameGuesser::type_family`].
     type_family: String,
 }
 
-/// Knows which types were renamed, so that a field and its type can be renamed together.
-pub(super) struct AvroSuccessors<'a> {
+/// Guesses the renames of fields. It knows which types were renamed, so that a field and its type
+/// can be renamed together.
+pub(super) struct AvroRenameGuesser<'a> {
     schemas: OldNew<&'a AvroSchema>,
     /// From both full names of a renamed type to its old id. Only one version uses each name.
     renamed: HashMap<&'a str, TypeId>,
 }
 
-impl<'a> AvroSuccessors<'a> {
+impl<'a> AvroRenameGuesser<'a> {
     pub(super) fn new(matching: &AvroMatching<'a>) -> Self {
         let mut renamed = HashMap::default();
         for pair in &matching.types {
@@ -113,6 +79,44 @@ impl<'a> AvroSuccessors<'a> {
         Self {
             schemas: matching.schemas,
             renamed,
+        }
+    }
+
+    /// Pairs each removed field of a record with an added one that has the same place and a similar
+    /// type. If several qualify, they are paired in order. Returns positions in `unpaired`.
+    pub(super) fn guess(
+        &self,
+        fields: OldNew<&[AvroField]>,
+        unpaired: &OldNew<Vec<UnpairedField>>,
+        budget: &mut AvroBudget,
+    ) -> Vec<OldNew<usize>> {
+        if unpaired.old.is_empty() || unpaired.new.is_empty() {
+            return Vec::new();
+        }
+
+        let mut added_by_slot: HashMap<FieldSlot, VecDeque<usize>> = HashMap::default();
+        for (new, added) in unpaired.new.iter().enumerate() {
+            let slot = self.slot(self.schemas.new, fields.new, added);
+            budget.spend_bytes(slot.type_family.len());
+            added_by_slot.entry(slot).or_default().push_back(new);
+        }
+
+        let mut guesses = Vec::new();
+        for (old, removed) in unpaired.old.iter().enumerate() {
+            let slot = self.slot(self.schemas.old, fields.old, removed);
+            budget.spend_bytes(slot.type_family.len());
+            if let Some(new) = added_by_slot.get_mut(&slot).and_then(VecDeque::pop_front) {
+                guesses.push(OldNew { old, new });
+            }
+        }
+        guesses
+    }
+
+    /// Returns the slot of one of the `fields` of a record in `schema`.
+    fn slot(&self, schema: &AvroSchema, fields: &[AvroField], field: &UnpairedField) -> FieldSlot {
+        FieldSlot {
+            previous_pair: field.previous_pair,
+            type_family: self.type_family(schema, fields[field.index].type_id),
         }
     }
 

@@ -46,6 +46,8 @@ impl AvroDocument {
         }
     }
 
+    /// Chooses the type that the user calls `root`: by its full name, or else by a short name that
+    /// only one type has.
     fn with_named_root(&self, root: &str, origin: &Origin) -> Result<Self, InputError> {
         let full_name = root.strip_prefix('.').unwrap_or(root);
         if let Some(chosen) = self.with_root(full_name) {
@@ -65,6 +67,12 @@ impl AvroDocument {
         Err(InputError::new(ErrorKind::UnknownRoot, origin, message).help(help))
     }
 
+    /// Chooses the type that goes with the other version, whose full name is `other`. In order of
+    /// preference, that is:
+    ///
+    /// 1. the type with that name, or with that alias;
+    /// 2. the named type that the texts stand for;
+    /// 3. the type without a name in a `schema` statement, such as a union.
     fn with_root_like(&self, other: Option<&str>, origin: &Origin) -> Result<Self, InputError> {
         if let Some(other) = other
             && let Some(chosen) = self.with_root(other).or_else(|| self.with_alias(other))
@@ -81,11 +89,15 @@ impl AvroDocument {
                 is_extracted: true,
             });
         }
+        Err(self.unclear_root_error(other, origin))
+    }
 
+    /// Says why [`Self::with_root_like`] has found no type.
+    fn unclear_root_error(&self, other: Option<&str>, origin: &Origin) -> InputError {
         let names = self.type_names();
         if names.is_empty() {
             let message = format!("`{origin}` declares no type");
-            return Err(InputError::new(ErrorKind::NoSchema, origin, message));
+            return InputError::new(ErrorKind::NoSchema, origin, message);
         }
         let message = match other {
             Some(other) => format!(
@@ -95,7 +107,7 @@ impl AvroDocument {
             None => format!("`{origin}` has several types, but only one can be compared"),
         };
         let help = format!("name one with `--root`: {}", wording::list(&names));
-        Err(InputError::new(ErrorKind::UnknownRoot, origin, message).help(help))
+        InputError::new(ErrorKind::UnknownRoot, origin, message).help(help)
     }
 
     fn with_alias(&self, alias: &str) -> Option<Self> {

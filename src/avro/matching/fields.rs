@@ -6,46 +6,47 @@ use crate::avro::budget::AvroBudget;
 use crate::avro::schema::AvroField;
 use crate::model::OldNew;
 
-/// Returns the indices of the fields that are versions of each other, in the old order. No field
-/// is in more than one pair.
+/// Returns the indices of the fields that are versions of each other, in the old order.
+///
+/// No field is in more than one pair. Equal names come first, then the aliases of the new fields,
+/// and last those of the old ones.
 pub(super) fn pair(fields: OldNew<&[AvroField]>, budget: &mut AvroBudget) -> Vec<OldNew<usize>> {
     budget.spend_steps(fields.old.len() + fields.new.len());
 
     // Most records keep their fields, and need no lookups.
-    let names = fields.map(|fields| fields.iter().map(|field| &*field.name));
-    if names.old.clone().eq(names.new.clone()) {
-        let indices = 0..fields.old.len();
-        return indices
-            .map(|index| OldNew {
-                old: index,
-                new: index,
-            })
-            .collect();
+    if names(fields.old).eq(names(fields.new)) {
+        return pair_by_position(fields.old.len());
     }
 
-    let mut pairing = FieldPairing {
-        unpaired: names.map(|names| names.zip(0..).collect()),
-        pairs: Vec::new(),
-    };
-    for field in fields.old {
-        pairing.pair(&field.name, &field.name);
+    let mut pairing = FieldPairing::new(fields);
+    for name in names(fields.old) {
+        pairing.try_pair(name, name);
     }
-    // If several fields have the same alias, Avro takes the last.
-    for field in fields.new.iter().rev() {
-        budget.spend_steps(field.aliases.len());
-        for alias in &field.aliases {
-            pairing.pair(alias, &field.name);
-        }
-    }
-    for field in fields.old {
-        budget.spend_steps(field.aliases.len());
-        for alias in &field.aliases {
-            pairing.pair(&field.name, alias);
+
+    // If several fields have the same alias, Avro takes the last, so this goes backwards.
+    for new_field in fields.new.iter().rev() {
+        budget.spend_steps(new_field.aliases.len());
+        for old_name in &new_field.aliases {
+            pairing.try_pair(old_name, &new_field.name);
         }
     }
 
-    pairing.pairs.sort_unstable_by_key(|indices| indices.old);
-    pairing.pairs
+    for old_field in fields.old {
+        budget.spend_steps(old_field.aliases.len());
+        for new_name in &old_field.aliases {
+            pairing.try_pair(&old_field.name, new_name);
+        }
+    }
+    pairing.into_pairs_in_old_order()
+}
+
+fn names(fields: &[AvroField]) -> impl Iterator<Item = &str> {
+    fields.iter().map(|field| &*field.name)
+}
+
+/// Pairs each of `count` old fields with the new one that has the same index.
+fn pair_by_position(count: usize) -> Vec<OldNew<usize>> {
+    (0..count).map(|index| [index, index].into()).collect()
 }
 
 /// The fields of two records while they are being paired.
@@ -55,14 +56,26 @@ struct FieldPairing<'a> {
     pairs: Vec<OldNew<usize>>,
 }
 
-impl FieldPairing<'_> {
+impl<'a> FieldPairing<'a> {
+    fn new(fields: OldNew<&'a [AvroField]>) -> Self {
+        Self {
+            unpaired: fields.map(|fields| names(fields).zip(0..).collect()),
+            pairs: Vec::new(),
+        }
+    }
+
     /// Pairs the fields with these names, if both exist and have no counterpart yet.
-    fn pair(&mut self, old_name: &str, new_name: &str) {
+    fn try_pair(&mut self, old_name: &str, new_name: &str) {
         if let Some(&old) = self.unpaired.old.get(old_name)
             && let Some(new) = self.unpaired.new.remove(new_name)
         {
             self.unpaired.old.remove(old_name);
             self.pairs.push(OldNew { old, new });
         }
+    }
+
+    fn into_pairs_in_old_order(mut self) -> Vec<OldNew<usize>> {
+        self.pairs.sort_unstable_by_key(|indices| indices.old);
+        self.pairs
     }
 }

@@ -13,6 +13,8 @@
 mod fields;
 mod places;
 
+use std::collections::hash_map::Entry;
+
 use foldhash::{HashMap, HashSet};
 
 use super::budget::AvroBudget;
@@ -29,7 +31,7 @@ pub(super) struct AvroMatching<'a> {
     /// The pairs of unnamed types with attributes that are outside of all records.
     pub(super) top_level_parts: Vec<OldNew<TypeId>>,
     /// The ids of all `types`.
-    known: HashSet<OldNew<TypeId>>,
+    paired_ids: HashSet<OldNew<TypeId>>,
 }
 
 /// Two versions of a record, an enum or a fixed type.
@@ -55,7 +57,7 @@ impl<'a> AvroMatching<'a> {
             used: schemas.map(UsedTypes::new),
             types: Vec::new(),
             top_level_parts: Vec::new(),
-            known: HashSet::default(),
+            paired_ids: HashSet::default(),
         };
         matching.pair_by_name();
         matching.pair_by_alias();
@@ -78,7 +80,7 @@ impl<'a> AvroMatching<'a> {
     pub(super) fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
         let names = self.schemas.types(ids).map(AvroType::label);
         names.old != names.new
-            && self.known.contains(&ids)
+            && self.paired_ids.contains(&ids)
             && self.used.new.find(names.old).is_none()
             && self.used.old.find(names.new).is_none()
     }
@@ -106,7 +108,7 @@ impl<'a> AvroMatching<'a> {
     fn pair(&mut self, ids: OldNew<TypeId>) {
         let OldNew { old, new } = self.schemas.types(ids);
         let is_possible = old.name.is_some() && old.kind.keyword() == new.kind.keyword();
-        if is_possible && self.known.insert(ids) {
+        if is_possible && self.paired_ids.insert(ids) {
             self.types.push(AvroTypePair {
                 ids,
                 fields: Vec::new(),
@@ -157,8 +159,9 @@ impl<'a> UsedTypes<'a> {
         for (id, avro_type) in schema.types.iter().enumerate() {
             if is_used[id]
                 && let Some(name) = avro_type.full_name()
-                && *used.by_name.entry(name).or_insert(id) == id
+                && let Entry::Vacant(entry) = used.by_name.entry(name)
             {
+                entry.insert(id);
                 used.ids.push(id);
             }
         }

@@ -16,8 +16,8 @@ use crate::avro::schema::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 impl AvroMatching<'_> {
-    /// Pairs the named types that have the same place in two types. Returns the unnamed types that
-    /// do, if either of them has attributes.
+    /// Goes through two versions of a type, and pairs the named types that have the same place in
+    /// them. Unnamed types with the same place are returned instead, if either has attributes.
     pub(super) fn pair_by_place(
         &mut self,
         ids: OldNew<TypeId>,
@@ -93,7 +93,8 @@ fn has_same_labels(schemas: OldNew<&AvroSchema>, members: OldNew<&[TypeId]>) -> 
     labels.old.eq(labels.new)
 }
 
-/// Returns the members of two unions that correspond to each other.
+/// Returns the members of two unions that correspond to each other. The strongest evidence comes
+/// first, and each later step only looks at the old members that are still unpaired.
 fn corresponding_members(
     schemas: OldNew<&AvroSchema>,
     members: OldNew<&[TypeId]>,
@@ -108,19 +109,7 @@ fn corresponding_members(
     pairing.pair_by_key(|avro_type| avro_type.short_name().unwrap_or(avro_type.label()));
     pairing.pair_first(has_alias_for_other, budget);
     pairing.pair_first(is_similar, budget);
-
-    // The values of a primitive that is gone are read as a member that was already there.
-    for &old in &pairing.unpaired.old {
-        let removed = &schemas.old.types[old];
-        if removed.name.is_none()
-            && let Some(&new) = members
-                .new
-                .iter()
-                .find(|&&new| removed.promotes_to(&schemas.new.types[new]))
-        {
-            pairing.pairs.push(OldNew { old, new });
-        }
-    }
+    pairing.pair_by_promotion(members.new);
     pairing.pairs
 }
 
@@ -167,6 +156,25 @@ impl AvroMemberPairing<'_> {
             }
         }
         self.forget_paired();
+    }
+
+    /// Pairs each remaining old primitive with the first of `all_new_members` that it is promoted
+    /// to, even if that is paired already. If `int | long` becomes `long`, both are read as `long`.
+    fn pair_by_promotion(&mut self, all_new_members: &[TypeId]) {
+        for &old in &self.unpaired.old {
+            // A union can have thousands of named types, and none of them is promoted.
+            let removed = &self.schemas.old.types[old];
+            if removed.name.is_some() {
+                continue;
+            }
+
+            let mut candidates = all_new_members.iter().copied();
+            let promoted =
+                candidates.find(|&new| removed.promotes_to(&self.schemas.new.types[new]));
+            if let Some(new) = promoted {
+                self.pairs.push(OldNew { old, new });
+            }
+        }
     }
 
     fn forget_paired(&mut self) {

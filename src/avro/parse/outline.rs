@@ -53,6 +53,30 @@ pub struct AvroShape {
     pub aliases: Box<[Box<str>]>,
 }
 
+impl AvroShape {
+    /// Returns the shape of a named type that the text defines.
+    fn of_definition(schema: &AvroSchema, id: TypeId) -> Self {
+        let mut builder = ShapeBuilder::new(schema);
+        builder.add_definition(id);
+
+        let mut shape = builder.finish();
+        if let Some(declared) = &schema.types[id].name {
+            shape.aliases.clone_from(&declared.aliases);
+        }
+        shape
+    }
+
+    /// Returns the shape of the type at the top level. Its digest includes the `imports`.
+    fn of_top_level(schema: &AvroSchema, imports: &[AvroImport]) -> Self {
+        let mut builder = ShapeBuilder::new(schema);
+        builder.add_use(schema.root);
+        for import in imports {
+            builder.add(&import.path);
+        }
+        builder.finish()
+    }
+}
+
 impl AvroOutline {
     /// Outlines a text. One that is no schema has no names, and the digest of its bytes.
     pub fn new(form: AvroForm, bytes: &[u8]) -> Self {
@@ -60,50 +84,22 @@ impl AvroOutline {
             return Self::without_names(form, DIGEST_KEY.hash_one(bytes));
         };
         let names = AvroNames::of(&unlinked);
-        let UnlinkedSchema {
-            schema,
-            definitions,
-            imports,
-            header,
-        } = unlinked;
+        let schema = &unlinked.schema;
 
         let mut types = BTreeMap::new();
-        for (name, &id) in &definitions {
-            let mut builder = ShapeBuilder::new(&schema);
-            builder.add_definition(id);
-            let mut shape = builder.finish();
-            if let Some(declared) = &schema.types[id].name {
-                shape.aliases.clone_from(&declared.aliases);
-            }
-            types.insert(name.to_string(), shape);
-        }
-        let mut whole = ShapeBuilder::new(&schema);
-        whole.add_use(schema.root);
-        for import in &imports {
-            whole.add(&import.path);
+        for (name, &id) in &unlinked.definitions {
+            types.insert(name.to_string(), AvroShape::of_definition(schema, id));
         }
 
-        let root = &schema.types[schema.root];
-        let is_named = match &header {
-            Some(AvroHeader::Schema { .. }) => {
-                root.name.is_some() || matches!(root.kind, AvroKind::Reference(_))
-            }
-            Some(AvroHeader::Empty | AvroHeader::Protocol(_)) => true,
-            None => {
-                // A type that is no union counts as a union with one member.
-                let member_count = root.kind.members().len().max(1);
-                names.defined.iter().unique().count() == member_count
-            }
-        };
         Self {
             form,
-            imports,
-            header: header.map(Box::new),
-            names,
-            is_named,
-            is_union: root.kind.is_union(),
-            whole: whole.finish(),
+            is_named: has_only_named_types_at_top(&unlinked, &names),
+            is_union: schema.is_union(),
+            whole: AvroShape::of_top_level(schema, &unlinked.imports),
             types,
+            names,
+            imports: unlinked.imports,
+            header: unlinked.header.map(Box::new),
         }
     }
 
@@ -141,6 +137,24 @@ impl AvroOutline {
                 aliases: Box::default(),
             },
             types: BTreeMap::new(),
+        }
+    }
+}
+
+/// Returns [`AvroOutline::is_named`] for a text that defines and lacks these `names`.
+fn has_only_named_types_at_top(unlinked: &UnlinkedSchema, names: &AvroNames) -> bool {
+    let root = &unlinked.schema.types[unlinked.schema.root];
+    match &unlinked.header {
+        // A `schema` statement can name a type that is only defined later, or in an import.
+        Some(AvroHeader::Schema { .. }) => {
+            root.name.is_some() || matches!(root.kind, AvroKind::Reference(_))
+        }
+        // Other collections can declare nothing but named types.
+        Some(AvroHeader::Empty | AvroHeader::Protocol(_)) => true,
+        // It is the JSON of one schema. A type that is no union counts as a union with one member.
+        None => {
+            let member_count = root.kind.members().len().max(1);
+            names.defined.iter().unique().count() == member_count
         }
     }
 }

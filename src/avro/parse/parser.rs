@@ -446,8 +446,8 @@ impl AvroParser {
 
 /// Whole texts, and what a protocol has besides types.
 impl AvroParser {
-    /// Parses a text that begins at the offset `start`. A collection that names no schema stands
-    /// for its only type, or else for the union of all that it declares.
+    /// Adds the types of a text that begins at the offset `start`, and finds the schema that the
+    /// text stands for.
     fn parse_file(
         &mut self,
         file: WrittenFile,
@@ -455,21 +455,13 @@ impl AvroParser {
         start: usize,
     ) -> Result<ParsedAvroFile, ParseError> {
         let namespace = &file.namespace;
-        let mut declared = Vec::new();
-        for node in file.types {
-            let offset = node.offset;
-            let id = self.parse_type(node, namespace)?;
-            let Some(name) = self.schema.types[id].full_name() else {
-                return Err(ParseError::new(offset, "a protocol only lists named types"));
-            };
-            declared.push(self.definitions[name]);
-        }
-        let declared: Box<[TypeId]> = declared.into_iter().unique().collect();
-
+        let declared = self.parse_declared_types(file.types, namespace)?;
         let protocol = match file.protocol {
             Some(protocol) => Some(self.parse_protocol(protocol, namespace)?),
             None => None,
         };
+
+        // A collection that names no schema stands for its only type, or else for the union of all.
         let schema_offset = file.schema.as_ref().map(|node| node.offset);
         let root = match (file.schema, &*declared) {
             (Some(node), _) => self.parse_type(node, namespace)?,
@@ -492,6 +484,25 @@ impl AvroParser {
             imports: file.imports,
             header,
         })
+    }
+
+    /// Parses the named types that a collection declares side by side. If a name is defined twice,
+    /// only its first definition is returned.
+    fn parse_declared_types(
+        &mut self,
+        nodes: Vec<JsonNode>,
+        namespace: &str,
+    ) -> Result<Box<[TypeId]>, ParseError> {
+        let mut declared = Vec::new();
+        for node in nodes {
+            let offset = node.offset;
+            let id = self.parse_type(node, namespace)?;
+            let Some(name) = self.schema.types[id].full_name() else {
+                return Err(ParseError::new(offset, "a protocol only lists named types"));
+            };
+            declared.push(self.definitions[name]);
+        }
+        Ok(declared.into_iter().unique().collect())
     }
 
     fn parse_protocol(
@@ -519,6 +530,9 @@ impl AvroParser {
     }
 
     /// Parses a message such as `{"request": [], "response": "null"}`.
+    ///
+    /// Messages are only compared as text, so this keeps one text for the signature, and one for
+    /// the documentation of the message and its parameters.
     fn parse_message(
         &mut self,
         node: JsonNode,
@@ -531,17 +545,13 @@ impl AvroParser {
         let mut docs = object.take_all(&["doc"]).into_vec();
 
         let mut parameters = Vec::new();
-        for node in object.take_array("request")? {
-            let mut parameter = self.parse_field(node, namespace)?;
+        for written in object.take_array("request")? {
+            let mut parameter = self.parse_field(written, namespace)?;
             docs.extend(mem::take(&mut parameter.remarks));
             parameters.push(self.schema.field_to_json(&parameter));
         }
         let response = self.parse_type(object.take_required("response")?, namespace)?;
-        let mut errors = Vec::new();
-        for node in object.take_optional_array("errors")? {
-            let error = self.parse_type(node, namespace)?;
-            errors.push(self.schema.type_to_json(error));
-        }
+        let errors = self.parse_errors(&mut object, namespace)?;
 
         let one_way = object.take("one-way");
         let is_one_way = one_way.is_some_and(|node| node.value == JsonValue::Bool(true));
@@ -550,21 +560,35 @@ impl AvroParser {
             return Err(ParseError::new(node.offset, message));
         }
 
-        let response = self.schema.type_to_json(response);
-        let mut parts = vec![format!("({}) -> {response}", parameters.join(", "))];
+        let response_json = self.schema.type_to_json(response);
+        let mut signature = vec![format!("({}) -> {response_json}", parameters.join(", "))];
         if !errors.is_empty() {
-            parts.push(format!("throws {}", errors.join(", ")));
+            signature.push(format!("throws {}", errors.join(", ")));
         }
         if is_one_way {
-            parts.push("oneway".to_owned());
+            signature.push("oneway".to_owned());
         }
-        parts.extend(object.into_properties().iter().map(ToString::to_string));
+        signature.extend(object.into_properties().iter().map(ToString::to_string));
 
         Ok(AvroMessage {
             offset: node.offset,
-            signature: parts.join(" "),
+            signature: signature.join(" "),
             docs: docs.iter().join(", "),
         })
+    }
+
+    /// Takes the `errors` out of the object of a message, and returns the JSON of each.
+    fn parse_errors(
+        &mut self,
+        message: &mut SchemaObject,
+        namespace: &str,
+    ) -> Result<Vec<String>, ParseError> {
+        let mut errors = Vec::new();
+        for node in message.take_optional_array("errors")? {
+            let error = self.parse_type(node, namespace)?;
+            errors.push(self.schema.type_to_json(error));
+        }
+        Ok(errors)
     }
 }
 

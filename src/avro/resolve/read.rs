@@ -280,46 +280,54 @@ impl AvroResolver<'_> {
         self.steps += fields.writer.len() + fields.reader.len() + STEPS_PER_PAIR;
 
         // Each field that the writer has, too, is removed below. The reader's own fields remain.
-        let mut unmatched = indices_by_name(fields.reader);
+        let mut remaining_in_reader = indices_by_name(fields.reader);
 
-        for (writer_index, writer_field) in fields.writer.iter().enumerate() {
-            let indices = WriterReader {
-                writer: Some(writer_index),
-                reader: unmatched.remove(&*writer_field.name),
-            };
-            let site = UseSite::field(pair, indices);
-
-            if let Some(reader_index) = indices.reader {
-                let ids = WriterReader {
-                    writer: writer_field.type_id,
-                    reader: fields.reader[reader_index].type_id,
-                };
-                if !self.visit(ids, site) {
-                    self.resolution.pairs[pair].fits_at_a_glance = false;
-                }
-                continue;
-            }
-
-            let record_pair = &mut self.resolution.pairs[pair];
-            record_pair.unmatched.writer.push(writer_index);
-            if self.is_endless.writer[writer_field.type_id] {
-                // The reader skips a field that it lacks, but cannot skip one that never ends.
-                self.add_fault(Fault::new(site, ENDLESS));
+        for (writer, writer_field) in fields.writer.iter().enumerate() {
+            match remaining_in_reader.remove(&*writer_field.name) {
+                Some(reader) => self.visit_common_field(pair, WriterReader { writer, reader }),
+                None => self.visit_writer_only_field(pair, writer, writer_field),
             }
         }
 
-        for (reader_index, reader_field) in fields.reader.iter().enumerate() {
-            if unmatched.contains_key(&*reader_field.name) {
-                let record_pair = &mut self.resolution.pairs[pair];
-                record_pair.unmatched.reader.push(reader_index);
-                self.visit_reader_only_field(pair, reader_index, reader_field);
+        for (reader, reader_field) in fields.reader.iter().enumerate() {
+            if remaining_in_reader.contains_key(&*reader_field.name) {
+                self.visit_reader_only_field(pair, reader, reader_field);
             }
         }
     }
 
-    /// Records a fault if a field that only the reader's record has, at `index`, has no valid
-    /// default. The data lacks the field, so the default is all that the reader has.
+    /// Resolves the types of a field that both records of a pair have, at these `indices`.
+    fn visit_common_field(&mut self, pair: RecordPairId, indices: WriterReader<usize>) {
+        let records = self.resolution.records(pair);
+        let ids = records
+            .zip(indices)
+            .map(|(record, index)| record.kind.fields()[index].type_id);
+
+        let fits = self.visit(ids, UseSite::field(pair, indices.map(Some)));
+        if !fits {
+            self.resolution.pairs[pair].fits_at_a_glance = false;
+        }
+    }
+
+    /// Notes a field that only the writer's record has, at `index`. The reader skips it, which only
+    /// fails if its value never ends.
+    fn visit_writer_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        self.resolution.pairs[pair].unmatched.writer.push(index);
+
+        if self.is_endless.writer[field.type_id] {
+            let indices = WriterReader {
+                writer: Some(index),
+                reader: None,
+            };
+            self.add_fault(Fault::new(UseSite::field(pair, indices), ENDLESS));
+        }
+    }
+
+    /// Notes a field that only the reader's record has, at `index`. The data lacks the field, so it
+    /// is a fault if there is no valid default.
     fn visit_reader_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        self.resolution.pairs[pair].unmatched.reader.push(index);
+
         let Some(mut kind) = self.default_problem(field) else {
             return;
         };

@@ -25,7 +25,7 @@ pub(in crate::avro) struct AvroReading {
     /// What Avro's own check rejects, and what it accepts although it does harm.
     pub problems: Vec<Problem>,
     /// The fields of the writer that the reader skips, and those of the reader that the data lacks.
-    pub unmatched_fields: WriterReader<HashSet<AvroDeclaration>>,
+    unmatched_fields: WriterReader<HashSet<AvroDeclaration>>,
     /// Whether a limit was reached, so that problems may be missing.
     pub is_incomplete: bool,
 }
@@ -72,6 +72,12 @@ impl AvroReading {
             }
         }
         reading
+    }
+
+    /// Returns whether the reader skips the writer's field, and gets no data for its own.
+    pub(in crate::avro) fn leaves_unmatched(&self, fields: WriterReader<AvroDeclaration>) -> bool {
+        let WriterReader { writer, reader } = &self.unmatched_fields;
+        writer.contains(&fields.writer) && reader.contains(&fields.reader)
     }
 
     /// Adds what happens to the values that are read with this resolution.

@@ -119,23 +119,13 @@ impl<'a> FaultDescriber<'a> {
         let declaration = self.declaration(fault);
         let values = self.values(fault).versions(self.direction);
 
-        // At the top level, a declaration is named after the new root type, unless either root is a
-        // union. A changed union is reported like a field that is called `top-level union`.
-        let is_named_after_type = values.new.as_ref() == Some(&declaration.name);
-        let is_root_type =
-            fault.site.is_top_level() && fault.resized.is_none() && is_named_after_type;
-        let kind = match fault.kind {
-            ProblemKind::Type if is_root_type => ProblemKind::Root,
-            kind => kind,
-        };
-
         let property = match fault.resized {
             Some(_) => Property::option("size"),
             None => Property::Type,
         };
 
         Problem {
-            kind,
+            kind: self.kind(fault),
             element: shorten(declaration.name),
             change: Change::optional(property, values.map(|value| value.map(shorten_value))),
             offsets: declaration.offsets.versions(self.direction),
@@ -144,8 +134,22 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
+    /// Returns the kind of problem for a fault. That is its own kind, unless the type of the whole
+    /// schema has changed.
+    fn kind(&self, fault: &Fault) -> ProblemKind {
+        // A union at the top level is reported like a field that is called `top-level union`.
+        let has_union = self.schemas.writer.is_union() || self.schemas.reader.is_union();
+        let is_root_type = fault.site.is_top_level() && fault.resized.is_none() && !has_union;
+
+        match fault.kind {
+            ProblemKind::Type if is_root_type => ProblemKind::Root,
+            kind => kind,
+        }
+    }
+
     /// Returns the changes that can lead to a fault: the size of a fixed type, or else the type of
-    /// the field or the schema, and the names in that type.
+    /// the field or the schema, and the names in that type. Other faults, such as a missing
+    /// default, have no such changes.
     fn causes(&self, fault: &Fault) -> Vec<ChangeKey> {
         if let Some(fixed_types) = fault.resized {
             let fixed_type = AvroDeclaration::Type(fixed_types.in_new_version(self.direction));
@@ -162,6 +166,7 @@ impl<'a> FaultDescriber<'a> {
         let field = self.fields(fault).in_new_version(self.direction);
         let type_id = field.map_or(schema.root, |field| field.type_id);
 
+        // An enum or a fixed type can also stop fitting because it was renamed.
         let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
         for id in schema.named_types_in(type_id) {
             causes.extend(ChangeKey::names_of(id));

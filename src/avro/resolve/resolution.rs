@@ -57,6 +57,12 @@ impl<'a> Resolution<'a> {
         self.schemas.types(self.pairs[pair].ids)
     }
 
+    /// Returns the pairs of records that are used when data is read, without [`TOP_LEVEL`].
+    pub(super) fn reached_records(&self) -> impl Iterator<Item = RecordPairId> {
+        let reached = self.reached.iter().copied();
+        reached.filter(|&pair| pair != TOP_LEVEL)
+    }
+
     /// Returns the field of the new version at a site, or the schema at the top level. Returns
     /// `None` if only the old version has the field.
     pub(super) fn new_declaration(

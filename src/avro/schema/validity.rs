@@ -32,7 +32,8 @@ pub enum InvalidPartKind {
 }
 
 impl AvroSchema {
-    /// Returns all names and defaults that are not valid.
+    /// Returns the names and defaults that are not valid. Once there are very many, the remaining
+    /// types are skipped.
     pub fn invalid_parts(&self) -> Vec<InvalidPart> {
         let mut defaults = DefaultChecker::new(self, DefaultCriterion::Strict);
         let mut parts = Vec::new();

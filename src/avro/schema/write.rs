@@ -56,6 +56,8 @@ enum JsonPiece<'a> {
     Field(&'a AvroField),
 }
 
+/// Splits the JSON that defines a type into text, and the types and fields that are still to be
+/// written in between. Only a reference, a union and a plain primitive are no JSON objects.
 fn type_pieces(avro_type: &AvroType) -> Vec<JsonPiece<'_>> {
     let contents = match &avro_type.kind {
         AvroKind::Reference(name) => return vec![text(quoted(name))],

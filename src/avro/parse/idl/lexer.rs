@@ -241,6 +241,7 @@ impl<'a> IdlTokens<'a> {
 
 /// Reading the text.
 impl<'a> IdlTokens<'a> {
+    /// Reads the token at the start of the remaining text, with the doc comment before it.
     fn read_token(&mut self) -> Result<IdlToken<'a>, ParseError> {
         let comment = self.skip_space()?;
         let offset = self.offset();

@@ -99,10 +99,11 @@ fn escape(rest: &mut Chars<'_>) -> Option<u16> {
             return u16::from_str_radix(digits, 16).ok();
         }
         first @ '0'..='7' => {
+            // An octal escape stands for one byte, so it goes up to `\377`.
             let max_length = if first <= '3' { 3 } else { 2 };
             let candidates = text.bytes().take(max_length);
-            let length = candidates.take_while(|byte| matches!(byte, b'0'..=b'7'));
-            let (digits, after) = text.split_at(length.count());
+            let octal = candidates.take_while(|byte| matches!(byte, b'0'..=b'7'));
+            let (digits, after) = text.split_at(octal.count());
             *rest = after.chars();
             u8::from_str_radix(digits, 8).ok()?
         }

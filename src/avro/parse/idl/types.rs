@@ -106,28 +106,37 @@ fn simple_type(
     let IdlToken { text, offset, .. } = tokens.next;
     let name = tokens.take_name()?;
 
-    let (primitive, logical_type) = match text {
-        "date" => ("int", "date"),
-        "time_ms" => ("int", "time-millis"),
-        "timestamp_ms" => ("long", "timestamp-millis"),
-        "local_timestamp_ms" => ("long", "local-timestamp-millis"),
-        "uuid" => ("string", "uuid"),
-        "decimal" => {
-            add_decimal_arguments(tokens, &mut annotations)?;
-            ("bytes", "decimal")
+    let Some((primitive, logical_type)) = logical_type_for(text) else {
+        // A primitive needs an object to hold its annotations. Those of a reference are ignored.
+        if !annotations.is_empty() && name.text.parse::<Primitive>().is_ok() {
+            return Ok(unnamed_type(offset, &name.text, annotations)?.into_node(offset));
         }
-        _ if annotations.is_empty() || name.text.parse::<Primitive>().is_err() => {
-            return Ok(name.into());
-        }
-        _ => return Ok(unnamed_type(offset, &name.text, annotations)?.into_node(offset)),
+        return Ok(name.into());
     };
+    if logical_type == "decimal" {
+        add_decimal_arguments(tokens, &mut annotations)?;
+    }
 
+    // `@logicalType` may repeat what the keyword says, but not contradict it.
     let logical_type = JsonNode::string(offset, logical_type);
     if annotations.get("logicalType") != Some(&logical_type) {
         annotations.refuse(&["logicalType"])?;
     }
     annotations.set("logicalType", logical_type);
     Ok(unnamed_type(offset, primitive, annotations)?.into_node(offset))
+}
+
+/// Returns the primitive and the logical type that a keyword such as `date` stands for.
+fn logical_type_for(keyword: &str) -> Option<(&'static str, &'static str)> {
+    match keyword {
+        "date" => Some(("int", "date")),
+        "time_ms" => Some(("int", "time-millis")),
+        "timestamp_ms" => Some(("long", "timestamp-millis")),
+        "local_timestamp_ms" => Some(("long", "local-timestamp-millis")),
+        "uuid" => Some(("string", "uuid")),
+        "decimal" => Some(("bytes", "decimal")),
+        _ => None,
+    }
 }
 
 /// Parses `(precision)` or `(precision, scale)`.

@@ -1,21 +1,28 @@
 //! Finds the defaults that a reader needs, and that Avro for Java can use but common libraries
 //! cannot. A reader needs the default of a field exactly if the writer lacks that field.
 
+use std::collections::HashSet;
+
 use super::{PRESENT, name_or_empty};
 use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::resolve::resolution::{RecordPairId, Resolution};
 use crate::avro::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns a problem for each field that only the reader's record has in one of the `pairs`, and
-/// whose default does not fit its type, or the first member of its union.
+/// Returns a problem for each field that only the reader's record has, and whose default does not
+/// fit its type, or the first member of its union.
+///
+/// The `confused` pairs of records are left out, because each is reported as a whole.
 pub(super) fn unusable_defaults(
-    pairs: impl Iterator<Item = RecordPairId>,
+    confused: &HashSet<RecordPairId>,
     resolution: &Resolution<'_>,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
     let mut checker = DefaultChecker::new(resolution.schemas.reader, DefaultCriterion::Portable);
 
+    let pairs = resolution
+        .reached_records()
+        .filter(|pair| !confused.contains(pair));
     pairs.flat_map(move |pair| {
         let records = resolution.records(pair);
         let mut problems = Vec::new();

@@ -13,7 +13,7 @@ mod defaults;
 use itertools::Itertools;
 
 use super::problem::Problem;
-use super::resolution::{LeafUse, Resolution, TOP_LEVEL};
+use super::resolution::{LeafUse, Resolution};
 use crate::avro::schema::AvroType;
 use crate::model::{Direction, WriterReader};
 
@@ -40,41 +40,30 @@ impl SilentProblems {
     }
 }
 
-/// Returns the problems that Avro's own check overlooks.
+/// Returns the problems that Avro's own check overlooks, one sort after the other.
 pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> SilentProblems {
-    let leaves = distinct_leaves(resolution);
-    let leaf_types = leaves.iter().map(|leaf| resolution.schemas.types(leaf.ids));
-
-    // The entry for the top level stands for the schemas as a whole, not for two records.
-    let reached = resolution.reached.iter().copied();
-    let records = reached.filter(|&pair| pair != TOP_LEVEL);
-    let confused = unions::confused_pairs(resolution);
-
     let mut found = SilentProblems::default();
-    found.add(symbols::unknown_symbols(leaf_types.clone(), direction));
 
-    let changed_values = leaves
-        .iter()
-        .filter_map(|leaf| values::changed_value(leaf, resolution, direction));
-    found.add(changed_values);
+    // Enums, fixed types and primitives can lose or change values.
+    let leaves = distinct_leaves(resolution);
+    found.add(symbols::unknown_symbols(&leaves, resolution, direction));
+    found.add(values::changed_values(&leaves, resolution, direction));
 
     // An old reader that replaces a new symbol by its enum's default works as intended. That is
     // only a problem if a new reader does it to a symbol that was removed.
     if direction == Direction::Backward {
-        found.add(symbols::replaced_symbols(leaf_types, direction));
+        found.add(symbols::replaced_symbols(&leaves, resolution, direction));
     }
 
-    let other_records = names::other_records(records.clone(), &confused, resolution, direction);
-    found.add(other_records);
+    // A type can be read under another name. In a union, a record can even be confused with an
+    // unrelated one.
+    let confused = unions::confused_pairs(resolution);
+    found.add(names::misnamed_records(&confused, resolution, direction));
+    found.add(names::misnamed_leaves(&leaves, resolution, direction));
 
-    let renamed_types = leaves
-        .iter()
-        .filter_map(|leaf| names::renamed_type(leaf.ids, resolution, direction));
-    found.add(renamed_types);
-
-    let unconfused = records.filter(|pair| !confused.contains(pair));
-    let unusable_defaults = defaults::unusable_defaults(unconfused, resolution, direction);
-    found.add(unusable_defaults);
+    found.add(defaults::unusable_defaults(
+        &confused, resolution, direction,
+    ));
     found
 }
 

@@ -9,42 +9,64 @@ use itertools::Itertools;
 
 use super::{name_or_empty, type_offsets, unions};
 use crate::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
-use crate::avro::resolve::resolution::{RecordPairId, Resolution};
+use crate::avro::resolve::resolution::{LeafUse, RecordPairId, RecordUse, Resolution};
 use crate::avro::schema::{TypeId, namespace_of};
 use crate::model::{Change, Direction, Property, WriterReader};
 use crate::wording::simple_name;
 
-/// Returns a problem for each of the `pairs` whose records have different names. The `confused`
-/// ones are different members of a union.
-pub(super) fn other_records(
-    pairs: impl Iterator<Item = RecordPairId>,
+/// Returns a problem for each record that is read as one with another full name: it was renamed, or
+/// else its pair is among the `confused` ones, which are unrelated members of a union.
+pub(super) fn misnamed_records(
     confused: &HashSet<RecordPairId>,
     resolution: &Resolution<'_>,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
-    let uses = resolution.record_uses.iter();
-    let mut uses_by_pair = uses
+    let mut uses_of_misnamed = resolution
+        .record_uses
+        .iter()
         .filter(|record_use| has_other_name(record_use.pair, resolution))
         .into_group_map_by(|record_use| record_use.pair);
 
-    pairs.filter_map(move |pair| {
-        let uses = uses_by_pair.remove(&pair)?;
+    resolution.reached_records().filter_map(move |pair| {
+        let uses = uses_of_misnamed.remove(&pair)?;
         let mut problem = if confused.contains(&pair) {
             unions::confused_member(resolution.records(pair), direction)
         } else {
             renamed_type(resolution.pairs[pair].ids, resolution, direction)?
         };
 
-        // If one record replaces another, it is the fields that were edited.
+        // If one record replaces another, the diff lists that as a new type of the fields that use
+        // it. The problem explains those changes, too.
         if problem.kind != ProblemKind::RenamedNamespace {
-            for record_use in uses {
-                if let Some(field) = resolution.new_declaration(record_use.site, direction) {
-                    problem.causes.push(ChangeKey::new(field, Property::Type));
-                }
-            }
+            problem
+                .causes
+                .extend(type_changes_at(&uses, resolution, direction));
         }
         Some(problem)
     })
+}
+
+/// Returns a problem for each enum or fixed type that is read as one in another namespace.
+pub(super) fn misnamed_leaves(
+    leaves: &[&LeafUse],
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> impl Iterator<Item = Problem> {
+    leaves
+        .iter()
+        .filter_map(move |leaf| renamed_type(leaf.ids, resolution, direction))
+}
+
+/// Returns the key for the type of each field, or of the whole schema, that uses a record.
+fn type_changes_at(
+    uses: &[&RecordUse],
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> Vec<ChangeKey> {
+    uses.iter()
+        .filter_map(|record_use| resolution.new_declaration(record_use.site, direction))
+        .map(|declaration| ChangeKey::new(declaration, Property::Type))
+        .collect()
 }
 
 fn has_other_name(pair: RecordPairId, resolution: &Resolution<'_>) -> bool {
@@ -52,10 +74,11 @@ fn has_other_name(pair: RecordPairId, resolution: &Resolution<'_>) -> bool {
     records.writer.full_name() != records.reader.full_name()
 }
 
-/// Returns the problem with two types whose full names differ, if the reader cares about names.
+/// Returns the problem with two types whose full names differ. There is none for a reader of JSON,
+/// which does not care about the names of types.
 ///
 /// Readers match types by their short names, so another namespace is a lesser problem.
-pub(super) fn renamed_type(
+fn renamed_type(
     ids: WriterReader<TypeId>,
     resolution: &Resolution<'_>,
     direction: Direction,

@@ -7,26 +7,32 @@ use std::collections::HashSet;
 
 use super::{PRESENT, name_or_empty, type_offsets};
 use crate::avro::resolve::problem::{Problem, ProblemKind};
+use crate::avro::resolve::resolution::{LeafUse, Resolution};
 use crate::avro::schema::AvroType;
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns the symbols that the reader fails on. Pairs of other types than enums are ignored.
-pub(super) fn unknown_symbols<'a>(
-    pairs: impl Iterator<Item = WriterReader<&'a AvroType>>,
+/// Returns the symbols that the reader fails on. Leaves that are no enums have none.
+pub(super) fn unknown_symbols(
+    leaves: &[&LeafUse],
+    resolution: &Resolution<'_>,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
-    pairs
+    leaves
+        .iter()
+        .map(|leaf| resolution.schemas.types(leaf.ids))
         .filter(|enums| enums.reader.kind.default_symbol().is_none())
         .flat_map(move |enums| missing_symbols(enums, ProblemKind::UnknownSymbol, direction))
 }
 
-/// Returns the symbols that the reader replaces by a default. Pairs of other types than enums are
-/// ignored.
-pub(super) fn replaced_symbols<'a>(
-    pairs: impl Iterator<Item = WriterReader<&'a AvroType>>,
+/// Returns the symbols that the reader replaces by a default. Leaves that are no enums have none.
+pub(super) fn replaced_symbols(
+    leaves: &[&LeafUse],
+    resolution: &Resolution<'_>,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
-    pairs
+    leaves
+        .iter()
+        .map(|leaf| resolution.schemas.types(leaf.ids))
         .filter(|enums| enums.reader.kind.default_symbol().is_some())
         .flat_map(move |enums| missing_symbols(enums, ProblemKind::ReplacedSymbol, direction))
 }

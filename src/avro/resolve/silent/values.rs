@@ -9,9 +9,20 @@ use crate::avro::resolve::resolution::{LeafUse, Resolution};
 use crate::avro::schema::{AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive};
 use crate::model::{Change, Direction, Property, WriterReader};
 
+/// Returns a problem for each of the `leaves` whose values change when they are read.
+pub(super) fn changed_values(
+    leaves: &[&LeafUse],
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> impl Iterator<Item = Problem> {
+    leaves
+        .iter()
+        .filter_map(move |leaf| changed_value(leaf, resolution, direction))
+}
+
 /// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
 /// exact. Returns `None` if the reader gets all values as they were written.
-pub(super) fn changed_value(
+fn changed_value(
     leaf: &LeafUse,
     resolution: &Resolution<'_>,
     direction: Direction,
@@ -27,23 +38,29 @@ pub(super) fn changed_value(
         return None;
     };
 
+    // The diff lists the changes of a type without a name under the field or schema that has it.
     let declaration = match types.in_new_version(direction).name {
         Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
         None => resolution.new_declaration(leaf.site, direction)?,
     };
+
+    let element = element_name(leaf, resolution, direction);
+    let offsets = offsets(leaf, resolution);
+    Some(Problem {
+        causes: causes(kind, declaration),
+        ..Problem::new(kind, element, change, offsets, direction)
+    })
+}
+
+/// Returns the changes of a declaration that can lead to this kind of problem with its values.
+fn causes(kind: ProblemKind, declaration: AvroDeclaration) -> Vec<ChangeKey> {
     let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
     if kind == ProblemKind::Scale {
         for key in ["logicalType", "precision", "scale"] {
             causes.push(ChangeKey::new(declaration, Property::option(key)));
         }
     }
-
-    let element = element_name(leaf, resolution, direction);
-    let offsets = offsets(leaf, resolution);
-    Some(Problem {
-        causes,
-        ..Problem::new(kind, element, change, offsets, direction)
-    })
+    causes
 }
 
 /// Returns the change between two types whose scale or unit differs.
