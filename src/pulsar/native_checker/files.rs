@@ -49,14 +49,14 @@ fn is_rejected(pools: OldNew<&Pool>, claim: &ProtobufClaim) -> bool {
         return false;
     }
 
-    // Only a field can lead it to an enum, and a claim has evidence if there is such a field.
+    // The broker only gets to an enum through a field. A claim has evidence if there is one.
     let location = claim.site.location;
     let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
     if *claim.rule == enum_value_not_readable::RULE && !is_about_method {
         return claim.site.evidence.is_some();
     }
 
-    // It refuses a message with extensions as a whole.
+    // The broker never compares an extension: it refuses a message with extensions as a whole.
     !is_extension(pools, location.declarations)
 }
 
@@ -107,33 +107,46 @@ fn support_differs(files: OldNew<&File>) -> bool {
         || old.unsupported_feature != new.unsupported_feature
 }
 
-/// Returns the claims about unsupported constructs in both versions of some messages.
+/// Returns the claims about unsupported constructs in both versions of some messages. If that is
+/// too much work, a claim says so, and the remaining messages are skipped.
 fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufClaim> {
     let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
     let mut claims = Vec::new();
 
     for &versions in messages {
-        let ids = reading.roles(versions);
-        let new_name = &reading.matching.pools.new[versions.new].name;
         for side in [Side::Writer, Side::Reader] {
             if budget.is_stopped() {
                 return claims;
             }
-            let pool = reading.pools.of(side);
-            let mut scanner = Scanner::new(pool, &mut budget);
-            scanner.scan_message(ids.of(side));
-
-            for mut objection in scanner.objections {
-                // Both versions of a moved message are one finding, under the new name.
-                if let Objection::Unsupported(unsupported) = &mut objection {
-                    unsupported.path =
-                        renamed(&unsupported.path, &pool[ids.of(side)].name, new_name);
-                }
-                let mut claim = objection.into_claim(reading, side);
-                claim.site.location.containers = versions.map(|id| Some(ElementId::Message(id)));
-                claims.push(claim);
-            }
+            claims.extend(unsupported_on_side(reading, versions, side, &mut budget));
         }
+    }
+    claims
+}
+
+/// Scans the one of two `versions` of a message that the writer or the reader has, and returns a
+/// claim for each objection.
+fn unsupported_on_side(
+    reading: &Reading<'_>,
+    versions: OldNew<MessageId>,
+    side: Side,
+    budget: &mut WorkBudget,
+) -> Vec<ProtobufClaim> {
+    let pool = reading.pools.of(side);
+    let id = reading.roles(versions).of(side);
+    let mut scanner = Scanner::new(pool, budget);
+    scanner.scan_message(id);
+
+    let new_name = &reading.matching.pools.new[versions.new].name;
+    let mut claims = Vec::new();
+    for mut objection in scanner.objections {
+        // Both versions of a moved message are one finding, under the new name.
+        if let Objection::Unsupported(unsupported) = &mut objection {
+            unsupported.path = renamed(&unsupported.path, &pool[id].name, new_name);
+        }
+        let mut claim = objection.into_claim(reading, side);
+        claim.site.location.containers = versions.map(|id| Some(ElementId::Message(id)));
+        claims.push(claim);
     }
     claims
 }

@@ -48,28 +48,21 @@ impl From<Compared> for BrokerComparison {
 pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) -> BrokerComparison {
     let mut claims = Claims::new(request);
     let mut work = Vec::new();
-
-    let mut is_rejected = false;
-    for direction in request.asked_directions_first() {
-        // The other direction only shows whether an order of upgrades helps with a rejection.
-        if !is_rejected && !request.directions.contains(&direction) {
-            continue;
-        }
-        let result = can_read(matching, direction);
-        is_rejected |= !result.claims.is_empty();
-        if let Some(finished) = result.work {
+    for (direction, reading) in read_as_broker(matching, request) {
+        if let Some(finished) = reading.work {
             work.push((direction, finished));
         }
-        for claim in result.claims {
+        for claim in reading.claims {
             claims.add(claim);
         }
     }
 
-    // The broker knows nothing about JSON, and only sees the types that kept their fields.
+    // The broker knows nothing about JSON, and only gets to a type through a field that both
+    // versions have. So our own rules look at all types, and add what it has overlooked.
     let diff = Diff::new(matching);
-    let mut others = protobuf::read::claims(&diff, &request, Renames::Ignored);
-    others.retain(|claim| is_news(claim, &claims));
-    for claim in others {
+    let mut overlooked = protobuf::read::claims(&diff, &request, Renames::Ignored);
+    overlooked.retain(|claim| is_overlooked(claim, &claims));
+    for claim in overlooked {
         claims.add(claim);
     }
 
@@ -79,8 +72,26 @@ pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
     }
 }
 
-/// Whether a claim says something that the broker's `claims` do not.
-fn is_news(claim: &ProtobufClaim, claims: &Claims<'_>) -> bool {
+/// Runs the broker's comparison in the directions of the request. If it rejects any, the other
+/// direction follows, which shows whether an order of upgrades helps.
+fn read_as_broker(
+    matching: &Matching<'_>,
+    request: ComparisonRequest<'_>,
+) -> Vec<(Direction, walk::BrokerReading)> {
+    let mut readings = Vec::new();
+    let mut is_rejected = false;
+    for direction in request.asked_directions_first() {
+        if is_rejected || request.directions.contains(&direction) {
+            let reading = can_read(matching, direction);
+            is_rejected |= !reading.claims.is_empty();
+            readings.push((direction, reading));
+        }
+    }
+    readings
+}
+
+/// Whether one of our own claims says something that the broker's `claims` do not.
+fn is_overlooked(claim: &ProtobufClaim, claims: &Claims<'_>) -> bool {
     if claim.is_about_json() {
         return true;
     }

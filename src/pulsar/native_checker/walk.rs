@@ -23,6 +23,9 @@ use crate::protobuf::{
 /// Paths are cut after 768 characters, so deeper steps cannot change them.
 const MAX_DEPTH: u32 = 400;
 
+/// What the broker charges for each field of the reader's message (contract, section 5).
+const WORK_PER_READER_FIELD: usize = 3;
+
 /// What a pair of messages costs once the broker's limit is exceeded. Cycles of messages can lead
 /// to very many pairs, and each takes memory.
 const WORK_PER_PAIR_PAST_LIMIT: usize = 100;
@@ -53,22 +56,16 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     );
     let roots = reading.roles(roots);
 
-    let mut walk = Walk {
-        reading,
-        budget: WorkBudget::with_limit(BROKER_LIMIT),
-        claims: Vec::new(),
-        steps: vec![WalkStep::at_roots(roots)],
-        queued: HashSet::from_iter([roots]),
-        compared_enums: HashSet::default(),
-    };
+    let mut walk = Walk::new(reading, roots);
     walk.compare_root_names(roots);
     walk.scan(Side::Writer, roots.writer);
     walk.scan(Side::Reader, roots.reader);
-    let reaches_walk = walk.claims.is_empty();
 
+    // The broker stops at a claim from those checks. We go on, but our work is then not the same.
+    let broker_starts_walk = walk.claims.is_empty();
     walk.compare_reachable_pairs();
 
-    let work = if reaches_walk && !walk.budget.is_exceeded {
+    let work = if broker_starts_walk && !walk.budget.is_exceeded {
         Some(walk.budget.work)
     } else {
         None
@@ -79,6 +76,7 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     }
 }
 
+/// The state of a comparison in one direction.
 struct Walk<'a> {
     reading: Reading<'a>,
     budget: WorkBudget,
@@ -130,6 +128,18 @@ struct WalkPosition<'a> {
 }
 
 impl<'a> Walk<'a> {
+    /// Starts a walk in which only the root messages are queued.
+    fn new(reading: Reading<'a>, roots: WriterReader<MessageId>) -> Self {
+        Self {
+            reading,
+            budget: WorkBudget::with_limit(BROKER_LIMIT),
+            claims: Vec::new(),
+            steps: vec![WalkStep::at_roots(roots)],
+            queued: HashSet::from_iter([roots]),
+            compared_enums: HashSet::default(),
+        }
+    }
+
     fn compare_root_names(&mut self, roots: WriterReader<MessageId>) {
         if let Some(claim) = root_message_changed::check(&mut self.reading) {
             let names = self.reading.pools.get(roots).map(|root| &*root.name);
@@ -138,6 +148,7 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Looks for constructs that the broker does not support in all that one side's root reaches.
     fn scan(&mut self, side: Side, root: MessageId) {
         let mut scanner = Scanner::new(self.reading.pools.of(side), &mut self.budget);
         scanner.scan_from(&[root]);
@@ -158,10 +169,13 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Compares the pair of messages of a step in four passes, in the broker's order: the numbers
+    /// of fields, required fields, oneofs, and the types of fields.
     fn compare_messages(&mut self, step: usize) {
         let WalkStep { ids, user, .. } = self.steps[step];
         // Only sources can have a type from a missing import, and the broker never sees those.
         if self.reading.pools.has_incomplete(ids) {
+            // If one of the messages replaces the other, the field is reported as not compared.
             if let Some(user) = user {
                 let claim = not_compared::claim_messages(&self.reading, ids);
                 let claim = self.for_user(claim, &user);
@@ -172,7 +186,11 @@ impl<'a> Walk<'a> {
 
         let pair = self.reading.messages(ids);
         let field_count = pair.messages.reader.fields.len();
-        self.charge(field_count.saturating_mul(3), step, None);
+        self.charge(
+            field_count.saturating_mul(WORK_PER_READER_FIELD),
+            step,
+            None,
+        );
 
         for index in pair.reader_indices() {
             self.compare_number(step, &pair, index);
@@ -190,6 +208,7 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Rejects the reader's field at `index` if the writer has its name under another number.
     fn compare_number(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let position = self.field_position(step, pair, index);
         if let Some(moved) = field_number_changed::moved(pair, index) {
@@ -233,6 +252,7 @@ impl<'a> Walk<'a> {
         )
     }
 
+    /// Rejects the reader's field at `index` if it is required, and the writer may leave it out.
     fn compare_requirement(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let Some(claim) = required_field_not_guaranteed::check(&self.reading, pair, index) else {
             return;
@@ -248,6 +268,7 @@ impl<'a> Walk<'a> {
         self.reject(claim, self.field_position(step, pair, index), values);
     }
 
+    /// Rejects the reader's oneof at `index` if the writer can set two of its members at once.
     fn compare_oneof(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let oneof = &pair.messages.reader.oneofs[index as usize];
         self.charge(1, step, None);
@@ -318,6 +339,8 @@ impl<'a> Walk<'a> {
         position.user.or(Some(*fields))
     }
 
+    /// Rejects each value of the writer's enum that the reader cannot read. A pair of enums is only
+    /// compared for the first `fields` that use it.
     fn compare_enums(
         &mut self,
         position: WalkPosition<'a>,
@@ -345,6 +368,7 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Adds a step for the messages that the field at `position` uses, unless they have one.
     fn queue_messages(&mut self, position: WalkPosition<'a>, ids: WriterReader<MessageId>) {
         if !self.queued.insert(ids) {
             return;
@@ -357,6 +381,7 @@ impl<'a> Walk<'a> {
         };
         self.charge(work, position.step, Some(position.name));
 
+        // Beyond `MAX_DEPTH`, a step keeps the origin of the previous one, and so its path.
         let from = self.steps[position.step];
         let mut step = WalkStep {
             ids,

@@ -75,6 +75,9 @@ impl SchemaProposal<'_> {
 
     /// Plans what the registry does when a schema is tested or registered, or when a consumer
     /// connects with it (contract, section 8).
+    ///
+    /// The checks are in the broker's order, and the first one that decides ends the plan. If it
+    /// ends without a step, the schema is accepted.
     fn plan_operation(&self, operation: Operation, plan: &mut RegistryPlan) {
         let is_consumer = operation == Operation::Consume;
 
@@ -112,7 +115,8 @@ impl SchemaProposal<'_> {
             return;
         }
 
-        if compared_version_count(self.strategy, Some(operation)) > 1 {
+        let compares_all_versions = compared_version_count(self.strategy, Some(operation)) > 1;
+        if compares_all_versions {
             self.plan_comparisons(self.strategy, plan);
         } else if is_consumer {
             // A consumer only asks whether it can read existing data.
@@ -280,7 +284,8 @@ impl SchemaProposal<'_> {
 
     /// Plans the comparisons with the selected versions that have the type of the proposed schema.
     ///
-    /// If there are versions of another type, the oldest of them causes a refusal.
+    /// If there are versions of another type, the oldest of them causes a refusal. The broker stops
+    /// there, but we still compare the other versions, if there are any.
     fn plan_comparisons(&self, strategy: Strategy, plan: &mut RegistryPlan) {
         // An `.avsc` file does not say its type, and takes that of the latest version.
         let typed_schema = self.schema_deciding_type(self.proposed);
@@ -407,6 +412,8 @@ impl SchemaProposal<'_> {
                 continue;
             }
 
+            // An invalid proposed schema is refused once. The loop goes on, because each invalid
+            // existing version gets a refusal of its own.
             if !has_refused_proposed && let Err(unreadable) = &*built_proposed {
                 plan.refuse_component(component, invalid_native(unreadable.clone()));
                 has_refused_proposed = true;
@@ -423,6 +430,8 @@ impl SchemaProposal<'_> {
                 continue;
             };
 
+            // This checker looks at nothing but the name of the root message. Our own rules still
+            // need the comparison.
             if checker == Checker::RootName
                 && let Err(refusal) = check_root_names(&old, new)
             {
