@@ -96,17 +96,11 @@ impl<'p> Users<'p> {
 
     /// Finds the messages and methods that use a changed declaration.
     ///
-    /// `site` has the ids of the declaration in the old and the new version, and `old_pool` is the
-    /// old version. Returns `None` if the new version no longer has the declaration's file, or if
+    /// `ids` are those of the declaration in the old and the new version, and `old_pool` is the old
+    /// version. Returns `None` if the new version no longer has the declaration's file, or if
     /// earlier calls have used up [`MAX_STEPS`].
-    pub fn usage(&mut self, site: OldNew<Option<ElementId>>, old_pool: &Pool) -> Option<Usage> {
-        let OldNew {
-            old: old_declaration,
-            new: Some(declaration),
-        } = site
-        else {
-            return None;
-        };
+    pub fn usage(&mut self, ids: OldNew<Option<ElementId>>, old_pool: &Pool) -> Option<Usage> {
+        let declaration = ids.new?;
         if self.steps_left == 0 {
             return None;
         }
@@ -121,7 +115,7 @@ impl<'p> Users<'p> {
         self.steps_left = self.steps_left.saturating_sub(steps + method_steps);
 
         // A declaration that this very change moved into a test file still counts as production.
-        let was_in_production = old_declaration.is_some_and(|old| !is_in_test_file(old_pool, old));
+        let was_in_production = ids.old.is_some_and(|old| !is_in_test_file(old_pool, old));
         let is_only_for_tests = is_in_test_file(pool, declaration)
             && !was_in_production
             && self.affects_only_tests(&messages);
@@ -151,7 +145,9 @@ impl<'p> Users<'p> {
             other => self.messages_using.get(&other).cloned().unwrap_or_default(),
         };
         self.visited.clear();
-        found.retain(|id| self.visited.insert(*id));
+        for &id in &found {
+            self.visited.insert(id);
+        }
 
         // The result is also the queue of messages whose users have not been looked up yet.
         let mut next = 0;

@@ -75,7 +75,7 @@ impl<'a> ProtobufDescriber<'a> {
             effect = FixEffect::LeavesFinding;
         }
         self.fixer
-            .add(files, declarations(site).new?, &removed, effect)
+            .reserve(files, declarations(site).new?, &removed, effect)
     }
 
     /// Whether a claim asks to reserve something that the branch is not known to have ever had.

@@ -169,7 +169,8 @@ impl WrittenOptions {
     /// No options.
     pub const NONE: Self = Self(None);
 
-    /// Adds an option of a declaration of the kind `target`.
+    /// Appends an option of a declaration of the kind `target` to the buffer: its form, its length,
+    /// its name and its content. The first byte of the whole buffer is the target.
     pub fn add(&mut self, target: OptionTarget, option: WrittenOption<'_>) {
         let (form, name, content) = match option {
             WrittenOption::Text { name, rest } => (OptionForm::Text, name, rest),
@@ -178,7 +179,8 @@ impl WrittenOptions {
         };
 
         let buffer = self.0.get_or_insert_default();
-        buffer.reserve(1 + HEADER_SIZE + name.len() + 1 + content.len());
+        let entry_size = HEADER_SIZE + name.len() + size_of_val(&END_OF_NAME) + content.len();
+        buffer.reserve(size_of::<OptionTarget>() + entry_size);
         if buffer.is_empty() {
             buffer.push(target as u8);
         }

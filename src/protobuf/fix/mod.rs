@@ -37,7 +37,7 @@ impl Fixer {
     ///
     /// Returns `None` unless `owner` is in a source that the user named. Imports may belong to
     /// others, and a descriptor set has no text to edit.
-    pub fn add(
+    pub fn reserve(
         &mut self,
         files: &FileSet,
         owner: ElementId,
@@ -58,8 +58,8 @@ impl Fixer {
             .as_ref()?;
 
         let names: Vec<&str> = reserved.names().iter().map(|name| &**name).collect();
-        let statements =
-            Members::of(pool, pool.owner(owner))?.reserving(reserved.numbers(), &names);
+        let members = Members::of(pool, pool.owner(owner))?;
+        let statements = members.reserving(reserved.numbers(), &names);
 
         // Each statement is a part of its own, so that it is written once if two fixes add it.
         let Insertion {

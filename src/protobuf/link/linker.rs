@@ -29,11 +29,13 @@ const MIN_FILES_FOR_THREADS: usize = 64;
 /// Linking never fails as a whole. A file with errors is marked as broken in the pool, and the
 /// errors are returned too, in the order of the files.
 pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
+    // Put the files in order, and give each a range of ids for its types.
     let mut files = sort_by_imports(files, root);
     let graph = ImportGraph::build(&files);
     graph.report_long_chains(&mut files);
     let offsets = IdOffset::for_files(&files);
 
+    // Enter the names that they declare into one table.
     let packages: Vec<Arc<str>> = files
         .iter()
         .map(|file| file.header.package.clone())
@@ -41,6 +43,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     let mut symbols = SymbolTable::new(&packages, &graph.visible, count_types(&files));
     declare_all_names(&mut symbols, &mut files, &offsets);
 
+    // Look up the names that they use. A type from a missing import gets a stand-in.
     let unknown_types = UnknownTypes::find(&files, &graph.visible, &symbols);
     let enums = take_enums(&mut files, &offsets);
     let resolver = TypeResolver::new(&files, &offsets, &symbols, &unknown_types, &enums);
@@ -172,7 +175,8 @@ fn take_enums(files: &mut [Declarations], offsets: &[IdOffset]) -> Vec<Enum> {
     enums
 }
 
-/// Moves resolved files into a pool. Returns it with the errors of all files.
+/// Moves resolved files into a pool, where the ids of their messages are shifted by the `offsets`.
+/// Each file has to come after its imports. Returns the pool with the errors of all files.
 fn build_pool(
     files: Vec<Declarations>,
     enums: Vec<Enum>,
@@ -189,8 +193,9 @@ fn build_pool(
     };
 
     let mut errors = Vec::new();
-    let mut extensions: BTreeMap<MessageId, Vec<ExtensionField>> = BTreeMap::new();
+    let mut extensions_by_message: BTreeMap<MessageId, Vec<ExtensionField>> = BTreeMap::new();
     for (id, mut file) in (0..).map(FileId).zip(files) {
+        let offset = offsets[id.index()];
         if !file.errors.is_empty() {
             mark_as_broken(&mut file);
         }
@@ -198,22 +203,26 @@ fn build_pool(
         errors.extend(file.errors);
 
         pool.files.push(file.header);
-        add_messages(&mut pool, id, file.messages, offsets[id.index()]);
+        add_messages(&mut pool, id, file.messages, offset);
         add_services(&mut pool, id, file.services);
 
+        // Each entry of a map learns which field it belongs to.
         for map_field in file.map_fields {
             pool.messages[map_field.entry.index()].map_field = map_field.position;
         }
         for (extended, mut extension) in file.extensions {
             let parent = &mut extension.location.parent;
-            *parent = parent.map(|parent| offsets[id.index()].message(parent));
-            extensions.entry(extended).or_default().push(extension);
+            *parent = parent.map(|parent| offset.message(parent));
+            extensions_by_message
+                .entry(extended)
+                .or_default()
+                .push(extension);
         }
     }
 
     // An extension may extend a message of any file or an unknown type, so extensions come last.
     add_unknown_types(&mut pool, unknown_types);
-    pool.extended = extend_messages(&pool, extensions);
+    pool.extended = extend_messages(&pool, extensions_by_message);
     (pool, errors)
 }
 

@@ -20,8 +20,8 @@ use crate::wording::shorten_value;
 /// The options that differ, by name, each with its values as they are shown.
 type ChangedOptions = BTreeMap<String, OldNew<Option<String>>>;
 
-/// The statements or records that set options, in both versions.
-type OptionParts<'p> = OldNew<Vec<WrittenOption<'p>>>;
+/// The statements that set options, in both versions. In a descriptor, these are encoded records.
+type OptionStatements<'p> = OldNew<Vec<WrittenOption<'p>>>;
 
 /// Returns a change for each option that has another value in the new version of a declaration,
 /// sorted by name. Options that declarations have as attributes, such as `deprecated`, are not
@@ -34,16 +34,19 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
     if options.old == options.new {
         return Vec::new();
     }
+    // Only a version that has options knows for which kind of declaration they are.
     let Some(target) = options.new.target().or(options.old.target()) else {
         return Vec::new();
     };
 
     let comparison = OptionComparison::new(pools, declarations, target);
-    let parts: OptionParts<'_> = options.map(|options| options.list().iter().collect());
-    let mut differing = comparison.compare(&parts);
-    // Compilers leave the options of extension ranges out of descriptors.
-    if !comparison.has_two_formats() {
-        differing.extend(compare_extension_ranges(pools, declarations, &parts));
+    let statements: OptionStatements<'_> = options.map(|options| options.list().iter().collect());
+    let mut differing = comparison.compare(&statements);
+
+    // Compilers leave the options of extension ranges out of descriptors. Next to a source, they
+    // would all seem to be added or removed.
+    if !comparison.mixes_source_and_descriptor() {
+        differing.extend(compare_extension_ranges(pools, declarations, &statements));
     }
 
     let mut changes = Vec::with_capacity(differing.len());
@@ -85,25 +88,26 @@ impl<'p> OptionComparison<'p> {
         }
     }
 
-    fn has_two_formats(&self) -> bool {
+    fn mixes_source_and_descriptor(&self) -> bool {
         self.formats.old != self.formats.new
     }
 
     /// Compares all options, except those of extension ranges.
-    fn compare(&self, parts: &OptionParts<'p>) -> ChangedOptions {
+    fn compare(&self, statements: &OptionStatements<'p>) -> ChangedOptions {
         let mut changed = ChangedOptions::new();
-        for (name, parts) in self.group_by_name(parts) {
-            if parts.old == parts.new {
+        for (name, statements) in self.group_by_name(statements) {
+            if statements.old == statements.new {
                 continue;
             }
-            if self.has_two_formats() && !is_portable(&name, &self.definitions) {
+            if self.mixes_source_and_descriptor() && !is_portable(&name, &self.definitions) {
                 continue;
             }
 
-            let values = parts.map(|parts| read_option(&name, &parts, &self.definitions));
+            let values =
+                statements.map(|statements| read_option(&name, &statements, &self.definitions));
             if name == features::OPTION {
                 changed.extend(self.compare_features(values));
-            } else if values.old != values.new && !self.only_spells_out(&name, &values) {
+            } else if values.old != values.new && !self.spells_out_implied_value(&name, &values) {
                 let shown = values.map(|values| show(&name, &values));
                 changed.insert(name, shown);
             }
@@ -112,7 +116,7 @@ impl<'p> OptionComparison<'p> {
     }
 
     /// Whether only one version sets an option of a file, to the value that the other one implies.
-    fn only_spells_out(&self, name: &str, values: &OldNew<Vec<OptionValue>>) -> bool {
+    fn spells_out_implied_value(&self, name: &str, values: &OldNew<Vec<OptionValue>>) -> bool {
         let (written, unset) = match (&values.old[..], &values.new[..]) {
             ([value], []) => (value, self.places.new),
             ([], [value]) => (value, self.places.old),
@@ -123,7 +127,10 @@ impl<'p> OptionComparison<'p> {
     }
 
     /// Sorts statements or records by the option that they set.
-    fn group_by_name(&self, parts: &OptionParts<'p>) -> BTreeMap<String, OptionParts<'p>> {
+    fn group_by_name(
+        &self,
+        statements: &OptionStatements<'p>,
+    ) -> BTreeMap<String, OptionStatements<'p>> {
         let mut custom_names = CustomOptionNames::default();
         let mut name_in = |place, option| match option {
             WrittenOption::Text { name, .. } => Some(custom_names.unify(name, place)),
@@ -131,13 +138,13 @@ impl<'p> OptionComparison<'p> {
         };
 
         // The new version comes first, so that its spellings become the names.
-        let mut by_name: BTreeMap<String, OptionParts<'p>> = BTreeMap::new();
-        for &option in &parts.new {
+        let mut by_name: BTreeMap<String, OptionStatements<'p>> = BTreeMap::new();
+        for &option in &statements.new {
             if let Some(name) = name_in(self.places.new, option) {
                 by_name.entry(name).or_default().new.push(option);
             }
         }
-        for &option in &parts.old {
+        for &option in &statements.old {
             if let Some(name) = name_in(self.places.old, option) {
                 by_name.entry(name).or_default().old.push(option);
             }
@@ -145,10 +152,12 @@ impl<'p> OptionComparison<'p> {
         by_name
     }
 
-    /// Compares the features that at least one version sets, by their effective values.
+    /// Compares the features that at least one version sets, by their effective values: a version
+    /// that does not set a feature inherits it. `feature_sets` are the values of `features`.
     fn compare_features(&self, feature_sets: OldNew<Vec<OptionValue>>) -> ChangedOptions {
         let written = feature_sets.map(features::split);
         let names: BTreeSet<&String> = written.old.keys().chain(written.new.keys()).collect();
+        // Reading the enclosing declarations is slow, and only needed if a version lacks a feature.
         let inherited = self.places.map(|place| {
             LazyCell::new(move || InheritedFeatures::of(place.pool, place.declaration))
         });
@@ -178,7 +187,7 @@ impl<'p> OptionComparison<'p> {
         if are_resolved && RESOLVED_BY_LINKER.contains(&name) {
             return false;
         }
-        if !self.has_two_formats() {
+        if !self.mixes_source_and_descriptor() {
             return true;
         }
 
@@ -203,29 +212,25 @@ fn has_resolved_features(place: OptionPlace<'_>) -> bool {
         .is_none_or(|id| !place.pool.is_unknown(id))
 }
 
-/// Compares the options of the extension ranges of a message. A range is known by its start, which
-/// is shown with each value: `from 100: UNVERIFIED`.
+/// Compares the options of the extension ranges of a message.
+///
+/// Ranges are paired by the numbers at which they start. The changes of one option in all ranges
+/// are joined, and each value says where it applies: `from 100: UNVERIFIED; from 200: DECLARATION`.
 fn compare_extension_ranges<'p>(
     pools: OldNew<&'p Pool>,
     messages: OldNew<ElementId>,
-    parts: &OptionParts<'p>,
+    statements: &OptionStatements<'p>,
 ) -> ChangedOptions {
-    let mut by_range = parts.as_ref().map(|parts| options_by_range(parts));
-    let ranges = by_range.old.keys().chain(by_range.new.keys());
-    let ranges: BTreeSet<&str> = ranges.copied().collect();
-    if ranges.is_empty() {
+    let by_range = group_by_range(statements);
+    if by_range.is_empty() {
         return ChangedOptions::new();
     }
 
     let comparison = OptionComparison::new(pools, messages, OptionTarget::ExtensionRange);
     let mut changed = ChangedOptions::new();
-    for range in ranges {
-        let parts = OldNew {
-            old: by_range.old.remove(range).unwrap_or_default(),
-            new: by_range.new.remove(range).unwrap_or_default(),
-        };
-        let starts = shorten_value(range.to_owned());
-        for (name, values) in comparison.compare(&parts) {
+    for (starts, in_range) in by_range {
+        let starts = shorten_value(starts.to_owned());
+        for (name, values) in comparison.compare(&in_range) {
             let shown = changed.entry(format!("extensions.{name}")).or_default();
             if let Some(value) = values.old {
                 append_range_value(&mut shown.old, &starts, &value);
@@ -248,11 +253,26 @@ fn append_range_value(shown: &mut Option<String>, starts: &str, value: &str) {
 }
 
 /// Picks the options of extension ranges from those of a message, by the starts of the ranges.
-fn options_by_range<'p>(parts: &[WrittenOption<'p>]) -> BTreeMap<&'p str, Vec<WrittenOption<'p>>> {
-    let mut by_range: BTreeMap<&str, Vec<_>> = BTreeMap::new();
-    for &part in parts {
-        if let WrittenOption::InRange { starts, options } = part {
-            by_range.entry(starts).or_default().extend(options.iter());
+fn group_by_range<'p>(
+    statements: &OptionStatements<'p>,
+) -> BTreeMap<&'p str, OptionStatements<'p>> {
+    let mut by_range: BTreeMap<&str, OptionStatements<'p>> = BTreeMap::new();
+    for &statement in &statements.old {
+        if let WrittenOption::InRange { starts, options } = statement {
+            by_range
+                .entry(starts)
+                .or_default()
+                .old
+                .extend(options.iter());
+        }
+    }
+    for &statement in &statements.new {
+        if let WrittenOption::InRange { starts, options } = statement {
+            by_range
+                .entry(starts)
+                .or_default()
+                .new
+                .extend(options.iter());
         }
     }
     by_range

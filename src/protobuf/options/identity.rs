@@ -30,10 +30,12 @@ pub fn are_identical(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> b
     values.both().is_some_and(|values| values.old == values.new)
 }
 
-/// Reads all options of a declaration. Returns `None` if one is malformed or has no definition.
+/// Reads all options of a declaration, by their field numbers, which are the same in sources and
+/// descriptors. Returns `None` if an option is malformed or has no definition.
 fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber> {
     let options = pool.options(declaration);
     let Some(target) = options.target() else {
+        // The declaration sets no options.
         return Some(ValuesByNumber::new());
     };
     let place = OptionPlace {
@@ -44,6 +46,7 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
     let mut definitions = OptionDefinitions::known(target);
     definitions.add_declared(pool, target);
 
+    // Several statements or records can each set a part of the same option.
     let mut parts_by_number: BTreeMap<u32, Vec<WrittenOption<'_>>> = BTreeMap::new();
     for option in options.list().iter() {
         let number = match option {

@@ -351,7 +351,7 @@ impl Pool {
 
     /// The declaration whose braces are around an element, or else its file. A file has none.
     pub fn enclosing(&self, element: ElementId) -> Option<ElementId> {
-        let message = match element {
+        let enclosing_message = match element {
             ElementId::File(_) | ElementId::FileOption(..) => return None,
             ElementId::EnumValue(id, _) => return Some(ElementId::Enum(id)),
             ElementId::Method(id, _) => return Some(ElementId::Service(id)),
@@ -359,6 +359,7 @@ impl Pool {
                 if let Some(oneof) = self[id].fields[index as usize].oneof {
                     return Some(ElementId::Oneof(id, oneof));
                 }
+                // An extension is written elsewhere than in the message that it extends.
                 match self.extension_location(id, index) {
                     Some(extension) => extension.parent,
                     None => Some(id),
@@ -369,7 +370,7 @@ impl Pool {
                 self.parent(element)
             }
         };
-        match message {
+        match enclosing_message {
             Some(id) => Some(ElementId::Message(id)),
             None => Some(ElementId::File(self.file(element))),
         }

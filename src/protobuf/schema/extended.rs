@@ -59,14 +59,14 @@ impl ExtendedMessage {
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
         for (earlier_extensions, extension) in extensions.into_iter().enumerate() {
+            // Once the fields are sorted, an extension comes after the message's own fields with
+            // lower numbers, and after the extensions that precede it here.
             let number = extension.field.number;
             let earlier_fields = original
                 .fields
                 .partition_point(|field| field.number < number);
-            locations.insert(
-                to_u32(earlier_fields + earlier_extensions),
-                extension.location,
-            );
+            let sorted_index = to_u32(earlier_fields + earlier_extensions);
+            locations.insert(sorted_index, extension.location);
             message.fields.push(extension.field);
         }
         // The sort is stable, so each extension ends up at the index that was just computed.

@@ -48,7 +48,8 @@ pub enum Extends {
 }
 
 impl FileHeader {
-    /// Reads the `package`, `import` and `extend` statements of a source.
+    /// Reads the `package`, `import` and `extend` statements of a source. This stops after the last
+    /// of these words in the text, so most of a file is never split into tokens.
     pub fn scan(text: &[u8]) -> Self {
         let Some(last_keyword) = last_possible_keyword(text) else {
             return Self::default();

@@ -183,16 +183,17 @@ impl<'p> FieldDefinition<'p> {
         if self.field.kind == Kind::String {
             return value.text() == Some(&default);
         }
-        value.word() == self.spell(&default).unwrap_or(default)
+        value.word() == self.usual_spelling(&default).unwrap_or(default)
     }
 
     /// Returns the usual spelling of a word that is a value of this field, such as the name of an
     /// enum value for its number. `None` if there is no other spelling, or the word is invalid.
-    pub(super) fn spell(self, word: &str) -> Option<String> {
+    pub(super) fn usual_spelling(self, word: &str) -> Option<String> {
         if let Target::Enum(id) = self.field.target {
             let number: i32 = word.parse().ok()?;
             let mut values = self.pool[id].values.iter().take(MAX_SEARCHED);
             let name = &values.find(|value| value.number == number)?.name;
+            // Each value gets a copy of the name, so a huge one could exhaust the memory.
             if name.len() > MAX_NAME_LENGTH {
                 return None;
             }

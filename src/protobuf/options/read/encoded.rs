@@ -89,7 +89,8 @@ impl OptionDecoder {
         Some(values)
     }
 
-    /// Reads one message that is encoded in several parts.
+    /// Reads one message, whose records may be spread over several `parts`. Returns `None` if it is
+    /// malformed, or exceeds a limit.
     fn read_message(
         &mut self,
         parts: &[&[u8]],
@@ -165,7 +166,7 @@ fn scalar(record: WireValue<'_>, definition: Option<FieldDefinition<'_>>) -> Opt
         Kind::Int32 | Kind::Sfixed32 | Kind::Enum => to_int32(bits).to_string(),
         _ => bits.to_string(),
     };
-    OptionValue::Word(definition.spell(&word).unwrap_or(word))
+    OptionValue::Word(definition.usual_spelling(&word).unwrap_or(word))
 }
 
 /// Decodes an `sint32` or `sint64`, whose lowest bit is its sign.

@@ -30,6 +30,7 @@ impl WrittenOptions {
         };
         let definitions = OptionDefinitions::known(target);
 
+        // Several statements or records can each set a part of the same option.
         let mut parts_by_name: BTreeMap<String, Vec<WrittenOption<'_>>> = BTreeMap::new();
         for option in self.list().iter() {
             if let Some(name) = name_of(option, &definitions)

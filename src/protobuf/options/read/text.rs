@@ -26,6 +26,7 @@ pub(super) fn read(
 /// `(a).b = 1` and `(a).c = 2` give the one value `{b: 1, c: 2}`. That needs no definition, because
 /// a path cannot lead through a repeated field.
 fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
+    // An assignment either gives a whole value, or its path leads on to a field inside.
     let mut values = Vec::new();
     let mut inner_assignments = Vec::new();
     for mut assignment in assignments {
@@ -38,7 +39,8 @@ fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
         return values;
     }
 
-    // The paths continue a message that was assigned as a whole.
+    // After `(a) = {b: 1}`, `(a).c = 2` adds to the same message. So that message is taken apart,
+    // and put together again with the other assignments.
     let mut by_field: BTreeMap<String, Vec<OptionAssignment>> = BTreeMap::new();
     if let Some(OptionValue::Message(fields)) = values.last_mut() {
         for (field, value) in fields.drain(..) {
@@ -80,9 +82,10 @@ fn normalize_field(
         .collect()
 }
 
-/// Sorts the fields in a value by name, and gives its words their usual spelling.
+/// Sorts the fields in a value by name, and gives its words their usual spelling. A scalar is
+/// marked as malformed if the `definition` calls for a message.
 fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> OptionValue {
-    let message = definition.and_then(FieldDefinition::message);
+    let message_type = definition.and_then(FieldDefinition::message);
     match value {
         OptionValue::Message(fields) => {
             let mut by_name = ValuesByName::new();
@@ -90,15 +93,15 @@ fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> Opt
                 by_name.entry(name).or_default().push(value);
             }
             for (name, values) in &mut by_name {
-                let field = message.and_then(|message| message.by_name(name));
+                let field = message_type.and_then(|message| message.by_name(name));
                 *values = normalize_field(std::mem::take(values), field);
             }
             OptionValue::from_fields(by_name)
         }
-        scalar if message.is_some() => OptionValue::malformed(scalar),
+        scalar if message_type.is_some() => OptionValue::malformed(scalar),
         OptionValue::Word(word) => {
             let spelling = match definition {
-                Some(definition) => definition.spell(&word),
+                Some(definition) => definition.usual_spelling(&word),
                 None => spell_without_type(&word),
             };
             OptionValue::Word(spelling.unwrap_or(word))

@@ -68,6 +68,27 @@ struct InvalidFeature {
     help: String,
 }
 
+impl InvalidFeature {
+    fn unknown_name(name: &str) -> Self {
+        let runtime_features = FEATURES.iter().take(RUNTIME_FEATURES);
+        let names = runtime_features.map(|feature| feature.name).join(", ");
+        Self {
+            message: format!("unknown feature `{name}`"),
+            help: format!("the features are {names}"),
+        }
+    }
+
+    fn unknown_value(feature: &FeatureDefinition) -> Self {
+        let known_values = feature.values.iter().filter(|name| !name.is_empty());
+        // The first value is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
+        let choices = known_values.skip(1).join(" or ");
+        Self {
+            message: format!("unknown value of `{}`", feature.name),
+            help: format!("write {choices}"),
+        }
+    }
+}
+
 /// Encodes a value such as `{ enum_type: CLOSED }` as a `google.protobuf.FeatureSet`, or as the
 /// Java features in one.
 fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>, InvalidFeature> {
@@ -105,17 +126,12 @@ fn encode_core_feature(
     encoded: &mut Vec<u8>,
 ) -> Result<(), InvalidFeature> {
     let Some((field_number, feature)) = find_feature(&FEATURES, name) else {
-        let runtime_features = FEATURES.iter().take(RUNTIME_FEATURES);
-        let names = runtime_features.map(|feature| feature.name).join(", ");
-        return Err(InvalidFeature {
-            message: format!("unknown feature `{name}`"),
-            help: format!("the features are {names}"),
-        });
+        return Err(InvalidFeature::unknown_name(name));
     };
 
     let is_only_for_compilers = field_number as usize > RUNTIME_FEATURES;
     if is_only_for_compilers {
-        // The linker needs this one, to tell the visibility of types.
+        // The linker needs this one, to tell the visibility of types. The others are dropped.
         if field_number == feature_set::DEFAULT_SYMBOL_VISIBILITY
             && let Some(number) = value_number(feature, value)
             && number < feature.values.len() as u64
@@ -126,13 +142,7 @@ fn encode_core_feature(
     }
 
     let Some(number) = value_number(feature, value) else {
-        let known_values = feature.values.iter().filter(|name| !name.is_empty());
-        // The first value is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
-        let choices = known_values.skip(1).join(" or ");
-        return Err(InvalidFeature {
-            message: format!("unknown value of `{name}`"),
-            help: format!("write {choices}"),
-        });
+        return Err(InvalidFeature::unknown_value(feature));
     };
     uint64::encode(field_number, &number, encoded);
     Ok(())

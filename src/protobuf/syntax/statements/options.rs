@@ -151,10 +151,12 @@ impl<'a> Parser<'a> {
             self.encode_features_option(self.span_from(start), rest, &mut options.features);
         }
 
+        // A value of `(google.api.field_behavior)` that we know becomes an attribute of the field,
+        // and is not kept as text.
         let is_behavior = options.target == OptionTarget::Field
             && name.refers_to(Behaviors::OPTION_NAME, &self.package);
         if is_behavior && is_whole_value {
-            // The value is the last token. One that we know becomes an attribute of the field.
+            // The value is the last token.
             let value = self.text(self.previous_span);
             let is_known = options.behaviors.add_by_name(&value);
             if is_known {
