@@ -46,6 +46,7 @@ pub(super) fn tool() -> impl Serialize {
 fn subject(outcome: &Outcome) -> impl Serialize {
     let broker = outcome.broker.unwrap_or_default();
     let size = outcome.size.unwrap_or_default();
+    let refused_consumer = outcome.refused_consumer.as_ref();
 
     object! {
         name: &outcome.name,
@@ -62,7 +63,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         verdict: outcome.verdict().name(),
         registry_accepts: outcome.registry_accepts,
         reused_version: outcome.reused_version,
-        refused_consumer: outcome.refused_consumer.as_ref().map(|rejection| &rejection.broker_line),
+        refused_consumer: refused_consumer.map(|rejection| &rejection.broker_line),
         compared_with: &outcome.compared_with,
 
         files: size.files,
@@ -113,6 +114,8 @@ fn later_version_keys(version: &Version) -> impl Serialize {
 /// Converts a finding, with all its occurrences.
 fn finding(finding: &Finding) -> impl Serialize {
     let help = &finding.description.help;
+    let accepted = finding.accepted();
+    let accepted_in = accepted.and_then(|accepted| accepted.file.as_deref());
 
     object! {
         rule: finding.rule.id,
@@ -124,8 +127,8 @@ fn finding(finding: &Finding) -> impl Serialize {
         message: &finding.description.message,
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
-        allowed: finding.accepted().map(|accepted| accepted.reason.as_str()),
-        accepted_in: finding.accepted().and_then(|accepted| accepted.file.as_deref()).map(Path::to_string_lossy),
+        allowed: accepted.map(|accepted| accepted.reason.as_str()),
+        accepted_in: accepted_in.map(Path::to_string_lossy),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),

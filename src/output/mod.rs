@@ -1,7 +1,7 @@
-//! Turns a [`Report`] into text, with one file for each format.
+//! Turns a [`Report`] into text, with one module for each format.
 //!
 //! A format only prints. It never decides a level or a verdict, and never looks into a message, a
-//! label or a help text. Each file uses only those that are declared before it.
+//! label or a help text. Each module uses only those that are declared before it.
 
 mod parts;
 mod short;
@@ -18,7 +18,6 @@ pub mod explain;
 #[cfg(feature = "cli")]
 pub mod inspect;
 
-use audit::{overview, timeline};
 use ci::{github, gitlab, junit, sarif};
 #[cfg(feature = "html")]
 pub use html::MAX_HTML_VERSIONS;
@@ -148,9 +147,9 @@ pub fn render_audit(
 
 fn render_audit_text(report: &Report, style: Style) -> String {
     if report.is_overview {
-        return style.render(|out| overview::print(out, report));
+        return style.render(|out| audit::overview::print(out, report));
     }
-    style.render(|out| timeline::print(out, report))
+    style.render(|out| audit::text::print(out, report))
 }
 
 /// Renders the text for standard error: what the user must see but the result does not show, and

@@ -6,7 +6,6 @@ use super::short;
 use crate::model::{Comparison, Profile, Report};
 use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry, Severity};
-use crate::output::parts::impact;
 use crate::output::parts::listing::{self, ReportSection};
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::summary;
@@ -107,7 +106,7 @@ pub(super) fn hints(report: &Report) -> Vec<String> {
         .iter()
         .filter(|outcome| outcome.profile == Profile::Standard)
         .flat_map(|outcome| &outcome.findings)
-        .any(impact::is_policy);
+        .any(entry::is_policy);
     if wire_profile_helps {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }

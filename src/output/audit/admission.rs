@@ -1,8 +1,8 @@
 //! What all formats say about the consumers and new versions of a topic that Pulsar's broker
 //! refuses.
 
-use super::history::VerdictSentence;
 use crate::model::{Outcome, Rejection, Verdict};
+use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
 /// The most items in a list of refused consumers.

@@ -1,4 +1,4 @@
-//! What an audit says first, in all formats: since which version everything is compatible, and
+//! The answer of an audit, for all formats: since which version everything is compatible, and
 //! which packages have the breaks.
 //!
 //! The answer is about all outcomes together, because a repository with Avro schemas has one for
@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 
-use super::history::VerdictSentence;
 use crate::model::{Direction, Finding, Level, Outcome, Report, Status, Verdict, Version};
-use crate::output::parts::entry::{Entry, EntrySource};
+use crate::output::parts::entry::{self, Entry, EntrySource};
+use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 use crate::wording;
 
@@ -51,55 +51,64 @@ impl<'a> AuditAnswer<'a> {
         sentences
     }
 
-    /// Says since which version everything is compatible.
-    ///
-    /// ```text
-    /// compatible since v7: the last 3 of 9 versions
-    /// the latest version, v9, is not compatible with v8
-    /// ```
+    /// Says since which version everything is compatible, or that not even the last two are.
     fn describe_compatibility(&self) -> VerdictSentence {
-        let total = self.report.versions.len();
-        let since = self.latest_problem.map_or(0, |problem| problem.over_at);
-        let name = self.name(since);
-
-        if let Some(LatestProblem { verdict, .. }) = self.latest_problem
-            && since + 1 == total
-        {
-            let relation = match verdict {
-                Verdict::Incompatible => "is not compatible",
-                _ => "could not be fully compared",
-            };
-            return VerdictSentence {
-                verdict,
-                start: format!("the latest version, {name}, {relation}"),
-                rest: format!(" with {}", self.name(since - 1)),
-            };
+        let latest_position = self.report.versions.len() - 1;
+        match self.latest_problem {
+            None => self.describe_compatible_since(0),
+            Some(problem) if problem.compatible_since == latest_position => {
+                self.describe_problem_of_latest_version(problem.verdict)
+            }
+            Some(problem) => self.describe_compatible_since(problem.compatible_since),
         }
+    }
 
-        let versions = match (since, self.parts.is_empty()) {
-            (0, true) => format!("all {total} versions"),
-            (0, false) => "all breaks are within that version".to_owned(),
-            _ => format!("the last {} of {total} versions", total - since),
+    /// Returns a sentence such as `the latest version, v9, is not compatible with v8`.
+    fn describe_problem_of_latest_version(&self, verdict: Verdict) -> VerdictSentence {
+        let total = self.report.versions.len();
+        let latest = self.version_name(total - 1);
+        let previous = self.version_name(total - 2);
+        let relation = match verdict {
+            Verdict::Incompatible => "is not compatible",
+            _ => "could not be fully compared",
+        };
+        VerdictSentence {
+            verdict,
+            start: format!("the latest version, {latest}, {relation}"),
+            rest: format!(" with {previous}"),
+        }
+    }
+
+    /// Says that the versions from `position` on are compatible with each other: `compatible since
+    /// v7: the last 3 of 9 versions`.
+    fn describe_compatible_since(&self, position: usize) -> VerdictSentence {
+        let total = self.report.versions.len();
+        let versions = if position > 0 {
+            format!("the last {} of {total} versions", total - position)
+        } else if self.parts.is_empty() {
+            format!("all {total} versions")
+        } else {
+            // One commit can have several versions of an Avro type, which can break each other.
+            "all breaks are within that version".to_owned()
         };
 
         // An error need not belong to a version, so it may hide a break anywhere.
-        let mut outcomes = self.report.outcomes.iter();
-        let has_errors =
-            !self.report.errors.is_empty() || outcomes.any(|outcome| !outcome.errors.is_empty());
-        let (verdict, caveat) = if has_errors {
+        let (verdict, caveat) = if entry::has_errors(self.report) {
             (Verdict::Undecided, ", as far as they could be read")
         } else {
             (Verdict::Compatible, "")
         };
+
+        let compatible = self.name_compatibility();
         VerdictSentence {
             verdict,
-            start: format!("{} since {name}", self.promise()),
+            start: format!("{compatible} since {}", self.version_name(position)),
             rest: format!(": {versions}{caveat}"),
         }
     }
 
-    /// Says what versions without breaks are. That is less if the strategy has only one direction.
-    fn promise(&self) -> &'static str {
+    /// Returns `compatible`, with the direction if the strategy checks only one.
+    fn name_compatibility(&self) -> &'static str {
         let outcome = self.report.outcomes.first();
         match outcome.map(|outcome| outcome.strategy.directions()) {
             Some([Direction::Backward]) => "backward compatible",
@@ -115,8 +124,8 @@ impl<'a> AuditAnswer<'a> {
     /// after v2, all breaks are in 1 package: `shop.beta`
     /// ```
     fn describe_recent_breaks(&self) -> Option<VerdictSentence> {
-        let (recent, settled) = self.parts.split_at(self.recent_count()?);
-        let after = self.name(settled[0].latest());
+        let (recent, others) = self.parts.split_at(self.count_recently_broken()?);
+        let after = self.version_name(others[0].latest_break());
         let how_many = words::count(recent.len(), noun(recent));
         let names = wording::list(recent.iter().map(|part| part.name.text()));
         Some(VerdictSentence {
@@ -126,19 +135,13 @@ impl<'a> AuditAnswer<'a> {
         })
     }
 
-    /// Returns the most packages that can be named and whose latest breaks are all later than those
-    /// of the others. There is at least one of each sort.
-    fn recent_count(&self) -> Option<usize> {
-        for count in (1..=MAX_NAMED_PARTS).rev() {
-            if let Some((recent, settled)) = self.parts.split_at_checked(count)
-                && let Some(last_recent) = recent.last()
-                && let Some(first_settled) = settled.first()
-                && first_settled.latest() < last_recent.latest()
-            {
-                return Some(count);
-            }
-        }
-        None
+    /// Counts how many of the first parts have a later break than any other part. Returns the
+    /// highest such number up to [`MAX_NAMED_PARTS`] that leaves another part, or `None`.
+    fn count_recently_broken(&self) -> Option<usize> {
+        let max_count = MAX_NAMED_PARTS.min(self.parts.len().saturating_sub(1));
+        (1..=max_count)
+            .rev()
+            .find(|&count| self.parts[count].latest_break() < self.parts[count - 1].latest_break())
     }
 
     /// Returns the titles of the columns in the table of breaks.
@@ -151,12 +154,12 @@ impl<'a> AuditAnswer<'a> {
     pub fn rows(&self, max_rows: usize, max_versions: usize) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
         for part in self.parts.iter().take(max_rows) {
-            let latest = part.positions.iter().rev().take(max_versions);
-            let names = latest.map(|position| self.name(*position));
+            let latest = part.break_positions.iter().rev().take(max_versions);
+            let names = latest.map(|position| self.version_name(*position));
             rows.push(vec![
                 wording::cut(part.name.text()),
                 part.describe_count(),
-                words::abridged_list(names, part.positions.len(), "version"),
+                words::abridged_list(names, part.break_positions.len(), "version"),
             ]);
         }
         rows
@@ -173,7 +176,7 @@ impl<'a> AuditAnswer<'a> {
     }
 
     /// Returns the name of the version at a position.
-    pub fn name(&self, position: usize) -> String {
+    pub fn version_name(&self, position: usize) -> String {
         self.report.versions[position].name()
     }
 }
@@ -195,7 +198,7 @@ pub fn describe_scope(report: &Report) -> String {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LatestProblem {
     /// The position of the first version that is compatible with all later ones.
-    over_at: usize,
+    compatible_since: usize,
     verdict: Verdict,
 }
 
@@ -209,14 +212,17 @@ impl LatestProblem {
             .iter()
             .filter(|finding| finding.level == Level::Error);
         errors
-            .map(|finding| Self::of_finding(outcome, finding))
-            .chain(Self::in_matrix(outcome))
+            .map(|finding| Self::from_finding(outcome, finding))
+            .chain(Self::from_matrix(outcome))
             .max()
     }
 
-    fn of_finding(outcome: &Outcome, finding: &Finding) -> Self {
+    /// Returns the problem that a finding with the level of an error stands for.
+    fn from_finding(outcome: &Outcome, finding: &Finding) -> Self {
         let introduced = introduced_at(outcome, finding);
-        let over_at = match &finding.newest().existing {
+        // The problem is over after the newest version that it affects. But that may be in the same
+        // commit as the edit, because one commit can have several versions of an Avro type.
+        let compatible_since = match &finding.newest().existing {
             Some(existing) => introduced.min(position(outcome, existing) + 1),
             None => introduced,
         };
@@ -224,11 +230,15 @@ impl LatestProblem {
             Status::Undecided => Verdict::Undecided,
             _ => Verdict::Incompatible,
         };
-        Self { over_at, verdict }
+        Self {
+            compatible_since,
+            verdict,
+        }
     }
 
-    /// Looks at all pairs of versions. The findings may only be about neighbors.
-    fn in_matrix(outcome: &Outcome) -> Option<Self> {
+    /// Returns the latest conflict between any two versions. The findings do not always have it,
+    /// because they may only be about neighbors.
+    fn from_matrix(outcome: &Outcome) -> Option<Self> {
         let matrix = outcome.matrix.as_ref()?;
         let pair = matrix.latest_conflict(outcome.strategy)?;
 
@@ -237,7 +247,7 @@ impl LatestProblem {
         let (older, newer) = (writer.min(reader), writer.max(reader));
         Some(Self {
             // One commit can have several versions of an Avro type.
-            over_at: newer.min(older + 1),
+            compatible_since: newer.min(older + 1),
             verdict: matrix.cells[pair.writer][pair.reader].verdict,
         })
     }
@@ -250,13 +260,13 @@ pub struct BrokenPart<'a> {
     breaks: usize,
     accepted: usize,
     /// The positions of the versions that introduced them.
-    pub positions: BTreeSet<usize>,
+    pub break_positions: BTreeSet<usize>,
 }
 
 impl BrokenPart<'_> {
     /// Returns the position of its latest break.
-    pub fn latest(&self) -> usize {
-        self.positions.last().copied().unwrap_or(0)
+    pub fn latest_break(&self) -> usize {
+        self.break_positions.last().copied().unwrap_or(0)
     }
 
     /// Counts its breaks: `3`, `3 (1 accepted)`.
@@ -305,7 +315,8 @@ fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
     let mut parts = BTreeMap::new();
     for outcome in &report.outcomes {
         for finding in &outcome.findings {
-            if finding.level != Level::Error || finding.status == Status::Undecided {
+            let is_break = finding.level == Level::Error && finding.status != Status::Undecided;
+            if !is_break {
                 continue;
             }
 
@@ -314,27 +325,27 @@ fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
                 name,
                 breaks: 0,
                 accepted: 0,
-                positions: BTreeSet::new(),
+                break_positions: BTreeSet::new(),
             });
             part.breaks += 1;
             part.accepted += usize::from(finding.accepted().is_some());
-            part.positions.insert(introduced_at(outcome, finding));
+            part.break_positions.insert(introduced_at(outcome, finding));
         }
     }
 
     let mut parts: Vec<BrokenPart<'_>> = parts.into_values().collect();
-    parts.sort_by_key(|part| Reverse((part.latest(), part.breaks)));
+    parts.sort_by_key(|part| Reverse((part.latest_break(), part.breaks)));
     parts
 }
 
-/// Returns the word for all of these parts.
+/// Returns `package` or `type` if that is what all of these parts are, or else `schema`.
 fn noun(parts: &[BrokenPart<'_>]) -> &'static str {
     let mut nouns = parts.iter().map(|part| part.name.noun());
     nouns.all_equal_value().unwrap_or("schema")
 }
 
 /// Returns the position of the version that introduced a finding, or `None` for any other entry.
-pub fn position_of(entry: &Entry<'_>) -> Option<usize> {
+pub fn entry_introduced_at(entry: &Entry<'_>) -> Option<usize> {
     match entry.source {
         EntrySource::Finding(outcome, finding) => Some(introduced_at(outcome, finding)),
         EntrySource::Error(_) | EntrySource::Notice => None,

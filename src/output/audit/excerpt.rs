@@ -6,11 +6,12 @@
 use std::cmp::Reverse;
 
 use super::answer::LatestProblem;
-use super::history::{AuditedHistory, TimelineStep, VerdictSentence};
+use super::history::{AuditedHistory, TimelineStep};
 use crate::model::{Level, Outcome, Report, Verdict};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::Style;
 use crate::output::parts::summary::PassingCounts;
+use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
 /// How much a format shows of an audit, at most.
@@ -42,7 +43,7 @@ impl AuditRoom {
     };
 
     /// Returns this room, or with `--verbose` room for everything.
-    pub fn in_style(self, style: Style) -> Self {
+    pub fn unless_verbose(self, style: Style) -> Self {
         if style.is_verbose() {
             Self::UNLIMITED
         } else {
@@ -63,7 +64,6 @@ impl AuditRoom {
 }
 
 /// The outcomes of an audit, divided into those that are shown and those that are only counted.
-#[derive(Default)]
 pub struct AuditExcerpt<'a> {
     /// The outcomes that get a timeline and a grid.
     pub shown: Vec<&'a Outcome>,
@@ -77,13 +77,13 @@ impl<'a> AuditExcerpt<'a> {
     /// Shows the `max_shown` outcomes with the latest problems. A single outcome is always shown.
     pub fn new(report: &'a Report, max_shown: usize) -> Self {
         if report.outcomes.len() == 1 {
-            return Self::complete(report);
+            return Self::showing(&report.outcomes);
         }
 
-        let (mut shown, unbroken): (Vec<&Outcome>, Vec<&Outcome>) =
-            report.outcomes.iter().partition(|outcome| {
-                outcome.verdict() != Verdict::Compatible || LatestProblem::find(outcome).is_some()
-            });
+        let (mut shown, unbroken): (Vec<&Outcome>, Vec<&Outcome>) = report
+            .outcomes
+            .iter()
+            .partition(|outcome| has_problem(outcome));
         shown.sort_by_cached_key(|outcome| Reverse(LatestProblem::find(outcome)));
         let left_out = shown.split_off(max_shown.min(shown.len()));
         Self {
@@ -96,16 +96,17 @@ impl<'a> AuditExcerpt<'a> {
     /// Does the same as [`Self::new`], but with `--verbose` it shows all outcomes.
     pub fn in_style(report: &'a Report, max_shown: usize, style: Style) -> Self {
         if style.is_verbose() {
-            return Self::complete(report);
+            return Self::showing(&report.outcomes);
         }
         Self::new(report, max_shown)
     }
 
-    /// Shows all outcomes.
-    fn complete(report: &'a Report) -> Self {
+    /// Shows exactly these outcomes, and counts no others.
+    pub fn showing(outcomes: impl IntoIterator<Item = &'a Outcome>) -> Self {
         Self {
-            shown: report.outcomes.iter().collect(),
-            ..Self::default()
+            shown: outcomes.into_iter().collect(),
+            left_out: Vec::new(),
+            unbroken: Vec::new(),
         }
     }
 
@@ -139,6 +140,11 @@ impl<'a> AuditExcerpt<'a> {
     }
 }
 
+/// Returns whether an outcome fails the audit, or has a break that does not, as an accepted one.
+fn has_problem(outcome: &Outcome) -> bool {
+    outcome.verdict() != Verdict::Compatible || LatestProblem::find(outcome).is_some()
+}
+
 /// One version in a timeline, or several that follow each other.
 pub struct TimelineRow<'a> {
     /// The name of the version, or `…` for several.
@@ -152,7 +158,7 @@ pub struct TimelineRow<'a> {
 
 impl<'a> TimelineRow<'a> {
     /// Makes the row of one version, with its first `max_changes` of at least the level `lowest`.
-    fn of_version(step: &TimelineStep<'a>, lowest: Level, max_changes: usize) -> Self {
+    fn from_step(step: &TimelineStep<'a>, lowest: Level, max_changes: usize) -> Self {
         let mut entries: Vec<Entry<'a>> = changes(step, lowest).collect();
         let omitted = entries.len().saturating_sub(max_changes);
         entries.truncate(max_changes);
@@ -164,21 +170,24 @@ impl<'a> TimelineRow<'a> {
         }
     }
 
-    /// Makes one row for several versions.
+    /// Makes one row for several versions, with the worst of their verdicts. Returns `None` if
+    /// there are no versions.
     ///
     /// ```text
     /// …  no new breaks in 6 versions (v3 to v8), 2 warnings
     /// …  new breaks in 4 of 90 versions (v1 to v90)
     /// ```
-    fn of_versions(steps: &[TimelineStep<'a>]) -> Option<Self> {
+    fn from_steps(steps: &[TimelineStep<'a>]) -> Option<Self> {
         let (first, last) = (steps.first()?, steps.last()?);
         let verdict = steps.iter().map(|step| step.result.verdict).max()?;
-        let worst = steps.iter().filter(|step| step.result.verdict == verdict);
 
         let versions = words::count(steps.len(), "version");
         let start = match verdict {
             Verdict::Compatible => format!("no new breaks in {versions}"),
-            Verdict::Incompatible => format!("new breaks in {} of {versions}", worst.count()),
+            Verdict::Incompatible => {
+                let breaking = steps.iter().filter(|step| step.result.verdict == verdict);
+                format!("new breaks in {} of {versions}", breaking.count())
+            }
             Verdict::Undecided | Verdict::Invalid => format!("not all of {versions} were compared"),
         };
 
@@ -204,25 +213,27 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
     let lowest = lowest_listed_level(steps, room);
     let groups = group_versions(steps, room);
 
-    let mut counts = Vec::new();
+    // Only a version with a row of its own lists its changes.
+    let mut change_counts = Vec::new();
     for group in &groups {
         if let [step] = group {
-            counts.push(changes(step, lowest).count());
+            change_counts.push(changes(step, lowest).count());
         }
     }
-    let max_changes = fair_share(counts, room.changes);
+    let max_changes = fair_share(change_counts, room.changes);
 
     let mut rows = Vec::new();
     for group in groups {
         match group {
-            [step] => rows.push(TimelineRow::of_version(step, lowest, max_changes)),
-            steps => rows.extend(TimelineRow::of_versions(steps)),
+            [step] => rows.push(TimelineRow::from_step(step, lowest, max_changes)),
+            steps => rows.extend(TimelineRow::from_steps(steps)),
         }
     }
     rows
 }
 
-/// Returns the lowest level of which all changes fit, or else the highest one that occurs.
+/// Decides down to which level a timeline lists changes. It leaves out the harmless ones if not all
+/// changes fit. It also leaves out the warnings if they still do not fit and there are errors.
 fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
     let count = |lowest| steps.iter().flat_map(|step| changes(step, lowest)).count();
     if count(Level::Info) <= room.changes {
@@ -246,26 +257,30 @@ fn group_versions<'s, 'a>(
     for noteworthy in [Level::Warning, Level::Error] {
         if groups.len() > room.versions {
             groups = steps
-                .chunk_by(|one, next| is_quiet(one, noteworthy) && is_quiet(next, noteworthy))
+                .chunk_by(|one, next| {
+                    is_unremarkable(one, noteworthy) && is_unremarkable(next, noteworthy)
+                })
                 .collect();
         }
     }
 
     if groups.len() > room.versions {
-        let oldest = groups.drain(..=groups.len() - room.versions);
-        let count = oldest.map(<[_]>::len).sum();
-        groups.insert(0, &steps[..count]);
+        // The oldest groups are replaced by a single one, which also needs a row.
+        let merged_groups = groups.len() - room.versions + 1;
+        let merged_versions = groups.drain(..merged_groups).map(<[_]>::len).sum();
+        groups.insert(0, &steps[..merged_versions]);
     }
     groups
 }
 
 /// Whether a version is compatible, and has no change of at least the level `noteworthy`.
-fn is_quiet(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
+fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
     step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
 }
 
-/// Returns how many changes a version may list, given how many each one has. What some versions do
-/// not need of their share is left to the others.
+/// Returns how many changes a version may list, given how many each one has and how many there is
+/// room for in all. What some versions do not need of their share is left to the others. Each one
+/// may list at least one.
 fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
     counts.sort_unstable();
     for (index, &count) in counts.iter().enumerate() {

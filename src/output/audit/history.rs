@@ -1,14 +1,13 @@
 //! What all formats say about an audit: the timeline, the signs of the grid, and the strategies
 //! that follow from it.
 
-use std::fmt;
-
 use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict, WriterReader};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
+use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
 /// The audit of one history of versions.
@@ -87,29 +86,35 @@ impl<'a> AuditedHistory<'a> {
     fn strategy_failures(&self) -> Vec<StrategyFailure> {
         let mut failures: Vec<StrategyFailure> = Vec::new();
         for strategy in Matrix::strategies() {
-            let Some(WriterReader { writer, reader }) = self.matrix.worst_pair(strategy) else {
+            let Some(pair) = self.matrix.worst_pair(strategy) else {
                 continue;
             };
 
-            // A call goes both ways, so it does not matter which version is the writer.
-            let cells = &self.matrix.cells;
-            let is_mutual = cells[writer][reader].is_about_calls
-                && cells[writer][reader] == cells[reader][writer];
-            let same_pair = failures.iter_mut().find(|failure| {
-                let is_same = failure.writer == writer && failure.reader == reader;
-                let is_reversed = failure.writer == reader && failure.reader == writer;
-                is_same || (is_reversed && is_mutual)
-            });
-            match same_pair {
+            let same_failure = failures
+                .iter_mut()
+                .find(|failure| self.is_same_conflict(failure.pair, pair));
+            match same_failure {
                 Some(failure) => failure.strategies.push(strategy),
                 None => failures.push(StrategyFailure {
-                    writer,
-                    reader,
+                    pair,
                     strategies: vec![strategy],
                 }),
             }
         }
         failures
+    }
+
+    /// Returns whether two cells of the grid stand for the same conflict between two versions.
+    fn is_same_conflict(&self, one: WriterReader<usize>, other: WriterReader<usize>) -> bool {
+        if one == other {
+            return true;
+        }
+
+        // A call goes both ways, so it does not matter which version is the writer.
+        let is_reversed = one.writer == other.reader && one.reader == other.writer;
+        let one_cell = &self.matrix.cells[one.writer][one.reader];
+        let other_cell = &self.matrix.cells[other.writer][other.reader];
+        is_reversed && other_cell.is_about_calls && one_cell == other_cell
     }
 
     /// Says why some strategies are not satisfied.
@@ -119,34 +124,38 @@ impl<'a> AuditedHistory<'a> {
     /// undecided FORWARD: v1.proto cannot be compared with v2.proto
     /// ```
     fn describe_failure(&self, failure: &StrategyFailure) -> VerdictSentence {
-        let cell = &self.matrix.cells[failure.writer][failure.reader];
-        let writer = &self.steps[failure.writer].name;
-        let reader = &self.steps[failure.reader].name;
+        let pair = failure.pair;
+        let cell = &self.matrix.cells[pair.writer][pair.reader];
 
-        let sign = GridSign::from_cell(cell);
-        let first_word = match sign {
-            GridSign::Breaks | GridSign::Calls | GridSign::Policy => "not",
+        let first_word = match cell.verdict {
+            Verdict::Incompatible => "not",
             _ => "undecided",
         };
-        let reason = match sign {
+        let strategies = words::commas(&failure.strategies);
+        let reason = self.describe_conflict(pair, GridSign::from_cell(cell));
+        let rest = match cell.rule {
+            Some(rule) => format!("{strategies}: {reason} ({})", rule.id),
+            None => format!("{strategies}: {reason}"),
+        };
+        VerdictSentence::with_first_word(cell.verdict, first_word, &rest)
+    }
+
+    /// Says what is wrong between a writer and a reader whose cell in the grid has this sign.
+    fn describe_conflict(&self, pair: WriterReader<usize>, sign: GridSign) -> String {
+        let writer = &self.steps[pair.writer].name;
+        let reader = &self.steps[pair.reader].name;
+        match sign {
             GridSign::Breaks => format!("{reader} cannot read data from {writer}"),
             GridSign::Calls => {
-                let older = &self.steps[failure.writer.min(failure.reader)].name;
-                let newer = &self.steps[failure.writer.max(failure.reader)].name;
+                let older = &self.steps[pair.writer.min(pair.reader)].name;
+                let newer = &self.steps[pair.writer.max(pair.reader)].name;
                 format!("{newer} breaks calls from clients of {older}")
             }
             GridSign::Policy => {
                 format!("a conservative rule rejects {reader} as a reader of {writer}")
             }
             _ => format!("{reader} cannot be compared with {writer}"),
-        };
-
-        let strategies = words::commas(&failure.strategies);
-        let rest = match cell.rule {
-            Some(rule) => format!("{strategies}: {reason} ({})", rule.id),
-            None => format!("{strategies}: {reason}"),
-        };
-        VerdictSentence::with_first_word(cell.verdict, first_word, &rest)
+        }
     }
 
     /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
@@ -164,10 +173,8 @@ impl<'a> AuditedHistory<'a> {
 
 /// A writer and a reader because of which a history does not satisfy some strategies.
 struct StrategyFailure {
-    /// The index of the version that writes the data.
-    writer: usize,
-    /// The index of the version that should be able to read it.
-    reader: usize,
+    /// The indices of the two versions.
+    pair: WriterReader<usize>,
     strategies: Vec<Strategy>,
 }
 
@@ -286,33 +293,6 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
         None => "earlier versions".to_owned(),
     };
     words::abridged_list([name], affected.len(), "version")
-}
-
-/// A sentence whose first words have the color of a verdict.
-#[derive(Clone)]
-pub struct VerdictSentence {
-    pub verdict: Verdict,
-    /// The colored words.
-    pub start: String,
-    /// What follows them, including the space or comma in between.
-    pub rest: String,
-}
-
-impl VerdictSentence {
-    /// Makes a sentence in which only the first word has a color. A space separates it from `rest`.
-    pub fn with_first_word(verdict: Verdict, first_word: &str, rest: &str) -> Self {
-        Self {
-            verdict,
-            start: first_word.to_owned(),
-            rest: format!(" {rest}"),
-        }
-    }
-}
-
-impl fmt::Display for VerdictSentence {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}{}", self.start, self.rest)
-    }
 }
 
 /// What a cell of the grid says about its reader and its writer. It is displayed as its class in

@@ -1,12 +1,15 @@
 //! What all formats say about an audit, and its text for people.
 //!
-//! Start with `timeline`, which prints it. `answer` is what it comes to, `history` who can read
-//! whom, and `excerpt` how much of it is shown. `overview` is the table for many topics or
-//! subjects.
+//! Start with `text`, which prints it. `history` says what each version changed and who can read
+//! whom, `answer` since when all is compatible, and `admission` whom Pulsar's broker refuses.
+//! `excerpt` chooses how much of that is shown. `overview` replaces all of it by one table if there
+//! are many topics or subjects. `table` and `grid` lay out text for a terminal.
 
 pub mod history;
 pub mod answer;
 pub mod excerpt;
 pub mod admission;
+mod table;
+mod grid;
 pub mod overview;
-pub mod timeline;
+pub mod text;

@@ -5,10 +5,11 @@
 use itertools::Itertools;
 
 use super::admission;
+use super::table::TableLayout;
 use crate::model::{Admission, Outcome, Remark, Report, Verdict};
 use crate::output::parts::entry::Severity;
-use crate::output::parts::printer::{Color, Printer};
-use crate::output::parts::summary;
+use crate::output::parts::printer::Printer;
+use crate::output::parts::verdict::verdict_color;
 use crate::output::parts::words;
 use crate::output::text;
 
@@ -27,11 +28,10 @@ pub fn print(out: &mut Printer, report: &Report) {
     let table = OverviewTable::new(report);
 
     if !table.rows.is_empty() {
-        let widths = column_widths(&table.head, table.rows.iter().map(|row| &row.cells));
-        print_row(out, &table.head, &widths, Color::Bold, Color::Bold);
+        let layout = TableLayout::new(&table.head, table.rows.iter().map(|row| &row.cells));
+        layout.print_head(out);
         for row in &table.rows {
-            let name_color = summary::verdict_color(row.outcome.verdict());
-            print_row(out, &row.cells, &widths, name_color, Color::Plain);
+            layout.print_row(out, &row.cells, verdict_color(row.outcome.verdict()));
         }
         out.end_line();
     }
@@ -40,44 +40,6 @@ pub fn print(out: &mut Printer, report: &Report) {
         text::print_notices(out, report);
         out.line(table.summary);
     }
-}
-
-/// Returns the number of characters in the longest cell or title of each column.
-pub fn column_widths<'a>(
-    head: &[String],
-    rows: impl IntoIterator<Item = &'a Vec<String>>,
-) -> Vec<usize> {
-    let mut widths: Vec<usize> = head.iter().map(|title| title.chars().count()).collect();
-    for row in rows {
-        for (width, cell) in widths.iter_mut().zip(row) {
-            *width = cell.chars().count().max(*width);
-        }
-    }
-    widths
-}
-
-/// Prints a line of a table, with each cell padded to the width of its column. The first cell
-/// has a color of its own.
-pub fn print_row(
-    out: &mut Printer,
-    cells: &[String],
-    widths: &[usize],
-    first_color: Color,
-    other_color: Color,
-) {
-    const GAP: &str = "  ";
-
-    let mut padded = cells
-        .iter()
-        .zip(widths)
-        .map(|(cell, width)| words::pad(cell, *width));
-    let first = padded.next().unwrap_or_default();
-    let others = padded.join(GAP);
-
-    out.paint(first_color, first)
-        .put(GAP)
-        .paint(other_color, others.trim_end())
-        .end_line();
 }
 
 /// A table of the topics or subjects that have a problem, most urgent first.

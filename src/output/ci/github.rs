@@ -5,7 +5,7 @@ use itertools::Itertools;
 use crate::model::{Level, Location, Report};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::{Printer, escape};
-use crate::output::parts::summary::Summary;
+use crate::output::parts::summary;
 use crate::source::RepoPaths;
 use crate::wording::cut_utf16;
 
@@ -29,7 +29,7 @@ pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
 
     // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
     let worst_last =
-        Summary::for_each_outcome(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict());
+        summary::for_each_outcome(report).sorted_by_key(|(_, summary)| summary.verdict);
     for (_, summary) in worst_last {
         // The runner takes `##[` for a command even in the middle of a line, so break it up.
         let summary = summary.to_string().replace("##[", "# #[");

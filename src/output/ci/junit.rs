@@ -9,13 +9,14 @@ use itertools::Itertools;
 use crate::model::{InputError, Outcome, Report};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::{Printer, escape};
-use crate::output::parts::summary::Summary;
+use crate::output::parts::summary;
+use crate::output::parts::verdict::VerdictSentence;
 use crate::source::RepoPaths;
 
 /// Prints a report as an XML document.
 pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
     let mut suites = Vec::new();
-    for (outcome, summary) in Summary::for_each_outcome(report) {
+    for (outcome, summary) in summary::for_each_outcome(report) {
         suites.push(TestSuite::from_outcome(outcome, &summary, paths));
     }
     if !report.errors.is_empty() || !report.notices.is_empty() {
@@ -71,7 +72,7 @@ impl<'a> TestSuite<'a> {
     }
 
     /// Makes the suite of an outcome. Its output starts with the summary.
-    fn from_outcome(outcome: &'a Outcome, summary: &Summary, paths: &RepoPaths) -> Self {
+    fn from_outcome(outcome: &'a Outcome, summary: &VerdictSentence, paths: &RepoPaths) -> Self {
         let proposed = &outcome.proposed.origin;
         let subject = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
         let name = match &outcome.root {

@@ -11,7 +11,7 @@ use crate::model::{Finding, Fix, Level, Location, Profile, Report, Rule};
 use crate::output::parts::document;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
-use crate::output::parts::summary::Summary;
+use crate::output::parts::summary;
 use crate::output::parts::words;
 use crate::rules;
 use crate::source::RepoPaths;
@@ -30,8 +30,7 @@ pub fn render(report: &Report, paths: &RepoPaths) -> String {
         }
     }
 
-    let has_input_errors = entry::errors(report).next().is_some();
-    let summaries: Vec<String> = Summary::for_each_outcome(report)
+    let summaries: Vec<String> = summary::for_each_outcome(report)
         .map(|(_, summary)| summary.to_string())
         .collect();
 
@@ -42,7 +41,7 @@ pub fn render(report: &Report, paths: &RepoPaths) -> String {
             "tool": {"driver": driver()},
             "columnKind": "unicodeCodePoints",
             "invocations": [{
-                "executionSuccessful": !has_input_errors,
+                "executionSuccessful": !entry::has_errors(report),
                 "toolExecutionNotifications": notifications,
             }],
             "results": results,
@@ -109,6 +108,7 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
     if let Some(reason) = finding.accepted() {
         result["suppressions"] = json!([suppression(&reason.to_string())]);
     }
+    // A fix is only of use in a file whose lines the tool can show.
     if let Some(fix) = &finding.fix
         && range.is_some()
     {

@@ -16,7 +16,7 @@ use crate::output::audit::history::{AuditedHistory, GridSign};
 use crate::output::audit::overview::OverviewTable;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
-use crate::output::parts::summary::{self, Summary, UpgradeAdvice};
+use crate::output::parts::summary::{self, UpgradeAdvice};
 use crate::output::parts::words;
 use crate::source::RepoPaths;
 
@@ -40,14 +40,13 @@ const MAX_NAMED_SOURCES: usize = 2;
 /// Renders the result of an audit: its answer, and a section for each outcome. Of many schemas,
 /// topics or subjects, only those with a problem have a section.
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
-    let mut table = None;
-    let mut excerpt = AuditExcerpt::default();
-    if report.is_overview {
-        let rows = &table.insert(OverviewTable::new(report)).rows;
-        excerpt.shown = rows.iter().map(|row| row.outcome).collect();
-    } else {
-        excerpt = AuditExcerpt::new(report, usize::MAX);
-    }
+    let table = report.is_overview.then(|| OverviewTable::new(report));
+    let excerpt = match &table {
+        Some(table) => AuditExcerpt::showing(table.rows.iter().map(|row| row.outcome)),
+        None => AuditExcerpt::new(report, usize::MAX),
+    };
+    let shown = excerpt.shown.iter().copied();
+    let sections = shown.map(HtmlSection::new).collect();
 
     let page = HtmlPage {
         report,
@@ -58,12 +57,7 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
             .chain(entry::notices(report))
             .collect(),
         table,
-        sections: excerpt
-            .shown
-            .iter()
-            .copied()
-            .map(HtmlSection::new)
-            .collect(),
+        sections,
         excerpt,
     };
     page.to_string() + "\n"
@@ -72,11 +66,8 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
 /// Returns the name of the repository's directory if versions are from git, because `git:v*` alone
 /// tells a colleague nothing.
 fn repository_name(report: &Report, paths: &RepoPaths) -> Option<String> {
-    if !report
-        .versions
-        .iter()
-        .any(|version| version.origin.is_in_git())
-    {
+    let mut versions = report.versions.iter();
+    if !versions.any(|version| version.origin.is_in_git()) {
         return None;
     }
     let name = paths.top.as_ref()?.file_name()?;

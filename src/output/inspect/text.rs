@@ -345,17 +345,7 @@ fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
         properties.push(validation.to_owned());
     }
 
-    // A default is not shown if the field would have it without declaring one.
-    let implicit_default = DefaultValue::zero(field.kind);
-    match field.default_value() {
-        Some(DefaultValue::String(text)) if !text.is_empty() => {
-            properties.push(format!("default \"{text}\""));
-        }
-        Some(default) if Some(default) != implicit_default => {
-            properties.push(format!("default {default}"));
-        }
-        _ => {}
-    }
+    properties.extend(describe_default(field));
 
     if let Some(index) = field.oneof {
         let oneof = &message.oneofs[index as usize];
@@ -363,6 +353,18 @@ fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
         properties.push(format!("{synthetic}oneof {}", oneof.name));
     }
     properties
+}
+
+/// Returns `default 7`, or `None` if the field has no default or would have the same one without
+/// declaring it.
+fn describe_default(field: &Field) -> Option<String> {
+    match field.default_value()? {
+        DefaultValue::String(text) if !text.is_empty() => Some(format!("default \"{text}\"")),
+        default if Some(default) != DefaultValue::zero(field.kind) => {
+            Some(format!("default {default}"))
+        }
+        _ => None,
+    }
 }
 
 /// Returns the word for the presence of a singular field, or for the encoding of a repeated one.

@@ -36,8 +36,11 @@ const MAX_CHARS_AFTER_MARK: usize = 400;
 ///   = help: keep `id`, and add a new field, for example `int64 id_int64 = 7;`
 /// ```
 pub fn print(out: &mut Printer, entry: &Entry<'_>) {
-    let sites = sites_to_show(entry);
-    let highest_line_number = sites.iter().filter_map(DiagnosticSite::shown_line).max();
+    let targets = targets_to_show(entry);
+    let highest_line_number = targets
+        .iter()
+        .filter_map(DiagnosticTarget::shown_line)
+        .max();
     let gutter_width = highest_line_number.map_or(1, |number| number.to_string().len());
 
     let heading_width = entry.heading().len() + ": ".len();
@@ -50,7 +53,7 @@ pub fn print(out: &mut Printer, entry: &Entry<'_>) {
         title = title.id(finding.rule.id);
     }
 
-    let body = body_elements(&sites, entry.details(), gutter_width, out.style);
+    let body = body_elements(&targets, entry.details(), gutter_width, out.style);
     let renderer = renderer(out.style, entry.severity.color());
     let drawing = renderer.render(&[title.elements(body)]);
 
@@ -77,14 +80,14 @@ fn wrap(text: &str, indent: usize, style: Style) -> String {
 ///
 /// `gutter_width` is the number of columns that line numbers take.
 fn body_elements(
-    sites: &[DiagnosticSite<'_>],
+    targets: &[DiagnosticTarget<'_>],
     details: Vec<Detail>,
     gutter_width: usize,
     style: Style,
 ) -> Vec<Element<'static>> {
     let mut elements = Vec::new();
 
-    for (index, site) in sites.iter().enumerate() {
+    for (index, target) in targets.iter().enumerate() {
         let is_first = index == 0;
         let kind = if is_first {
             AnnotationKind::Primary
@@ -92,17 +95,19 @@ fn body_elements(
             AnnotationKind::Context
         };
 
-        // The renderer puts an empty line around a source line, but not around a site that only
-        // names a file. Keep such a site apart from the one before it.
-        let is_name_only = site.shown_line().is_none();
+        // The renderer puts an empty line around a source line, but not around a target that only
+        // names a file. Keep such a target apart from the one before it.
+        let is_name_only = target.shown_line().is_none();
         if is_name_only && !is_first {
             elements.push(Padding.into());
         }
-        elements.push(site.to_element(kind));
+        elements.push(target.to_element(kind));
     }
 
     // The notes start after an empty line. If a source line precedes them, it is there already.
-    let ends_with_source_line = sites.last().is_some_and(|site| site.shown_line().is_some());
+    let ends_with_source_line = targets
+        .last()
+        .is_some_and(|target| target.shown_line().is_some());
     if !details.is_empty() && !ends_with_source_line {
         elements.push(Padding.into());
     }
@@ -148,7 +153,7 @@ fn snippet_style(color: Color) -> renderer::Style {
 }
 
 /// Something that a diagnostic points at.
-enum DiagnosticSite<'a> {
+enum DiagnosticTarget<'a> {
     /// A range in a file, and the label beside it, which may be empty.
     Range {
         location: &'a Location,
@@ -158,9 +163,9 @@ enum DiagnosticSite<'a> {
     Input { name: String },
 }
 
-impl DiagnosticSite<'_> {
-    /// Returns the number of the source line that is shown, or `None` if the site is shown without
-    /// source text.
+impl DiagnosticTarget<'_> {
+    /// Returns the number of the source line that is shown, or `None` if the target is shown
+    /// without source text.
     fn shown_line(&self) -> Option<u32> {
         match self {
             Self::Range { location, .. } if location.text.is_some() => Some(location.line),
@@ -179,51 +184,51 @@ impl DiagnosticSite<'_> {
 
 /// Returns what an entry points at: the edited line and, for a finding, the same line in the newest
 /// existing version.
-fn sites_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticSite<'a>> {
-    let mut sites = Vec::new();
+fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
+    let mut targets = Vec::new();
 
-    if let Some(site) = proposed_site(entry) {
-        let has_position = matches!(site, DiagnosticSite::Range { .. });
-        sites.push(site);
+    if let Some(target) = proposed_target(entry) {
+        let has_position = matches!(target, DiagnosticTarget::Range { .. });
+        targets.push(target);
 
         // An undecided finding is about a declaration that is the same in both versions, or that
         // only one version has. A second position would add nothing.
         if has_position && entry.severity == Severity::Undecided {
-            return sites;
+            return targets;
         }
     }
 
-    if let Some(site) = entry.finding().and_then(existing_site) {
-        sites.push(site);
+    if let Some(target) = entry.finding().and_then(existing_target) {
+        targets.push(target);
     }
-    sites
+    targets
 }
 
-/// Returns the site in the proposed schema, or in the input with an error. A notice has none, and
+/// Returns the target in the proposed schema, or in the input with an error. A notice has none, and
 /// neither has a finding in a deleted file.
-fn proposed_site<'a>(entry: &Entry<'a>) -> Option<DiagnosticSite<'a>> {
+fn proposed_target<'a>(entry: &Entry<'a>) -> Option<DiagnosticTarget<'a>> {
     if entry.is_in_deleted_file() {
         return None;
     }
     let Some(location) = entry.location else {
         let name = entry.input?.to_string();
-        return Some(DiagnosticSite::Input { name });
+        return Some(DiagnosticTarget::Input { name });
     };
 
     let label = match entry.finding() {
         Some(finding) => finding.description.labels.new.clone(),
         None => String::new(),
     };
-    Some(DiagnosticSite::Range { location, label })
+    Some(DiagnosticTarget::Range { location, label })
 }
 
-/// Returns the site in the newest existing version, or `None` if the finding is about no version.
-fn existing_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
+/// Returns the target in the newest existing version, or `None` if the finding names no version.
+fn existing_target(finding: &Finding) -> Option<DiagnosticTarget<'_>> {
     let newest = finding.newest();
     let version = newest.existing.as_ref()?;
     let Some(location) = &newest.location else {
         let name = version.name();
-        return Some(DiagnosticSite::Input { name });
+        return Some(DiagnosticTarget::Input { name });
     };
 
     // Say which version the label is about: `string` becomes `string on main`, or `string before`.
@@ -232,7 +237,7 @@ fn existing_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
         label += " ";
         label += version.place().as_deref().unwrap_or("before");
     }
-    Some(DiagnosticSite::Range { location, label })
+    Some(DiagnosticTarget::Range { location, label })
 }
 
 /// Returns the source line of a location, marked and labeled. If the text of the line is not

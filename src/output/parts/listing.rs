@@ -3,8 +3,6 @@
 //! The findings of a rule are much alike. So the first ones are shown in full, some more take a
 //! line each, and the rest are counted. If many rules have findings, each of them gets less.
 
-use std::mem;
-
 use foldhash::HashMap;
 
 use super::diagnostic;
@@ -94,21 +92,24 @@ pub fn sections<'a>(
     for section in &mut sections {
         section.measure(style);
     }
+
+    // Offer each quota to all sections before the next one, so that no rule takes all the room.
     let mut total: usize = sections.iter().map(ReportSection::height).sum();
     for quota in QUOTAS {
         for section in &mut sections {
-            let others = total - section.height();
-            let former_quota = mem::replace(&mut section.quota, quota);
-            if others + section.height() > room {
+            let height_of_others = total - section.height();
+            let former_quota = section.quota;
+            section.quota = quota;
+            if height_of_others + section.height() > room {
                 section.quota = former_quota;
             }
-            total = others + section.height();
+            total = height_of_others + section.height();
         }
     }
     sections
 }
 
-/// Returns sections that only count their entries.
+/// Groups entries by their severity and rule. The sections show none of them yet.
 fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<'a>> {
     let mut sections = Vec::new();
     let mut indices = HashMap::default();
@@ -139,7 +140,7 @@ impl<'a> ReportSection<'a> {
         self.entries.len()
     }
 
-    /// Returns the entries that are shown in full. What needs no action never is.
+    /// Returns the entries that are shown in full. Only errors and warnings ever are.
     pub fn in_full(&self) -> &[Entry<'a>] {
         if !self.needs_action() {
             return &[];
@@ -191,7 +192,8 @@ impl<'a> ReportSection<'a> {
         }
     }
 
-    fn needs_action(&self) -> bool {
+    /// Returns whether its entries are errors or warnings.
+    pub fn needs_action(&self) -> bool {
         self.first().severity.level() >= Level::Warning
     }
 
@@ -200,7 +202,10 @@ impl<'a> ReportSection<'a> {
         let in_full: usize = self.full_heights.iter().take(self.quota.in_full).sum();
         let has_rest = self.shown_count() < self.entries.len();
         let single_lines = self.in_short().len() + usize::from(has_rest);
-        in_full + single_lines + usize::from(single_lines > 0)
+
+        // An entry in full ends with an empty line of its own.
+        let empty_lines = usize::from(single_lines > 0);
+        in_full + single_lines + empty_lines
     }
 }
 

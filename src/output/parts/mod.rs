@@ -1,12 +1,13 @@
 //! What the formats are made of.
 //!
-//! Start with `entry`: a finding, an error or a notice as all formats see it. `printer` builds
-//! lines for terminals, and `document` builds JSON.
+//! Start with `entry`: a finding, an error or a notice as all formats see it. `diagnostic` shows
+//! one in full, `listing` decides how many are shown, and `summary` sums them up. The files before
+//! `entry` are tools: `printer` builds lines for terminals, and `document` builds JSON.
 
 pub mod printer;
 pub mod document;
 pub mod words;
-pub mod impact;
+pub mod verdict;
 pub mod entry;
 pub mod diagnostic;
 pub mod listing;

@@ -1,13 +1,13 @@
 //! Sums up the result of each outcome, and of a whole run, in one sentence.
 
 use std::cmp::Reverse;
-use std::fmt;
 
 use foldhash::HashSet;
 
 use super::entry::{self, Entry, Severity};
 use super::listing;
 use super::printer::{Color, Printer, Style};
+use super::verdict::VerdictSentence;
 use super::words;
 use crate::model::{
     Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, SchemaSize,
@@ -23,25 +23,16 @@ use crate::model::{
 /// 2 subjects: 1 incompatible, 1 compatible
 /// ```
 pub fn print(out: &mut Printer, report: &Report) {
-    let ShownSummaries { summaries, rest } = ShownSummaries::new(report, out.style);
+    let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, out.style);
     for (outcome, summary) in summaries {
-        out.paint(verdict_color(outcome.verdict()), summary.result)
-            .put(summary.rest);
-
-        let worst_failure = outcome
-            .findings
-            .iter()
-            .filter(|finding| finding.fails())
-            .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id));
-        if let Some(finding) = worst_failure {
-            out.put(". Details: protoward explain ")
-                .put(finding.rule.id);
+        summary.paint(out);
+        if let Some(rule) = rule_to_explain(outcome) {
+            out.put(". Details: protoward explain ").put(rule);
         }
         out.end_line();
     }
-
-    if let Some(rest) = rest {
-        out.line(rest);
+    if let Some(omitted) = omitted {
+        out.line(omitted);
     }
 
     let needs_total = match report.outcomes.len() {
@@ -54,22 +45,33 @@ pub fn print(out: &mut Printer, report: &Report) {
     }
 }
 
+/// Returns the id of the rule with the most serious finding that fails the check. Of several such
+/// rules, it returns the first in the alphabet.
+fn rule_to_explain(outcome: &Outcome) -> Option<&'static str> {
+    let worst = outcome
+        .findings
+        .iter()
+        .filter(|finding| finding.fails())
+        .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id))?;
+    Some(worst.rule.id)
+}
+
 /// The summaries that a report for people has room for.
 pub struct ShownSummaries<'a> {
     /// Those of all outcomes or, if there are many, of those with the worst verdicts.
-    pub summaries: Vec<(&'a Outcome, Summary)>,
+    pub summaries: Vec<(&'a Outcome, VerdictSentence)>,
     /// A sentence that counts the others, if there are any.
-    pub rest: Option<String>,
+    pub omitted: Option<String>,
 }
 
 impl<'a> ShownSummaries<'a> {
     pub fn new(report: &'a Report, style: Style) -> Self {
-        let mut summaries: Vec<_> = Summary::for_each_outcome(report).collect();
+        let mut summaries: Vec<_> = for_each_outcome(report).collect();
         if summaries.len() > listing::MAX_SUMMARIES && !style.is_verbose() {
-            summaries.sort_by_cached_key(|(outcome, _)| Reverse(outcome.verdict()));
+            summaries.sort_by_key(|(_, summary)| Reverse(summary.verdict));
         }
-        let rest = listing::abridge(&mut summaries, listing::MAX_SUMMARIES, "subject", style);
-        Self { summaries, rest }
+        let omitted = listing::abridge(&mut summaries, listing::MAX_SUMMARIES, "subject", style);
+        Self { summaries, omitted }
     }
 }
 
@@ -110,23 +112,6 @@ fn print_total(out: &mut Printer, report: &Report) {
         .line(other_errors);
 }
 
-/// Returns the color of the words that state a verdict.
-pub fn verdict_color(verdict: Verdict) -> Color {
-    match verdict {
-        Verdict::Compatible => Color::Green,
-        Verdict::Undecided => Color::Magenta,
-        Verdict::Invalid | Verdict::Incompatible => Color::Red,
-    }
-}
-
-/// The sentence that sums up an outcome, without a period.
-pub struct Summary {
-    /// The start, which has the color of the verdict: `orders: compatible: shop.Order`.
-    result: String,
-    /// What follows: ` (order.proto compared with main, FULL, standard profile), 1 warning`.
-    rest: String,
-}
-
 /// Whether a summary may say in which order programs can be upgraded.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UpgradeAdvice {
@@ -134,53 +119,51 @@ pub enum UpgradeAdvice {
     Withheld,
 }
 
-impl Summary {
-    /// Returns each outcome of a report with its summary.
-    pub fn for_each_outcome(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
-        // A program uses several schemas. So "upgrade in any order" for one schema would mislead
-        // if there is an error or a warning anywhere in the report.
-        let advice = if report.needs_attention() {
-            UpgradeAdvice::Withheld
-        } else {
-            UpgradeAdvice::Shown
-        };
-        report
-            .outcomes
-            .iter()
-            .map(move |outcome| (outcome, Self::new(outcome, advice)))
-    }
-
-    /// Sums up one outcome: its result, what was compared, and what else is worth knowing.
-    pub fn new(outcome: &Outcome, advice: UpgradeAdvice) -> Self {
-        let result = match &outcome.name {
-            Some(name) => format!("{name}: {}", describe_result(outcome)),
-            None => describe_result(outcome),
-        };
-
-        let scope = describe_scope(outcome);
-        let excluded_files = outcome.size.unwrap_or_default().excluded;
-        let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
-        let passing = PassingCounts::from_outcome(outcome).describe();
-        let fixable = match count_fixable(outcome) {
-            0 => String::new(),
-            number => format!(", {number} fixable with `--fix`"),
-        };
-        let remark = match outcome.remark {
-            None => String::new(),
-            Some(Remark::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
-            Some(remark) => format!("; {}", describe_remark(remark)),
-        };
-
-        Self {
-            result,
-            rest: format!(" ({scope}){excluded}{passing}{fixable}{remark}"),
-        }
-    }
+/// Returns each outcome of a report with its summary.
+pub fn for_each_outcome(report: &Report) -> impl Iterator<Item = (&Outcome, VerdictSentence)> {
+    // A program uses several schemas. So "upgrade in any order" for one schema would mislead if
+    // there is an error or a warning anywhere in the report.
+    let advice = if report.needs_attention() {
+        UpgradeAdvice::Withheld
+    } else {
+        UpgradeAdvice::Shown
+    };
+    report
+        .outcomes
+        .iter()
+        .map(move |outcome| (outcome, describe(outcome, advice)))
 }
 
-impl fmt::Display for Summary {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}{}", self.result, self.rest)
+/// Sums up one outcome: its result, what was compared, and what else is worth knowing. The
+/// sentence has no period.
+///
+/// ```text
+/// orders: compatible: shop.Order (order.proto compared with main, FULL, wire profile), 1 warning
+/// ```
+pub fn describe(outcome: &Outcome, advice: UpgradeAdvice) -> VerdictSentence {
+    let result = match &outcome.name {
+        Some(name) => format!("{name}: {}", describe_result(outcome)),
+        None => describe_result(outcome),
+    };
+
+    let scope = describe_scope(outcome);
+    let excluded_files = outcome.size.unwrap_or_default().excluded;
+    let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
+    let passing = PassingCounts::from_outcome(outcome).describe();
+    let fixable = match count_fixable(outcome) {
+        0 => String::new(),
+        number => format!(", {number} fixable with `--fix`"),
+    };
+    let remark = match outcome.remark {
+        None => String::new(),
+        Some(Remark::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
+        Some(remark) => format!("; {}", describe_remark(remark)),
+    };
+
+    VerdictSentence {
+        verdict: outcome.verdict(),
+        start: result,
+        rest: format!(" ({scope}){excluded}{passing}{fixable}{remark}"),
     }
 }
 

@@ -8,15 +8,17 @@ use std::cmp::Reverse;
 
 use super::admission;
 use super::answer::{self, AuditAnswer};
-use super::excerpt::{self, AuditExcerpt, AuditRoom};
-use super::history::{AuditedHistory, GridSign, VerdictSentence};
-use super::overview;
+use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
+use super::grid;
+use super::history::AuditedHistory;
+use super::table::TableLayout;
 use crate::model::{Level, Outcome, Report, Verdict};
 use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::listing::SEE_VERBOSE;
 use crate::output::parts::printer::{Color, HANGING_INDENT, Printer};
 use crate::output::parts::summary;
+use crate::output::parts::verdict::{VerdictSentence, verdict_color};
 use crate::output::parts::words;
 use crate::output::short;
 use crate::output::text;
@@ -45,8 +47,11 @@ pub fn print(out: &mut Printer, report: &Report) {
     }
 
     let excerpt = AuditExcerpt::in_style(report, ROOM.outcomes, out.style);
-    let room = ROOM.in_style(out.style).shared_by(excerpt.shown.len());
+    let room = ROOM
+        .unless_verbose(out.style)
+        .shared_by(excerpt.shown.len());
 
+    // An outcome that is shown may have no history, for example if no version could be read.
     let histories: Vec<Option<AuditedHistory<'_>>> = excerpt
         .shown
         .iter()
@@ -57,11 +62,11 @@ pub fn print(out: &mut Printer, report: &Report) {
         print_timeline(out, history, room);
     }
 
-    print_findings(out, &findings);
+    print_findings_in_full(out, &findings);
 
     for (outcome, history) in excerpt.shown.iter().zip(&histories) {
         if let Some(history) = history {
-            print_grid(out, history, room);
+            grid::print(out, history, room);
         }
         print_conclusions(out, outcome, history.as_ref());
     }
@@ -106,11 +111,11 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
     if !answer.parts.is_empty() {
         let head = answer.head();
         let rows = answer.rows(room.packages, room.package_versions);
-        let widths = overview::column_widths(&head, &rows);
+        let layout = TableLayout::new(&head, &rows);
 
-        overview::print_row(out, &head, &widths, Color::Bold, Color::Bold);
+        layout.print_head(out);
         for row in &rows {
-            overview::print_row(out, row, &widths, Color::Plain, Color::Plain);
+            layout.print_row(out, row, Color::Plain);
         }
         if let Some(others) = answer.describe_omitted(room.packages) {
             out.paint(Color::Dim, format!("{others} {SEE_VERBOSE}"))
@@ -131,11 +136,10 @@ fn print_summary(out: &mut Printer, report: &Report) {
         summary::print(out, report);
         return;
     }
-    out.paint(
-        summary::verdict_color(report.verdict()),
-        summary::headline(report),
-    )
-    .line(format!(" ({})", answer::describe_scope(report)));
+    let headline = summary::headline(report);
+    let scope = answer::describe_scope(report);
+    out.paint(verdict_color(report.verdict()), headline)
+        .line(format!(" ({scope})"));
 }
 
 /// Prints the consumers and new versions that Pulsar's broker refuses. Prints nothing for a topic
@@ -165,25 +169,11 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRo
     let name_widths = rows.iter().map(|row| row.name.chars().count());
     let name_width = name_widths.max().unwrap_or(0);
 
-    let mut listed = 0;
     for row in &rows {
-        out.paint(
-            Color::Bold,
-            format!("{}  ", words::pad(&row.name, name_width)),
-        );
-        print_sentence(out, &row.result);
-
-        for entry in &row.entries {
-            out.put("  ");
-            short::print_without_position(out, entry);
-        }
-        if row.omitted > 0 {
-            out.paint(Color::Dim, format!("  and {} more", row.omitted))
-                .end_line();
-        }
-        listed += row.entries.len();
+        print_timeline_row(out, row, name_width);
     }
 
+    let listed: usize = rows.iter().map(|row| row.entries.len()).sum();
     let total = history.outcome.findings.len();
     if listed < total && !out.style.is_verbose() {
         let note = format!("{listed} of {total} changes are listed; `-v` shows all");
@@ -192,11 +182,27 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRo
     out.end_line();
 }
 
+/// Prints the name of a row, padded to `name_width`, and its result. Its changes follow below.
+fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usize) {
+    let name = words::pad(&row.name, name_width);
+    out.paint(Color::Bold, format!("{name}  "));
+    print_sentence(out, &row.result);
+
+    for entry in &row.entries {
+        out.put("  ");
+        short::print_without_position(out, entry);
+    }
+    if row.omitted > 0 {
+        out.paint(Color::Dim, format!("  and {} more", row.omitted))
+            .end_line();
+    }
+}
+
 /// Prints the findings that follow the timelines.
 ///
 /// A timeline gives a finding one line, so only the latest errors are repeated in full, and with
 /// `--verbose` all errors and warnings. Findings that are in no timeline are printed as in a check.
-fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
+fn print_findings_in_full(out: &mut Printer, findings: &[Entry<'_>]) {
     let (mut in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
         findings.iter().partition(|entry| entry.is_in_timeline());
 
@@ -204,8 +210,9 @@ fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         in_timeline.retain(|entry| entry.severity.level() >= Level::Warning);
     } else {
         in_timeline.retain(|entry| entry.severity.level() == Level::Error);
-        in_timeline
-            .sort_by_cached_key(|entry| (entry.severity, Reverse(answer::position_of(entry))));
+        in_timeline.sort_by_cached_key(|entry| {
+            (entry.severity, Reverse(answer::entry_introduced_at(entry)))
+        });
         in_timeline.truncate(MAX_IN_FULL);
     }
     for entry in &in_timeline {
@@ -235,161 +242,5 @@ fn print_conclusions(out: &mut Printer, outcome: &Outcome, history: Option<&Audi
 
 /// Prints a sentence whose start has the color of its verdict, and ends the line.
 fn print_sentence(out: &mut Printer, sentence: &VerdictSentence) {
-    out.paint(summary::verdict_color(sentence.verdict), &sentence.start)
-        .put(&sentence.rest)
-        .wrap(HANGING_INDENT);
-}
-
-/// Prints who can read whom. The oldest versions are left out if they do not fit.
-///
-/// ```text
-/// rows are writers, columns are readers
-///
-///             1 2 3
-/// 1 v1.proto  . . X
-/// 2 v2.proto  . . X
-/// 3 v3.proto  . . .
-///
-/// . can read   X cannot read
-/// ```
-fn print_grid(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
-    if let Some(root) = &history.outcome.root {
-        out.paint(Color::Bold, root).put(": ");
-    }
-    out.put("rows are writers, columns are readers")
-        .end_paragraph();
-
-    let layout = GridLayout::new(history, room, out.style.width);
-    print_grid_head(out, history, &layout);
-    print_grid_rows(out, history, &layout);
-    out.end_line();
-
-    print_legend(out, &history.legend(layout.first_shown));
-    if layout.first_shown > 0 {
-        let older = words::count(layout.first_shown, "older version");
-        let note = format!("{older} did not fit; `--format html` has more");
-        text::print_aside(out, "note", &note);
-    }
-    out.end_line();
-}
-
-/// The measures of a grid. All widths count characters.
-struct GridLayout {
-    /// The width of the longest version number.
-    number_width: usize,
-    /// The width of the longest version name.
-    name_width: usize,
-    /// The width of what precedes the cells of a row: a number and a name, each with a space.
-    label_width: usize,
-    /// The index of the oldest version that fits.
-    first_shown: usize,
-}
-
-impl GridLayout {
-    /// A cell is a space and a symbol.
-    const CELL_WIDTH: usize = 2;
-
-    /// Fits as many of the latest versions as possible into the room and the terminal, but at
-    /// least one.
-    fn new(history: &AuditedHistory<'_>, room: AuditRoom, terminal_width: Option<usize>) -> Self {
-        let number_width = history
-            .steps
-            .iter()
-            .map(|step| step.number.to_string().len())
-            .max()
-            .unwrap_or(0);
-        let name_width = longest_name_width(history);
-        let label_width = number_width + " ".len() + name_width + " ".len();
-
-        let max_columns = match terminal_width {
-            Some(width) => (width.saturating_sub(label_width) / Self::CELL_WIDTH).max(1),
-            None => usize::MAX,
-        };
-        Self {
-            number_width,
-            name_width,
-            label_width,
-            first_shown: history
-                .steps
-                .len()
-                .saturating_sub(max_columns.min(room.grid_versions)),
-        }
-    }
-}
-
-/// Prints the number of each reader above its column. The digits of a number run from top to
-/// bottom, so that columns stay narrow. These are the versions 8 to 11:
-///
-/// ```text
-///     1 1
-/// 8 9 0 1
-/// ```
-fn print_grid_head(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
-    let number_width = layout.number_width;
-    let numbers: Vec<String> = history.steps[layout.first_shown..]
-        .iter()
-        .map(|step| format!("{:number_width$}", step.number))
-        .collect();
-
-    for digit in 0..number_width {
-        let mut line = " ".repeat(layout.label_width);
-        for number in &numbers {
-            line += " ";
-            line += &number[digit..=digit];
-        }
-        out.paint(Color::Bold, line.trim_end()).end_line();
-    }
-}
-
-/// Prints a row for each writer: its number, its name, and a symbol for each reader.
-fn print_grid_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
-    let GridLayout {
-        number_width,
-        name_width,
-        first_shown,
-        ..
-    } = *layout;
-
-    let rows = history.steps.iter().zip(&history.matrix.cells);
-    for (writer, cells) in rows.skip(first_shown) {
-        out.paint(Color::Bold, format!("{:number_width$}", writer.number))
-            .put(format!(" {} ", words::pad(&writer.name, name_width)));
-        for cell in &cells[first_shown..] {
-            let sign = GridSign::from_cell(cell);
-            out.put(" ").paint(sign_color(sign), sign.symbol());
-        }
-        out.end_line();
-    }
-}
-
-/// Prints the symbols with their meanings, all on one line.
-fn print_legend(out: &mut Printer, signs: &[GridSign]) {
-    for (index, &sign) in signs.iter().enumerate() {
-        if index > 0 {
-            out.put("   ");
-        }
-        out.paint(sign_color(sign), sign.symbol())
-            .put(" ")
-            .put(sign.meaning());
-    }
-    out.end_line();
-}
-
-fn sign_color(sign: GridSign) -> Color {
-    match sign {
-        GridSign::Reads => Color::Green,
-        GridSign::Policy => Color::Yellow,
-        GridSign::Calls | GridSign::Breaks | GridSign::Invalid => Color::Red,
-        GridSign::Undecided => Color::Magenta,
-    }
-}
-
-/// Returns the number of characters in the longest name of a version.
-fn longest_name_width(history: &AuditedHistory<'_>) -> usize {
-    history
-        .steps
-        .iter()
-        .map(|step| step.name.chars().count())
-        .max()
-        .unwrap_or(0)
+    sentence.paint(out).wrap(HANGING_INDENT);
 }

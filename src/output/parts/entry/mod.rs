@@ -1,23 +1,20 @@
 //! Gives findings, input errors and notices one shape, for the formats that list them side by side.
 
-use foldhash::HashMap;
+mod severity;
+mod impact;
+mod details;
+mod distinct;
+
+use details::{finding_details, registry_reasons};
+pub use distinct::distinct_findings;
+pub use impact::is_policy;
 use itertools::Itertools;
+pub use severity::Severity;
 
-use super::impact;
-use super::printer::{Color, Verbosity, escape};
+use super::printer::escape;
 use super::words::{self, Detail};
-use crate::model::{
-    Direction, Finding, InputError, Level, Location, Origin, Outcome, Report, Status, UsedBy,
-};
+use crate::model::{Finding, InputError, Location, Origin, Outcome, Report};
 use crate::source::RepoPaths;
-use crate::wording;
-
-/// How many of the older versions that a finding affects are named.
-const MAX_NAMED_VERSIONS: usize = 3;
-/// How many of the messages that use an edited declaration are named.
-const MAX_NAMED_MESSAGES: usize = 2;
-/// How many of the methods that a finding affects are named.
-const MAX_NAMED_METHODS: usize = 3;
 
 /// One thing to report: a finding, an input error or a notice.
 #[derive(Clone, Copy)]
@@ -270,79 +267,6 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// How serious an entry is. The most serious one sorts first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Severity {
-    /// An input that cannot be checked.
-    Invalid,
-    /// A breaking change.
-    Error,
-    /// A finding that fails the check because something could not be compared.
-    Undecided,
-    /// A finding that is shown, but does not fail the check.
-    Warning,
-    /// A finding that the settings accept, whatever its level.
-    Accepted,
-    /// A harmless change.
-    Info,
-    /// A remark about the run.
-    Notice,
-}
-
-impl Severity {
-    /// Derives the severity of a finding from its status and its level.
-    pub fn from_finding(finding: &Finding) -> Self {
-        match (&finding.status, finding.level) {
-            (Status::Accepted(_), _) => Self::Accepted,
-            (Status::Undecided, Level::Error) => Self::Undecided,
-            (Status::Open, Level::Error) => Self::Error,
-            (_, Level::Warning) => Self::Warning,
-            (_, Level::Info | Level::Off) => Self::Info,
-        }
-    }
-
-    /// Returns the level in formats that have only errors, warnings and infos. The check fails
-    /// exactly if there is an error.
-    pub fn level(self) -> Level {
-        match self {
-            Self::Invalid | Self::Error | Self::Undecided => Level::Error,
-            Self::Warning => Level::Warning,
-            Self::Accepted | Self::Info | Self::Notice => Level::Info,
-        }
-    }
-
-    /// Returns whether text with this verbosity shows such an entry.
-    pub fn is_shown(self, verbosity: Verbosity) -> bool {
-        match verbosity {
-            Verbosity::Quiet => self.level() == Level::Error,
-            Verbosity::Normal => self != Self::Info,
-            Verbosity::Verbose => true,
-        }
-    }
-
-    /// Returns the word that starts an entry in text.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Invalid | Self::Error => "error",
-            Self::Undecided => "undecided",
-            Self::Warning => "warning",
-            Self::Accepted => "accepted",
-            Self::Info => "info",
-            Self::Notice => "note",
-        }
-    }
-
-    /// Returns the color of [`Self::word`].
-    pub fn color(self) -> Color {
-        match self {
-            Self::Invalid | Self::Error => Color::Red,
-            Self::Undecided => Color::Magenta,
-            Self::Warning => Color::Yellow,
-            Self::Accepted | Self::Info | Self::Notice => Color::Cyan,
-        }
-    }
-}
-
 /// Returns the findings of one outcome.
 pub fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
     outcome
@@ -362,6 +286,11 @@ pub fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
         .map(Entry::from_error)
 }
 
+/// Returns whether a run has any input error.
+pub fn has_errors(report: &Report) -> bool {
+    errors(report).next().is_some()
+}
+
 /// Returns the notices of a run, each once. Those that belong to no outcome come last.
 pub fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
     report
@@ -375,189 +304,8 @@ pub fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
         .map(|notice| Entry::from_notice(notice))
 }
 
-/// Returns the findings of all outcomes, most serious first, without repeating a finding that
-/// several outcomes have.
-///
-/// Such a finding is taken from the outcome in which it has the most occurrences, that is, affects
-/// the most versions. In a tie, the earlier outcome wins.
-pub fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
-    // Collect all findings, and remember the best outcome to take each one from.
-    let mut candidates = Vec::new();
-    let mut best_outcomes: HashMap<FindingIdentity<'_>, OutcomeChoice> = HashMap::default();
-    for (outcome_index, outcome) in report.outcomes.iter().enumerate() {
-        for finding in &outcome.findings {
-            let entry = Entry::from_finding(outcome, finding);
-            let identity = FindingIdentity::new(&entry, finding);
-            candidates.push((identity, outcome_index, entry));
-
-            let this_outcome = OutcomeChoice {
-                outcome_index,
-                occurrences: finding.occurrences.len(),
-            };
-            let best = best_outcomes.entry(identity).or_insert(this_outcome);
-            if this_outcome.occurrences > best.occurrences {
-                *best = this_outcome;
-            }
-        }
-    }
-
-    let mut entries = Vec::new();
-    for (identity, outcome_index, entry) in candidates {
-        if best_outcomes[&identity].outcome_index == outcome_index {
-            entries.push(entry);
-        }
-    }
-    entries.sort_by_key(|entry| entry.severity);
-    entries
-}
-
-/// What the findings of two outcomes must have in common to be shown only once.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-struct FindingIdentity<'a> {
-    severity: Severity,
-    rule: &'static str,
-    message: &'a str,
-    location: Option<&'a Location>,
-    /// The proposed schema, but only if the finding has no location.
-    input: Option<&'a Origin>,
-    affects_backward: bool,
-    affects_forward: bool,
-}
-
-impl<'a> FindingIdentity<'a> {
-    fn new(entry: &Entry<'a>, finding: &'a Finding) -> Self {
-        let input = match finding.location {
-            Some(_) => None,
-            None => entry.input,
-        };
-        Self {
-            severity: entry.severity,
-            rule: finding.rule.id,
-            message: entry.message,
-            location: finding.location.as_ref(),
-            input,
-            affects_backward: occurs_in(finding, Direction::Backward),
-            affects_forward: occurs_in(finding, Direction::Forward),
-        }
-    }
-}
-
-/// An outcome from which a finding could be taken.
-#[derive(Clone, Copy)]
-struct OutcomeChoice {
-    outcome_index: usize,
-    /// How many occurrences the finding has in that outcome.
-    occurrences: usize,
-}
-
-fn occurs_in(finding: &Finding, direction: Direction) -> bool {
-    finding
-        .occurrences
-        .iter()
-        .any(|occurrence| occurrence.direction == Some(direction))
-}
-
 /// Returns whether a file is in the work tree or staged, so that an editor or a code host shows the
 /// same lines under its path. A file in an old commit, for example, is not.
 pub fn is_checked_out(file: &Origin) -> bool {
     matches!(file, Origin::Path(_) | Origin::Staged(_))
-}
-
-/// Returns the details of a finding, except its help, in the order in which they are shown.
-fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
-    let mut details = Vec::new();
-
-    if let Some(difference) = &finding.description.difference {
-        details.push(Detail::new("difference", difference));
-    }
-    if let Some(reason) = finding.accepted() {
-        details.push(Detail::new("accepted", reason.to_string()));
-    }
-    details.extend(impact::describe(finding, outcome.profile));
-    if let Some(reasons) = registry_reasons(finding) {
-        details.push(Detail::new("registry", format!("refused as {reasons}")));
-    }
-
-    if let Some(versions) = list_older_versions(finding) {
-        details.push(Detail::new("also affects", versions));
-    }
-    if let Some(messages) = list_users(finding.used_by.as_ref(), MAX_NAMED_MESSAGES, "message") {
-        details.push(Detail::new("used by", messages));
-    }
-    if let Some(methods) = list_users(finding.methods.as_ref(), MAX_NAMED_METHODS, "method") {
-        details.push(Detail::new("methods", methods));
-    }
-
-    if outcome.root.is_some()
-        && let Some(path) = broker_path(finding)
-    {
-        details.push(Detail::new("path", path));
-    } else if let Some(component) = finding.component {
-        details.push(Detail::new("component", component.to_string()));
-    }
-    details
-}
-
-/// Lists a registry's names for what it refuses. Returns `None` if there are none.
-fn registry_reasons(finding: &Finding) -> Option<String> {
-    if finding.registry_reasons.is_empty() {
-        return None;
-    }
-    Some(wording::join_with_and(&finding.registry_reasons))
-}
-
-/// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,
-/// v7.proto and 6 other versions`. Returns `None` if there are none.
-fn list_older_versions(finding: &Finding) -> Option<String> {
-    let newest = finding.newest().existing.as_ref();
-    let older: Vec<_> = finding
-        .occurrences
-        .iter()
-        .sorted_by_key(|occurrence| occurrence.age)
-        .filter_map(|occurrence| occurrence.existing.as_ref())
-        .unique()
-        .filter(|version| Some(*version) != newest)
-        .collect();
-    if older.is_empty() {
-        return None;
-    }
-
-    let names = older
-        .iter()
-        .take(MAX_NAMED_VERSIONS)
-        .map(|version| version.name());
-    Some(words::abridged_list(names, older.len(), "version"))
-}
-
-/// Lists the messages or methods that use a declaration, in at most `max_items` items. Returns
-/// `None` if there are none.
-fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<String> {
-    let users = users?;
-    if users.count == 0 {
-        return None;
-    }
-
-    // If not all names fit, `5 other messages` counts as an item of the list, too.
-    let limit = if users.count > max_items {
-        max_items - 1
-    } else {
-        max_items
-    };
-    let names = users.first.iter().take(limit).cloned();
-    Some(words::abridged_list(names, users.count, noun))
-}
-
-/// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
-/// `None` if the broker is not asked, accepts the change, or logs no path.
-fn broker_path(finding: &Finding) -> Option<String> {
-    let facts = &finding.occurrences.first()?.facts;
-
-    let mut path = facts.path.clone()?;
-    if let Some(number) = facts.field {
-        path = format!("{path}, field {number}");
-    }
-    if let Some(component) = finding.component {
-        path = format!("{path} ({component})");
-    }
-    Some(path)
 }

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use super::words::{self, Detail};
 use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader};
+use crate::output::parts::words::{self, Detail};
 
 /// Returns whether a finding fails only because its rule is conservative. The `wire` profile would
 /// pass it.

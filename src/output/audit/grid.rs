@@ -1,0 +1,149 @@
+//! Prints the grid of an audit as text: a row for each writer, and a column for each reader.
+
+use super::excerpt::AuditRoom;
+use super::history::{AuditedHistory, GridSign};
+use crate::output::parts::printer::{Color, Printer};
+use crate::output::parts::words;
+use crate::output::text;
+
+/// Prints who can read whom. The oldest versions are left out if they do not fit.
+///
+/// ```text
+/// rows are writers, columns are readers
+///
+///             1 2 3
+/// 1 v1.proto  . . X
+/// 2 v2.proto  . . X
+/// 3 v3.proto  . . .
+///
+/// . can read   X cannot read
+/// ```
+pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
+    if let Some(root) = &history.outcome.root {
+        out.paint(Color::Bold, root).put(": ");
+    }
+    out.put("rows are writers, columns are readers")
+        .end_paragraph();
+
+    let layout = GridLayout::new(history, room, out.style.width);
+    print_head(out, history, &layout);
+    print_rows(out, history, &layout);
+    out.end_line();
+
+    print_legend(out, &history.legend(layout.first_shown));
+    if layout.first_shown > 0 {
+        let older = words::count(layout.first_shown, "older version");
+        let note = format!("{older} did not fit; `--format html` has more");
+        text::print_aside(out, "note", &note);
+    }
+    out.end_line();
+}
+
+/// The measures of a grid. All widths count characters.
+struct GridLayout {
+    /// The width of the longest version number.
+    number_width: usize,
+    /// The width of the longest version name.
+    name_width: usize,
+    /// The width of what precedes the cells of a row: a number and a name, each with a space.
+    label_width: usize,
+    /// The index of the oldest version that fits.
+    first_shown: usize,
+}
+
+impl GridLayout {
+    /// A cell is a space and a symbol.
+    const CELL_WIDTH: usize = 2;
+
+    /// Fits as many of the latest versions as possible into the room and the terminal, but at
+    /// least one.
+    fn new(history: &AuditedHistory<'_>, room: AuditRoom, terminal_width: Option<usize>) -> Self {
+        let mut number_width = 0;
+        let mut name_width = 0;
+        for step in &history.steps {
+            number_width = number_width.max(step.number.to_string().len());
+            name_width = name_width.max(step.name.chars().count());
+        }
+        let label_width = number_width + " ".len() + name_width + " ".len();
+
+        let max_columns = match terminal_width {
+            Some(width) => (width.saturating_sub(label_width) / Self::CELL_WIDTH).max(1),
+            None => usize::MAX,
+        };
+        let columns = max_columns.min(room.grid_versions);
+
+        Self {
+            number_width,
+            name_width,
+            label_width,
+            first_shown: history.steps.len().saturating_sub(columns),
+        }
+    }
+}
+
+/// Prints the number of each reader above its column. The digits of a number run from top to
+/// bottom, so that columns stay narrow. These are the versions 8 to 11:
+///
+/// ```text
+///     1 1
+/// 8 9 0 1
+/// ```
+fn print_head(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
+    let number_width = layout.number_width;
+    let numbers: Vec<String> = history.steps[layout.first_shown..]
+        .iter()
+        .map(|step| format!("{:number_width$}", step.number))
+        .collect();
+
+    for digit in 0..number_width {
+        let mut line = " ".repeat(layout.label_width);
+        for number in &numbers {
+            line += " ";
+            line += &number[digit..=digit];
+        }
+        out.paint(Color::Bold, line.trim_end()).end_line();
+    }
+}
+
+/// Prints a row for each writer: its number, its name, and a symbol for each reader.
+fn print_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
+    let GridLayout {
+        number_width,
+        name_width,
+        first_shown,
+        ..
+    } = *layout;
+
+    let rows = history.steps.iter().zip(&history.matrix.cells);
+    for (writer, cells) in rows.skip(first_shown) {
+        out.paint(Color::Bold, format!("{:number_width$}", writer.number))
+            .put(format!(" {} ", words::pad(&writer.name, name_width)));
+        for cell in &cells[first_shown..] {
+            let sign = GridSign::from_cell(cell);
+            out.put(" ").paint(sign_color(sign), sign.symbol());
+        }
+        out.end_line();
+    }
+}
+
+/// Prints the symbols with their meanings, all on one line.
+fn print_legend(out: &mut Printer, signs: &[GridSign]) {
+    for (index, &sign) in signs.iter().enumerate() {
+        if index > 0 {
+            out.put("   ");
+        }
+        out.paint(sign_color(sign), sign.symbol())
+            .put(" ")
+            .put(sign.meaning());
+    }
+    out.end_line();
+}
+
+fn sign_color(sign: GridSign) -> Color {
+    match sign {
+        GridSign::Reads => Color::Green,
+        GridSign::Policy => Color::Yellow,
+        GridSign::Calls | GridSign::Breaks | GridSign::Invalid => Color::Red,
+        GridSign::Undecided => Color::Magenta,
+    }
+}

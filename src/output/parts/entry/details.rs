@@ -1,0 +1,116 @@
+//! What there is to say about a finding besides its message: what it does to values, and which
+//! versions, messages and methods it affects.
+
+use itertools::Itertools;
+
+use super::impact;
+use crate::model::{Finding, Outcome, UsedBy};
+use crate::output::parts::words::{self, Detail};
+use crate::wording;
+
+/// How many of the older versions that a finding affects are named.
+const MAX_NAMED_VERSIONS: usize = 3;
+/// How many of the messages that use an edited declaration are named.
+const MAX_NAMED_MESSAGES: usize = 2;
+/// How many of the methods that a finding affects are named.
+const MAX_NAMED_METHODS: usize = 3;
+
+/// Returns the details of a finding, except its help, in the order in which they are shown.
+pub(super) fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
+    let mut details = Vec::new();
+
+    if let Some(difference) = &finding.description.difference {
+        details.push(Detail::new("difference", difference));
+    }
+    if let Some(reason) = finding.accepted() {
+        details.push(Detail::new("accepted", reason.to_string()));
+    }
+    details.extend(impact::describe(finding, outcome.profile));
+    if let Some(reasons) = registry_reasons(finding) {
+        details.push(Detail::new("registry", format!("refused as {reasons}")));
+    }
+
+    if let Some(versions) = list_older_versions(finding) {
+        details.push(Detail::new("also affects", versions));
+    }
+    if let Some(messages) = list_users(finding.used_by.as_ref(), MAX_NAMED_MESSAGES, "message") {
+        details.push(Detail::new("used by", messages));
+    }
+    if let Some(methods) = list_users(finding.methods.as_ref(), MAX_NAMED_METHODS, "method") {
+        details.push(Detail::new("methods", methods));
+    }
+
+    // The broker's path starts at a root message, and names the component itself.
+    if outcome.root.is_some()
+        && let Some(path) = broker_path(finding)
+    {
+        details.push(Detail::new("path", path));
+    } else if let Some(component) = finding.component {
+        details.push(Detail::new("component", component.to_string()));
+    }
+    details
+}
+
+/// Lists a registry's names for what it refuses. Returns `None` if there are none.
+pub(super) fn registry_reasons(finding: &Finding) -> Option<String> {
+    if finding.registry_reasons.is_empty() {
+        return None;
+    }
+    Some(wording::join_with_and(&finding.registry_reasons))
+}
+
+/// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,
+/// v7.proto and 6 other versions`. Returns `None` if there are none.
+fn list_older_versions(finding: &Finding) -> Option<String> {
+    let newest = finding.newest().existing.as_ref();
+    let older: Vec<_> = finding
+        .occurrences
+        .iter()
+        .sorted_by_key(|occurrence| occurrence.age)
+        .filter_map(|occurrence| occurrence.existing.as_ref())
+        .unique()
+        .filter(|version| Some(*version) != newest)
+        .collect();
+    if older.is_empty() {
+        return None;
+    }
+
+    let names = older
+        .iter()
+        .take(MAX_NAMED_VERSIONS)
+        .map(|version| version.name());
+    Some(words::abridged_list(names, older.len(), "version"))
+}
+
+/// Lists the messages or methods that use a declaration, in at most `max_items` items. Returns
+/// `None` if there are none.
+fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<String> {
+    let users = users?;
+    if users.count == 0 {
+        return None;
+    }
+
+    // If not all names fit, `5 other messages` counts as an item of the list, too.
+    let limit = if users.count > max_items {
+        max_items - 1
+    } else {
+        max_items
+    };
+    let names = users.first.iter().take(limit).cloned();
+    Some(words::abridged_list(names, users.count, noun))
+}
+
+/// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
+/// `None` if the broker is not asked, accepts the change, or logs no path.
+fn broker_path(finding: &Finding) -> Option<String> {
+    let facts = &finding.occurrences.first()?.facts;
+
+    let mut path = facts.path.clone()?;
+    if let Some(number) = facts.field {
+        path = format!("{path}, field {number}");
+    }
+    if let Some(component) = finding.component {
+        path = format!("{path} ({component})");
+    }
+    Some(path)
+}
