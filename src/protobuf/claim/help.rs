@@ -8,7 +8,7 @@ use std::iter;
 use super::context::Context;
 use crate::model::{OldNew, Rule};
 use crate::protobuf::matching::{Member, Members};
-use crate::protobuf::schema::{Field, Kind, Target};
+use crate::protobuf::schema::{Field, File, Kind, Target};
 
 /// The highest version that is tried in the name of a new field, as in `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
@@ -89,31 +89,37 @@ impl Context<'_, '_> {
         }
     }
 
-    /// Declares a field like the new one, with a name and a number that were never used.
+    /// Writes the declaration of a field with the new type, and with a name and a number that were
+    /// never used: `int64 id_v2 = 7;`. Returns `None` if there is no such name or number.
     fn declare_successor(&mut self, fields: OldNew<&Field>) -> Option<String> {
         let field = fields.new;
         let pool = self.pools.new;
         let file = pool.file(self.site.declarations.new?);
         let type_name = pool.type_name(file, field);
-        let label = if field.is_map {
-            ""
-        } else if field.is_repeated {
-            "repeated "
-        } else if field.oneof.is_none() && pool[file].dialect == "proto2" {
-            "optional "
-        } else {
-            ""
-        };
+        let label = label_before_type(&pool[file], field);
 
-        let versions = (2..=MAX_NAME_VERSION).map(|version| format!("v{version}"));
         let telling = telling_suffix(fields, &type_name).map(str::to_owned);
-        let name = telling
-            .into_iter()
-            .chain(versions)
+        let versions = (2..=MAX_NAME_VERSION).map(|version| format!("v{version}"));
+        let suffixes = telling.into_iter().chain(versions);
+        let name = suffixes
             .map(|suffix| format!("{}_{suffix}", field.name))
             .find(|name| self.leeway.is_free_name(self.pools, self.site, name))?;
+
         let number = self.leeway.number(self.pools, self.site, 0)?;
         Some(format!("{label}{type_name} {name} = {number};"))
+    }
+}
+
+/// Returns the label that a new field like this one needs in a file, with a space after it.
+fn label_before_type(file: &File, field: &Field) -> &'static str {
+    if field.is_map {
+        ""
+    } else if field.is_repeated {
+        "repeated "
+    } else if field.oneof.is_none() && file.dialect == "proto2" {
+        "optional "
+    } else {
+        ""
     }
 }
 

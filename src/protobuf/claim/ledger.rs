@@ -76,19 +76,18 @@ impl<'r> Claims<'r> {
 
     /// Adds a claim, which deals with its changes.
     pub fn add(&mut self, claim: ProtobufClaim) {
-        self.add_covering(claim, []);
+        self.add_explaining(claim, []);
     }
 
-    /// Adds a claim that also deals with changes of other declarations, because they are the same
-    /// thing to a user.
-    pub fn add_covering<'c>(
+    /// Adds a claim that also explains some changes besides its own, so that no later rule reports
+    /// them again. For example, a renamed package explains why its files are in another directory.
+    pub fn add_explaining<'c>(
         &mut self,
         claim: ProtobufClaim,
-        others: impl IntoIterator<Item = SitedChange<'c>>,
+        explained: impl IntoIterator<Item = SitedChange<'c>>,
     ) {
         let is_wanted = claim.levels == Levels::Route || self.wants(claim.rule);
-        let mut directions = self.request.directions.iter();
-        let counts = claim.direction.is_none() || directions.any(|asked| claim.counts_for(*asked));
+        let counts = claim.direction.is_none() || claim.counts_for_any(self.request.directions);
         let treatment = if is_wanted && counts {
             Treatment::Reported
         } else if counts && !claim.is_about_json() {
@@ -98,17 +97,17 @@ impl<'r> Claims<'r> {
         };
 
         for change in &claim.changes {
-            self.note(claim.site.location, change, treatment);
+            self.record(claim.site.location, change, treatment);
         }
-        for (site, change) in others {
-            self.note(site, change, treatment);
+        for (site, change) in explained {
+            self.record(site, change, treatment);
         }
         if is_wanted {
             self.wanted.push(claim);
         }
     }
 
-    fn note(&mut self, site: Site, change: &Change, treatment: Treatment) {
+    fn record(&mut self, site: Site, change: &Change, treatment: Treatment) {
         if let Some(old) = site.declarations.old {
             raise_treatment(&mut self.treatments.old, old, change, treatment);
         }

@@ -6,7 +6,7 @@ use crate::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, not_compared, type_changed,
     utf8_validation_added,
 };
-use crate::protobuf::schema::Target;
+use crate::protobuf::schema::{Message, Target};
 
 /// What the rules say about two fields.
 #[derive(Default)]
@@ -34,8 +34,9 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldC
     // The broker stops at the first rule that applies. But that one may be accepted here, so it
     // must not hide changes that do not follow from it.
     let mut claims = Vec::new();
-    let mut has_other_type = true;
+    let has_other_type;
     if let Some(claim) = map_changed::check(reading, pair) {
+        has_other_type = true;
         claims.push(claim);
     } else {
         claims.extend(cardinality_changed::check(reading, pair));
@@ -51,19 +52,26 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldC
         }
     }
 
-    let goes_on = match (types.writer, types.reader) {
+    let are_types_compared = match (types.writer, types.reader) {
         (Target::Enum(_), Target::Enum(_)) => true,
+        // A message that became a group is still compared with itself.
         (Target::Message(writer), Target::Message(reader)) => {
-            // A message that became a group is still compared with itself.
-            let WriterReader { writer, reader } =
-                reading.pools.get(WriterReader { writer, reader });
-            let is_same = writer.name == reader.name && !writer.map_entry && !reader.map_entry;
-            !has_other_type || is_same
+            !has_other_type || is_same_message(reading.pools.get(WriterReader { writer, reader }))
         }
         _ => false,
     };
     FieldClaims {
         claims,
-        types: if goes_on { Some(types) } else { None },
+        types: if are_types_compared {
+            Some(types)
+        } else {
+            None
+        },
     }
+}
+
+/// Whether two messages have the same full name, and neither is the entry of a map.
+fn is_same_message(messages: WriterReader<&Message>) -> bool {
+    let WriterReader { writer, reader } = messages;
+    writer.name == reader.name && !writer.map_entry && !reader.map_entry
 }

@@ -1,7 +1,7 @@
 //! Applies the rules about reading to two messages or two enums, in binary and in JSON.
 
 use super::fields::compare_fields;
-use crate::model::{Impact, WriterReader};
+use crate::model::WriterReader;
 use crate::protobuf::claim::{FieldPair, MessagePair, ProtobufClaim, Reading};
 use crate::protobuf::impact::{UnreadableValue, unreadable_values};
 use crate::protobuf::rules::{
@@ -49,6 +49,8 @@ pub(super) fn compare_messages<'a>(
     found
 }
 
+/// Applies the rules about binary data to the fields and oneofs of two messages, and adds the
+/// results to `found`.
 fn compare_members<'a>(
     reading: &mut Reading<'a>,
     pair: &MessagePair<'a>,
@@ -56,25 +58,25 @@ fn compare_members<'a>(
 ) {
     // Of a message from a missing import, only the extension fields are known.
     let is_incomplete = reading.pools.has_incomplete(pair.ids);
-    let indices = pair
+    let field_indices = pair
         .reader_indices()
         .filter(|index| !is_incomplete || pair.reader_field(*index).is_extension());
 
-    for index in indices.clone() {
+    for index in field_indices.clone() {
         if let Some(moved) = field_number_changed::moved(pair, index) {
             let claim = field_number_changed::claim(reading, pair, &moved);
             found.claims.push(claim);
         }
     }
-    for index in indices.clone() {
+    for index in field_indices.clone() {
         let claim = required_field_not_guaranteed::check(reading, pair, index);
         found.claims.extend(claim);
     }
-    for index in pair.messages.reader.oneofs_by_member() {
-        let claim = oneof_conflict::check(reading, pair, index);
+    for oneof_index in pair.messages.reader.oneofs_by_member() {
+        let claim = oneof_conflict::check(reading, pair, oneof_index);
         found.claims.extend(claim);
     }
-    for fields in indices.filter_map(|index| pair.by_number(index)) {
+    for fields in field_indices.filter_map(|index| pair.by_number(index)) {
         let compared = compare_fields(reading, &fields);
         found.claims.extend(compared.claims);
         if let Some(types) = compared.types {
@@ -127,26 +129,4 @@ pub(super) fn compare_enums(
     }
     claims.extend(json_enum_value_renamed::check(reading, ids));
     claims
-}
-
-/// Returns the impact of a claim in JSON, if it affects no value in binary but their form there:
-/// `"PAID"` is no number, and a list needs brackets.
-pub(super) fn impact_in_json(reading: &Reading<'_>, claim: &ProtobufClaim) -> Option<Impact> {
-    if claim.impact != Some(Impact::None) {
-        return None;
-    }
-    let ids = claim.site.location.declarations.both()?;
-    let pools = reading.matching.pools;
-    let mut fields = reading.roles(pools.fields(ids)?);
-
-    // Two maps have the form of their values. Their keys are always strings.
-    if let Some(entries) = fields.map(Field::map_entry).both() {
-        fields = reading
-            .pools
-            .get(entries)
-            .map(|entry| entry.fields.last())
-            .both()?;
-    }
-    json_form_changed::field_forms(fields)?;
-    Some(Impact::Refused)
 }

@@ -8,18 +8,16 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::audience::Audience;
-use super::messages::{
-    EnumUse, MessageClaims, TypeUse, compare_enums, compare_messages, impact_in_json,
-};
+use super::messages::{EnumUse, MessageClaims, TypeUse, compare_enums, compare_messages};
 use super::replaced::{InnerClaims, TypeUser};
-use crate::model::{Direction, Levels, OldNew, WriterReader};
+use crate::model::{Direction, OldNew, WriterReader};
 use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
 use crate::protobuf::diff::{Diff, Edit, Replacement, TypeDiff};
 use crate::protobuf::impact::ImpactDepth;
 use crate::protobuf::matching::{Coverage, Members};
 use crate::protobuf::rules::{
-    comparison_limit_exceeded, json_enum_value_renamed, json_form_changed, json_name_changed,
-    method_removed, method_streaming_changed, not_compared, root_message_changed, service_removed,
+    comparison_limit_exceeded, method_removed, method_streaming_changed, not_compared,
+    root_message_changed, service_removed,
 };
 use crate::protobuf::schema::{EnumId, MessageId, Pool, Target};
 
@@ -37,37 +35,27 @@ pub fn claims(
     request: &ComparisonRequest<'_>,
     renames: Renames,
 ) -> Vec<ProtobufClaim> {
-    let json_rules = [
-        &json_name_changed::RULE,
-        &json_enum_value_renamed::RULE,
-        &json_form_changed::RULE,
-    ];
-    let protects_json = json_rules.into_iter().any(request.is_wanted);
-    let audience = Audience::new(diff.matching);
+    let audience = Audience::new(diff.matching, request);
 
     let mut claims = Vec::new();
     for direction in request.asked_directions_first() {
         let mut reader = DiffReader::new(diff, direction, renames);
         reader.read(diff);
 
-        for mut claim in reader.claims {
-            let coverage = diff.matching.coverage(claim.site.location.positions());
-            if coverage == Coverage::Nothing && !claim.is_undecided {
-                continue;
+        for claim in reader.claims {
+            if is_reportable(diff, &claim) {
+                claims.push(audience.widen(claim, &reader.reading));
             }
-            claim.is_in_response = audience.is_in_response(&claim);
-            if claim.levels == Levels::Json && audience.is_in_route(&claim) {
-                claim.levels = Levels::Route;
-            }
-            if let Some(impact) = impact_in_json(&reader.reading, &claim)
-                && (protects_json || audience.is_in_route(&claim))
-            {
-                claim.impact = Some(impact);
-            }
-            claims.push(claim);
         }
     }
     claims
+}
+
+/// Whether users hear of a claim. They do not hear of changes in the files that come with Protobuf,
+/// but always that something could not be compared.
+fn is_reportable(diff: &Diff<'_>, claim: &ProtobufClaim) -> bool {
+    let coverage = diff.matching.coverage(claim.site.location.positions());
+    coverage > Coverage::Nothing || claim.is_undecided
 }
 
 /// Reads in one direction.
@@ -157,7 +145,7 @@ impl<'a> DiffReader<'a> {
         for TypeUse { fields, types } in found.uses {
             let versions = self.reading.versions(types);
             if self.reading.matching.are_versions(versions) {
-                self.note_use(&fields, types);
+                self.read_enums_of(&fields, types);
             } else {
                 self.read_replacement_in_field(&fields, types);
             }
@@ -181,9 +169,9 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Notes that a field uses two versions of a type. Messages are read on their own, but an enum
-    /// needs a field that shows what happens to its values.
-    fn note_use(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+    /// Reads the two versions of a field's type, if that is an enum. Messages are read on their
+    /// own, but an enum needs a field that shows what happens to its values.
+    fn read_enums_of(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
         if let (Target::Enum(writer), Target::Enum(reader)) = (types.writer, types.reader) {
             self.read_enums_once(WriterReader { writer, reader }, EnumUse::Field(fields));
         }
@@ -203,14 +191,7 @@ impl<'a> DiffReader<'a> {
             return Rc::clone(known);
         }
 
-        let mut by_rule: Vec<Vec<ProtobufClaim>> = Vec::new();
-        for claim in self.compare_structure(types) {
-            match by_rule.iter_mut().find(|group| group[0].rule == claim.rule) {
-                Some(group) => group.push(claim),
-                None => by_rule.push(vec![claim]),
-            }
-        }
-        let mut inner = by_rule
+        let mut inner = group_by_rule(self.compare_structure(types))
             .into_iter()
             .filter_map(InnerClaims::of_all)
             .collect_vec();
@@ -221,8 +202,8 @@ impl<'a> DiffReader<'a> {
         inner
     }
 
-    /// Compares two types and all that they reach, nearest first, up to the types that are compared
-    /// anyway.
+    /// Compares two types, then the types of their fields, and so on, breadth-first. It does not
+    /// enter types that the matching has paired, because those are compared on their own.
     fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufClaim> {
         let mut claims = Vec::new();
         let mut seen = HashSet::from_iter([start]);
@@ -241,7 +222,7 @@ impl<'a> DiffReader<'a> {
             for TypeUse { fields, types } in found.uses {
                 let versions = self.reading.versions(types);
                 if self.reading.matching.accounts_for(versions) {
-                    self.note_use(&fields, types);
+                    self.read_enums_of(&fields, types);
                 } else if seen.insert(types) {
                     pending.push_back(types);
                 }
@@ -285,6 +266,18 @@ impl<'a> DiffReader<'a> {
         let name = self.reading.pools.reader.target_name(types.reader);
         comparison_limit_exceeded::claim(&self.reading, name.unwrap_or_default().to_owned())
     }
+}
+
+/// Groups claims by their rules, in the order in which each rule first occurs.
+fn group_by_rule(claims: Vec<ProtobufClaim>) -> Vec<Vec<ProtobufClaim>> {
+    let mut groups: Vec<Vec<ProtobufClaim>> = Vec::new();
+    for claim in claims {
+        match groups.iter_mut().find(|group| group[0].rule == claim.rule) {
+            Some(group) => group.push(claim),
+            None => groups.push(vec![claim]),
+        }
+    }
+    groups
 }
 
 fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {

@@ -1,5 +1,5 @@
 //! A field or method uses another type than before. The two types are compared by their structure,
-//! and what differs is claimed for the user: that is what was edited.
+//! and what differs is claimed for the field or method, because that is what was edited.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -56,27 +56,30 @@ impl TypeUser {
         })
     }
 
-    /// Makes the user's claim for what one rule says about the inside of its types.
+    /// Turns what one rule says about the members of the two types into one claim about the field
+    /// or method that uses them.
     pub fn claim(&self, reading: &Reading<'_>, inner: &InnerClaims) -> ProtobufClaim {
         let mut changes = vec![self.change.clone()];
         changes.extend(inner.changes.iter().cloned());
 
+        // `self.impact` is about binary data that could be compared.
         let impact = match inner.rule().levels {
             Levels::Undecided | Levels::Json => inner.worst.impact,
             _ => Some(self.impact),
         };
-        let types = self.types;
-        let worst = Arc::clone(&inner.worst);
-        let describe = move |context: &mut Context<'_, '_>| describe(context, types, &worst);
 
         // A method is not part of a message, so the example is about the field inside.
         let evidence = match self.site.declarations.new {
             Some(ElementId::Method(..)) => inner.worst.site.evidence.as_deref().cloned(),
             _ => self.evidence.clone(),
         };
-        reading
-            .claim(inner.rule(), self.site, changes, impact, describe)
-            .with_evidence(evidence)
+
+        let types = self.types;
+        let worst = Arc::clone(&inner.worst);
+        let claim = reading.claim(inner.rule(), self.site, changes, impact, move |context| {
+            describe(context, types, &worst)
+        });
+        claim.with_evidence(evidence)
     }
 }
 

@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(
     "a field became repeated, or stopped being repeated"
 );
 
-/// Compares two fields with the same number.
+/// Claims two fields with the same number if only one of them is repeated.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
     if pair.fields.writer.is_repeated == pair.fields.reader.is_repeated {
         return None;

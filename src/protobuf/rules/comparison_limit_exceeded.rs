@@ -13,10 +13,10 @@ pub static RULE: Rule = rule!(
 
 /// Claims that the work ran out at an element.
 pub fn claim(reading: &Reading<'_>, element: String) -> ProtobufClaim {
-    let describe = |context: &mut Context<'_, '_>| describe(context.element);
-    reading
-        .claim(&RULE, Site::default(), Vec::new(), None, describe)
-        .named(element)
+    let claim = reading.claim(&RULE, Site::default(), Vec::new(), None, |context| {
+        describe(context.element)
+    });
+    claim.named(element)
 }
 
 /// Says where the work ran out.

@@ -14,9 +14,10 @@ pub static RULE: Rule = rule!(
     "the value of a missing field changed"
 );
 
-/// Compares two fields with the same number.
+/// Claims two fields with the same number if their defaults differ. If that is only because their
+/// enum has another first value, the claim is about the enum.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
-    if !has_other_default(pair.fields)? {
+    if !has_other_default(pair.fields) {
         return None;
     }
 
@@ -41,12 +42,14 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     Some(pair.adjust_concern(claim))
 }
 
-/// Whether the defaults of two fields differ. Returns `None` if one has none, or if they have
-/// different types and are not both numbers.
-fn has_other_default(fields: WriterReader<&Field>) -> Option<bool> {
-    let defaults = fields.map(Field::default_value).both()?;
+/// Whether both fields have a default, and these differ. Defaults of different types are only
+/// compared if both are numbers.
+fn has_other_default(fields: WriterReader<&Field>) -> bool {
+    let Some(defaults) = fields.map(Field::default_value).both() else {
+        return false;
+    };
     if fields.writer.kind == fields.reader.kind {
-        return Some(defaults.writer != defaults.reader);
+        return defaults.writer != defaults.reader;
     }
 
     let numbers = fields.zip(defaults).map(|(field, default)| {
@@ -55,7 +58,9 @@ fn has_other_default(fields: WriterReader<&Field>) -> Option<bool> {
         }
         default.to_string().parse().ok().map(f64::to_bits)
     });
-    Some(numbers.writer? != numbers.reader?)
+    numbers
+        .both()
+        .is_some_and(|numbers| numbers.writer != numbers.reader)
 }
 
 /// Returns the enums of two fields if these are versions of each other, and their first values are

@@ -7,6 +7,7 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(DEPRECATED, Info, "a declaration was marked as deprecated");
 
+/// Claims each declaration that was not deprecated, and is now.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Deprecated) {
         if let Some(ids) = edit.kept()

@@ -8,6 +8,7 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(ENUM_REMOVED, Api, "an enum was removed");
 
+/// Claims each enum that is gone, or has another simple name.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, _) in diff.changes_of(Property::Name) {
         if let Some(old @ ElementId::Enum(_)) = edit.site.declarations.old {

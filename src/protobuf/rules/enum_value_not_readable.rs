@@ -4,7 +4,6 @@
 
 use super::prelude::*;
 use crate::protobuf::diff::enum_type;
-use crate::protobuf::example::ProtobufEvidence;
 use crate::protobuf::impact::UnreadableValue;
 
 /// The rule.
@@ -14,52 +13,74 @@ pub static RULE: Rule = rule!(
     "a reader misses an enum value, or reads another one"
 );
 
-/// Claims a value that readers of an enum do not get. `user` is a field that has the enum.
+/// Claims a `value` of the writer's enum that the reader does not get. `user` is a field of that
+/// enum, which an example needs.
 pub fn claim(
     reading: &mut Reading<'_>,
     ids: WriterReader<EnumId>,
     value: UnreadableValue,
     user: Option<&FieldPair<'_>>,
 ) -> ProtobufClaim {
-    let enums = reading.pools.get(ids);
-    let owners = reading.versions(ids.map(ElementId::Enum));
-    let impact = Some(reading.impacts.of_enum_value(ids, value));
+    let impact = reading.impacts.of_enum_value(ids, value);
     let evidence = user.and_then(|user| reading.evidence(user));
+    let enums = reading.pools.get(ids);
 
-    let indices = match value {
-        UnreadableValue::Renumbered(indices) => indices.map(Some),
-        UnreadableValue::Unknown(index) => WriterReader {
-            writer: Some(index),
-            reader: None,
-        },
-        UnreadableValue::AnyNumber => {
-            let change = Change::new(Property::EnumType, reading.versions(enums).map(enum_type));
-            return reading
-                .claim(&RULE, Site::of(owners), vec![change], impact, describe_enum)
-                .with_evidence(evidence);
+    match value {
+        UnreadableValue::Renumbered(indices) => {
+            let numbers = enums
+                .zip(indices)
+                .map(|(owner, index)| number_at(owner, index));
+            claim_value(reading, ids, indices.map(Some), impact)
+                .with_evidence(evidence.map(|evidence| evidence.with_renumbered_value(numbers)))
         }
-    };
-
-    let values = ids.zip(indices);
-    let values = values.map(|(id, index)| Some(ElementId::EnumValue(id, index?)));
-    let numbers = enums.zip(indices);
-    let numbers = numbers.map(|(owner, index)| Some(owner.values[index? as usize].number));
-
-    let site = Site::inside(owners, reading.versions(values));
-    let change = Change::optional(Property::Number, reading.versions(numbers));
-    reading
-        .claim(&RULE, site, vec![change], impact, describe_value)
-        .with_evidence(evidence.and_then(|evidence| about_value(evidence, numbers)))
+        UnreadableValue::Unknown(index) => {
+            let number = number_at(enums.writer, index);
+            let indices = WriterReader {
+                writer: Some(index),
+                reader: None,
+            };
+            claim_value(reading, ids, indices, impact)
+                .with_evidence(evidence.map(|evidence| evidence.with_unknown_value(number)))
+        }
+        UnreadableValue::AnyNumber => claim_enum(reading, ids, impact).with_evidence(evidence),
+    }
 }
 
-fn about_value(
-    evidence: ProtobufEvidence,
-    numbers: WriterReader<Option<i32>>,
-) -> Option<ProtobufEvidence> {
-    Some(match numbers.both() {
-        Some(numbers) => evidence.with_renumbered_value(numbers),
-        None => evidence.with_unknown_value(numbers.writer?),
-    })
+/// Claims the number of one value. `indices` say where it is in each enum that has it.
+fn claim_value(
+    reading: &Reading<'_>,
+    ids: WriterReader<EnumId>,
+    indices: WriterReader<Option<u32>>,
+    impact: Impact,
+) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let indices = reading.versions(indices);
+    let enums = reading.matching.pools.get(ids);
+
+    let values = ids
+        .zip(indices)
+        .map(|(id, index)| Some(ElementId::EnumValue(id, index?)));
+    let site = Site::inside(ids.map(ElementId::Enum), values);
+
+    let numbers = enums
+        .zip(indices)
+        .map(|(owner, index)| Some(number_at(owner, index?)));
+    let change = Change::optional(Property::Number, numbers);
+    reading.claim(&RULE, site, vec![change], Some(impact), describe_value)
+}
+
+/// Claims that the writer's enum is open, and the reader's is closed.
+fn claim_enum(reading: &Reading<'_>, ids: WriterReader<EnumId>, impact: Impact) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let enums = reading.matching.pools.get(ids);
+
+    let site = Site::of(ids.map(ElementId::Enum));
+    let change = Change::new(Property::EnumType, enums.map(enum_type));
+    reading.claim(&RULE, site, vec![change], Some(impact), describe_enum)
+}
+
+fn number_at(enumeration: &Enum, index: u32) -> i32 {
+    enumeration.values[index as usize].number
 }
 
 fn describe_enum(context: &mut Context<'_, '_>) -> Description {

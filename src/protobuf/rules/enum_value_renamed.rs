@@ -12,6 +12,7 @@ pub static RULE: Rule = rule!(
     "an enum value has a new name, and perhaps a new meaning"
 );
 
+/// Claims each enum value that has another name, but the same number.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
         let is_value = matches!(edit.site.declarations.old, Some(ElementId::EnumValue(..)));

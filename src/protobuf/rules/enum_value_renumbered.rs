@@ -11,34 +11,39 @@ pub static RULE: Rule = rule!(
     "an enum value has a new number, and a new prefix or case"
 );
 
+/// Claims each enum value that has both another number and another name. The matching only pairs
+/// such values if their names mean the same, as `SENT` and `STATUS_SENT` do. A value that keeps its
+/// name is left to `ENUM_VALUE_NOT_READABLE`.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    for types in diff
-        .types_and_substitutes()
-        .filter(|types| types.members.new.is_enum())
-    {
+    let all_types = diff.types_and_substitutes();
+    for types in all_types.filter(|types| types.members.new.is_enum()) {
         for edit in &types.edits {
-            let Some(OldNew { old, new }) = diff.members_of(edit).both() else {
-                continue;
-            };
-            if old.number == new.number || old.name == new.name {
-                continue;
+            if let Some(OldNew { old, new }) = diff.members_of(edit).both()
+                && old.number != new.number
+                && old.name != new.name
+            {
+                claims.add(claim(diff.pools, edit, old, &types.members.new));
             }
-
-            let old_name = old.name.to_owned();
-            let read_as = match types.members.new.numbered(old.number) {
-                Some(value) => format!("`{}`", value.name),
-                None => "an unknown value".to_owned(),
-            };
-            let changes = edit.changes_among(&[Property::Number, Property::Name]);
-            claims.add(Claim::about(
-                &RULE,
-                diff.pools,
-                edit.site,
-                changes,
-                move |context| describe(context, &old_name, &read_as),
-            ));
         }
     }
+}
+
+fn claim(
+    pools: OldNew<&Pool>,
+    edit: &Edit,
+    old_value: Member<'_>,
+    new_values: &Members<'_>,
+) -> ProtobufClaim {
+    let old_name = old_value.name.to_owned();
+    let read_as = match new_values.numbered(old_value.number) {
+        Some(value) => format!("`{}`", value.name),
+        None => "an unknown value".to_owned(),
+    };
+
+    let changes = edit.changes_among(&[Property::Number, Property::Name]);
+    Claim::about(&RULE, pools, edit.site, changes, move |context| {
+        describe(context, &old_name, &read_as)
+    })
 }
 
 /// `read_as` is what the new version makes of the old number.

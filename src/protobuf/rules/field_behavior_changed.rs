@@ -34,6 +34,8 @@ struct BrokenExpectation {
     consequence: &'static str,
 }
 
+/// Claims each field whose `google.api.field_behavior` changes, and each `REQUIRED` field that a
+/// request gains or loses.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
 
@@ -47,7 +49,10 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     }
 }
 
-/// `is_in_request` says whether servers get the message that the edit is in.
+/// Returns the claim about the behaviors of a kept, added or removed field, if there is one.
+/// A change that breaks no client is claimed as `EDITED`.
+///
+/// `is_in_request` says whether servers get the message that the field is in.
 fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,

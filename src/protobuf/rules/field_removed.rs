@@ -10,6 +10,7 @@ pub static RULE: Rule = rule!(FIELD_REMOVED, Api, "a field was removed");
 /// For how long a declaration has to stay.
 pub(super) const WHILE_USED: &str = "as long as other programs use it";
 
+/// Claims each field that only the old version has.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::Field(..)) = edit.removed() {

@@ -11,6 +11,7 @@ pub static RULE: Rule = rule!(
     "a field has a new name, and perhaps a new meaning"
 );
 
+/// Claims each field that has another name.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
         if let Some(ElementId::Field(..)) = edit.site.declarations.old {

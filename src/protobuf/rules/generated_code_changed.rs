@@ -8,6 +8,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
+use crate::protobuf::diff::Replacement;
 use crate::protobuf::options::{self, OptionMeaning};
 use crate::protobuf::schema::{FileId, Visibility};
 use crate::wording;
@@ -25,46 +26,39 @@ const USERS: &str = "code that uses it";
 const IMPORTERS: &str = "code that imports it";
 const IMPORTING_SCHEMAS: &str = "a schema that imports it";
 
+/// Claims the changes that leave data as it is, but after which code or other schemas may stop
+/// compiling.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     check_dissolved_files(diff, claims);
+    check_declarations(diff, claims);
+    check_replacements(diff, claims);
+}
 
-    for edit in diff.edits() {
-        for change in &edit.changes {
-            // A new name or package explains why something is elsewhere, too.
-            if change.property.is_identity() && claims.reports(edit.site, change) {
-                continue;
-            }
-            // For an enum that a field uses, it is the data that is affected.
-            if change.property == Property::EnumType && claims.understands(edit.site, change) {
-                continue;
-            }
-            if let Some(affected) = affected_code(diff.pools, edit, change) {
-                let describe = move |context: &mut Context<'_, '_>| describe(context, &affected);
-                claims.add(diff.claim(&RULE, edit, change, describe));
-            }
-        }
-    }
-
-    for replacement in &diff.replacements {
-        // If the old type is gone, or the new one has other members, that says it all.
-        if claims.reports(replacement.site, &replacement.change) {
+/// Claims each old file that was split, or merged into another one. That is one claim for the file,
+/// instead of one for each declaration that left it.
+fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (file, moves) in moves_by_dissolved_file(diff, claims) {
+        // For a single declaration, its name says more than that of the file.
+        let [first, _, ..] = &moves[..] else {
             continue;
-        }
-        let changes = vec![replacement.change.clone()];
-        let describe = |context: &mut Context<'_, '_>| describe(context, USERS);
-        claims.add(Claim::about(
-            &RULE,
-            diff.pools,
-            replacement.site,
-            changes,
-            describe,
-        ));
+        };
+
+        let site = Site::of(first.files.map(ElementId::File));
+        let one_per_destination = moves.iter().map(|moved| moved.change).unique();
+        let changes = one_per_destination.cloned().collect();
+        let claim = Claim::about(&RULE, diff.pools, site, changes, describe_dissolved_file);
+
+        let explained = moves.iter().map(|moved| (moved.site, moved.change));
+        claims.add_explaining(claim.named(file.to_owned()), explained);
     }
 }
 
-/// Makes one claim for each file whose declarations went to other files, without any of these being
-/// a version of it: it was split, or merged into another one.
-fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Returns the declarations that left an old file which has no new version, by the name of that
+/// file. The moves that another rule reports are left out.
+fn moves_by_dissolved_file<'d>(
+    diff: &'d Diff<'_>,
+    claims: &Claims<'_>,
+) -> BTreeMap<&'d str, Vec<DeclarationMove<'d>>> {
     let kept_files: HashSet<FileId> = diff.matching.files.iter().map(|ids| ids.old).collect();
 
     let mut moves_by_file: BTreeMap<&str, Vec<DeclarationMove<'_>>> = BTreeMap::new();
@@ -81,22 +75,43 @@ fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             });
         }
     }
+    moves_by_file
+}
 
-    for (file, moves) in moves_by_file {
-        // For a single declaration, its name says more than that of the file.
-        let [first, _, ..] = &moves[..] else {
-            continue;
-        };
-        let site = Site::of(first.files.map(ElementId::File));
-        let changes = moves
-            .iter()
-            .map(|moved| moved.change)
-            .unique()
-            .cloned()
-            .collect();
-        let claim = Claim::about(&RULE, diff.pools, site, changes, describe_dissolved_file);
-        let covered = moves.iter().map(|moved| (moved.site, moved.change));
-        claims.add_covering(claim.named(file.to_owned()), covered);
+/// Claims each change of a declaration for which [`affected_code`] names something that may break.
+fn check_declarations(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits() {
+        for change in &edit.changes {
+            if !is_left_to_other_rule(edit, change, claims)
+                && let Some(affected) = affected_code(diff.pools, edit, change)
+            {
+                claims.add(diff.claim(&RULE, edit, change, move |context| {
+                    describe(context, &affected)
+                }));
+            }
+        }
+    }
+}
+
+fn is_left_to_other_rule(edit: &Edit, change: &Change, claims: &Claims<'_>) -> bool {
+    // A new name or package explains why something is elsewhere, too.
+    if change.property.is_identity() && claims.reports(edit.site, change) {
+        return true;
+    }
+    // For an enum that a field uses, it is the data that is affected.
+    change.property == Property::EnumType && claims.understands(edit.site, change)
+}
+
+/// Claims each field or method that uses another message or enum than before.
+fn check_replacements(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for Replacement { site, change, .. } in &diff.replacements {
+        // If the old type is gone, or the new one has other members, another rule has said more.
+        if !claims.reports(*site, change) {
+            let changes = vec![change.clone()];
+            claims.add(Claim::about(&RULE, diff.pools, *site, changes, |context| {
+                describe(context, USERS)
+            }));
+        }
     }
 }
 
@@ -180,6 +195,7 @@ fn loses_public_import(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
     old.public_imports().any(|path| !kept.contains(path))
 }
 
+/// Says what the first change is, and that the `affected` code may stop compiling.
 fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     let Some(change) = context.changes.first() else {
         return Description::default();

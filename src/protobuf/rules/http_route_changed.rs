@@ -20,6 +20,8 @@ pub static RULE: Rule = rule!(
 /// Connect serves `GET` only for methods with this `idempotency_level`.
 const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
 
+/// Claims each method that no longer serves some HTTP request as it did: through one of its routes,
+/// or through the `GET` that Connect offers for methods without side effects.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for methods in suspect_methods(diff) {
         if let Some(broken) = http::broken_routes(diff.pools, methods) {
@@ -61,8 +63,8 @@ fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
 
 /// Returns the methods whose request or response loses the name of a field.
 fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
-    let losers = messages_that_lose_names(diff);
-    if losers.is_empty() {
+    let losing_names = messages_that_lose_names(diff);
+    if losing_names.is_empty() {
         return Vec::new();
     }
 
@@ -70,7 +72,8 @@ fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
     let old = diff.pools.old;
     let is_affected = |id: MessageId| {
         let mut fields = old[id].fields.iter();
-        losers.contains(&id.target()) || fields.any(|field| losers.contains(&field.target))
+        losing_names.contains(&id.target())
+            || fields.any(|field| losing_names.contains(&field.target))
     };
 
     let mut methods = Vec::new();

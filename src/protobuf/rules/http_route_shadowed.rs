@@ -18,19 +18,21 @@ pub static RULE: Rule = rule!(
     "a route matches all requests of another method's route"
 );
 
+/// Claims each new or changed route that takes all requests of another method's route. A method
+/// whose routes cannot be checked, because there are too many, becomes `OPTION_CHANGED`.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     if !claims.wants(&RULE) {
         return;
     }
 
-    let mut methods = diff.added_methods();
+    let mut with_new_routes = diff.added_methods();
     for (edit, _) in diff.changes_of(Property::option(http::OPTION)) {
-        methods.extend(edit.site.declarations.new);
+        with_new_routes.extend(edit.site.declarations.new);
     }
 
     let predecessors = LazyCell::new(|| predecessors(diff.matching));
     let predecessor = |method| predecessors.get(&method).copied();
-    let found = http::shadowed_routes(diff.pools, &methods, predecessor);
+    let found = http::shadowed_routes(diff.pools, &with_new_routes, predecessor);
 
     for shadowing in found.shadowings {
         let site = site_of(predecessor(shadowing.method), shadowing.method);

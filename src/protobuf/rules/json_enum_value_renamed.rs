@@ -14,39 +14,41 @@ pub static RULE: Rule = rule!(
     "an enum value has a different name in JSON"
 );
 
-/// Claims the values whose name the reader does not know, although it has their number. Writers use
-/// the first name of a number, and readers know all of them.
+/// Claims each value of the writer's enum whose name the reader does not know, although it has the
+/// number.
 pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufClaim> {
     let enums = reading.pools.get(ids);
     let first_indices = enums.map(first_index_by_number);
 
     let mut claims = Vec::new();
     for (written, writer_index) in enums.writer.values.iter().zip(0..) {
-        let is_first = first_indices.writer[&written.number] == writer_index;
-        if !is_first || enums.reader.value_named(&written.name).is_some() {
-            continue;
+        // If a number has aliases, writers use its first name, and readers know all of them.
+        let is_used_in_json = first_indices.writer[&written.number] == writer_index;
+        if is_used_in_json
+            && enums.reader.value_named(&written.name).is_none()
+            && let Some(&reader_index) = first_indices.reader.get(&written.number)
+        {
+            let values = WriterReader {
+                writer: ElementId::EnumValue(ids.writer, writer_index),
+                reader: ElementId::EnumValue(ids.reader, reader_index),
+            };
+            claims.push(claim(reading, reading.versions(values)));
         }
-        let Some(&reader_index) = first_indices.reader.get(&written.number) else {
-            continue;
-        };
-
-        let indices = WriterReader {
-            writer: writer_index,
-            reader: reader_index,
-        };
-        let values = ids
-            .zip(indices)
-            .map(|(id, index)| ElementId::EnumValue(id, index));
-        let names = reading
-            .pools
-            .zip(values)
-            .map(|(pool, id)| pool.simple_name(id));
-
-        let site = Site::of(reading.versions(values));
-        let changes = vec![Change::new(Property::Name, reading.versions(names))];
-        claims.push(reading.claim(&RULE, site, changes, Some(Impact::Refused), describe));
     }
     claims
+}
+
+fn claim(reading: &Reading<'_>, values: OldNew<ElementId>) -> ProtobufClaim {
+    let sides = reading.matching.pools.zip(values);
+    let names = sides.map(|(pool, id)| pool.simple_name(id));
+    let changes = vec![Change::new(Property::Name, names)];
+    reading.claim(
+        &RULE,
+        Site::of(values),
+        changes,
+        Some(Impact::Refused),
+        describe,
+    )
 }
 
 fn first_index_by_number(enumeration: &Enum) -> HashMap<i32, u32> {

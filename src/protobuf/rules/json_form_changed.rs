@@ -26,33 +26,42 @@ pub fn check_messages(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<P
     Some(claim(reading, site, forms))
 }
 
-/// Claims the fields with different numbers that have the same name in JSON, but different forms.
+/// Claims each field that takes over the JSON name of a field with another number, if the values of
+/// the two look different in JSON. In binary data, these fields never meet.
 pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
+    let mut claims = Vec::new();
+    for namesakes in fields_with_reused_name(pair) {
+        if let Some(forms) = field_forms(namesakes.fields) {
+            let site = reading.site_of(&namesakes, Aspect::Whole);
+            claims.push(claim(reading, site, forms));
+        }
+    }
+    claims
+}
+
+/// Pairs the fields that have the same name in JSON, and whose numbers only their own message has.
+fn fields_with_reused_name<'a>(pair: &MessagePair<'a>) -> Vec<FieldPair<'a>> {
     let WriterReader { writer, reader } = pair.messages;
-    let only_written: HashMap<Cow<'_, str>, u32> = writer
-        .fields
-        .iter()
-        .zip(0..)
-        .filter(|(field, _)| reader.field(field.number).is_none())
-        .map(|(field, index)| (field.json_name(), index))
-        .collect();
+
+    let mut only_written: HashMap<Cow<'_, str>, u32> = HashMap::default();
+    for (written, writer_index) in writer.fields.iter().zip(0..) {
+        if reader.field(written.number).is_none() {
+            only_written.insert(written.json_name(), writer_index);
+        }
+    }
     if only_written.is_empty() {
         return Vec::new();
     }
 
-    let mut claims = Vec::new();
+    let mut namesakes = Vec::new();
     for (read, reader_index) in reader.fields.iter().zip(0..) {
         if writer.field(read.number).is_none()
             && let Some(&writer_index) = only_written.get(&read.json_name())
         {
-            let fields = pair.pair(writer_index, reader_index);
-            if let Some(forms) = field_forms(fields.fields) {
-                let site = reading.site_of(&fields, Aspect::Whole);
-                claims.push(claim(reading, site, forms));
-            }
+            namesakes.push(pair.pair(writer_index, reader_index));
         }
     }
-    claims
+    namesakes
 }
 
 fn claim(reading: &Reading<'_>, site: Site, forms: WriterReader<impl ToString>) -> ProtobufClaim {

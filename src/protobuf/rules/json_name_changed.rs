@@ -12,7 +12,8 @@ pub static RULE: Rule = rule!(
     "a field has a different name in JSON"
 );
 
-/// Compares two fields with the same number in a pair of `messages`.
+/// Claims two fields with the same number in a pair of `messages` if the reader does not know the
+/// name that the writer's field has in JSON.
 pub fn check(
     reading: &Reading<'_>,
     messages: &MessagePair<'_>,

@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(
     "a field became a map, or stopped being a map"
 );
 
-/// Compares two fields with the same number.
+/// Claims two fields with the same number if only one of them is a map.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
     if pair.fields.writer.is_map == pair.fields.reader.is_map {
         return None;
@@ -22,8 +22,11 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     Some(claim)
 }
 
-/// Returns how the fields of a map's entries differ from those of the message on the other side.
-/// A list of equal entries keeps all values, so accepting that must not accept any other list.
+/// Returns how the key and the value of a map differ from the fields 1 and 2 of the message that
+/// the other version has instead.
+///
+/// A map is encoded like a list of such messages, so the edit may be safe if nothing differs. With
+/// these changes in the claim, accepting that edit does not also accept one with other types.
 fn changes_in_entries(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Vec<Change> {
     let pools = reading.matching.pools;
     let types = reading.versions(pair.fields.map(|field| field.target));

@@ -16,6 +16,7 @@ pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");
 /// What belongs to the claim about a renamed type. Its new place hardly matters then.
 pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
 
+/// Claims each message that is gone, or has another simple name.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
     let replacements = replacements_by_types(diff);
@@ -27,32 +28,27 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 
         // No field shows whether an unused message was renamed. But it helps to point at a new one
         // that looks the same.
-        let lookalike = match (edit.removed(), edit.site.containers.new) {
-            (Some(_), Some(ElementId::File(file))) => {
-                let shape = MessageShape::new(&diff.pools.old[old], file);
-                shape.and_then(|shape| added_by_shape.get(&shape).copied())
-            }
-            _ => None,
-        };
-        let mut site = edit.site;
-        if let Some(addition) = lookalike {
-            site.containers.new = addition.added();
+        let shape = MessageShape::of_removed(&diff.pools.old[old], edit);
+        if let Some(lookalike) = shape.and_then(|shape| added_by_shape.get(&shape).copied()) {
+            let mut site = edit.site;
+            site.containers.new = lookalike.added();
+            let explained = changes_of_rename(old, lookalike, &replacements);
+            claims.add_explaining(claim(diff, edit, old, site), explained);
+        } else {
+            claims.add(claim(diff, edit, old, edit.site));
         }
-
-        let changes = edit.changes_among(&IDENTITY);
-        let mut claim = Claim::about(&RULE, diff.pools, site, changes, describe)
-            .named(diff.pools.old[old].name.to_string());
-        if diff.matching.roots.is_some_and(|roots| roots.old == old) {
-            claim = claim.concerning(Concern::Root);
-        }
-
-        // If it was renamed, that explains the new message, and why others use that instead.
-        let consequences = match lookalike {
-            Some(addition) => changes_of_rename(old, addition, &replacements),
-            None => Vec::new(),
-        };
-        claims.add_covering(claim, consequences);
     }
+}
+
+fn claim(diff: &Diff<'_>, edit: &Edit, old: MessageId, site: Site) -> ProtobufClaim {
+    let changes = edit.changes_among(&IDENTITY);
+    let claim = Claim::about(&RULE, diff.pools, site, changes, describe)
+        .named(diff.pools.old[old].name.to_string());
+
+    if diff.matching.roots.is_some_and(|roots| roots.old == old) {
+        return claim.concerning(Concern::Root);
+    }
+    claim
 }
 
 /// The changes of the fields and methods that use another type now, by the old and the new type.
@@ -67,7 +63,8 @@ fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
     by_types
 }
 
-/// Returns the changes that follow if the message `old` was renamed to the one that an edit adds.
+/// Returns the changes that follow if the message `old` was renamed to the one that an edit adds:
+/// that addition, and the new type of each field or method that used the message.
 fn changes_of_rename<'d>(
     old: MessageId,
     addition: &'d Edit,
@@ -98,6 +95,15 @@ struct FieldShape<'p> {
 }
 
 impl<'p> MessageShape<'p> {
+    /// Returns the shape that an old message would have under a new name. Returns `None` unless the
+    /// edit removes it from a file that is still there.
+    fn of_removed(message: &'p Message, edit: &Edit) -> Option<Self> {
+        match (edit.removed(), edit.site.containers.new) {
+            (Some(_), Some(ElementId::File(file))) => Self::new(message, file),
+            _ => None,
+        }
+    }
+
     /// Returns `None` for a message without fields, which looks like too many others.
     fn new(message: &'p Message, file: FileId) -> Option<Self> {
         if message.fields.is_empty() {

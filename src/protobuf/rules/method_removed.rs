@@ -11,7 +11,8 @@ pub static RULE: Rule = rule!(
     "a method was removed from a service, or renamed"
 );
 
-/// Looks at any edit. Old clients fail in both directions: they send requests, and read responses.
+/// Claims an edit if it removes a method. Old clients fail in both directions: they send requests,
+/// and read responses.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
     let ElementId::Method(..) = edit.removed()? else {
         return None;

@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(
     "a method started or stopped streaming"
 );
 
-/// Looks at any edit.
+/// Claims an edit if it changes whether a method streams its requests or its responses.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
     let changes = vec![edit.change(&Property::Streaming)?.clone()];
     Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))

@@ -20,34 +20,37 @@ struct NameConflict {
     help: String,
 }
 
+/// Claims each field or enum value with a new name that another version reserves, or has with
+/// another number.
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.newcomers(types) {
-            let conflict = conflict_with_past(&types.members, member, memory)
-                .or_else(|| conflict_with_branch(&types.members, member, memory));
-            let Some(NameConflict { reason, help }) = conflict else {
-                continue;
-            };
-            // If the old version still has the name, it has a new number. Readers are affected by
-            // that.
-            if types.members.old.named(member.name).is_some() {
-                continue;
+            if let Some(conflict) = find_conflict(&types.members, member, memory) {
+                let changes = edit.changes_among(&[Property::Number, Property::Name]);
+                let number = member.number;
+                let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
+                    describe(context, number, &conflict)
+                });
+                // If the name was reserved, dropping the reservation is part of this.
+                claims.add_explaining(claim, types.reserved_change());
             }
-
-            let number = member.number;
-            let describe = move |context: &mut Context<'_, '_>| {
-                let subject = context.subject();
-                Description::new(
-                    format!("{subject} has number {number}, but its name {reason}"),
-                    help.clone(),
-                )
-            };
-            let changes = edit.changes_among(&[Property::Number, Property::Name]);
-            let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
-            // If it was reserved, dropping the reservation is part of this.
-            claims.add_covering(claim, types.reserved_change());
         }
     }
+}
+
+fn find_conflict(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    let conflict = conflict_with_past(members, member, memory)
+        .or_else(|| conflict_with_branch(members, member, memory))?;
+
+    // If the old version still has the name, the rules about reading report its new number.
+    if members.old.named(member.name).is_some() {
+        return None;
+    }
+    Some(conflict)
 }
 
 /// Finds out whether the name of a new member was reserved, or had another number.
@@ -96,4 +99,11 @@ fn conflict_with_branch(
         }
     }
     None
+}
+
+fn describe(context: &Context<'_, '_>, number: i32, conflict: &NameConflict) -> Description {
+    let NameConflict { reason, help } = conflict;
+    let subject = context.subject();
+    let message = format!("{subject} has number {number}, but its name {reason}");
+    Description::new(message, help.clone())
 }

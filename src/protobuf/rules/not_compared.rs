@@ -18,31 +18,39 @@ pub static RULE: Rule = rule!(
 const SUPPLY_THE_TYPE: &str =
     "check the names of the types, or add the directory with their files: `-I DIR`";
 
-/// Claims the changes of a field whose effect depends on a type from a missing import: its default,
-/// and the features that say how it is encoded.
+/// Claims the changes that cannot be judged without the type of their field, if that type is in a
+/// missing import.
 pub(super) fn check_unknown_types(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for edit in diff.edits() {
-        let Some(fields) = edit.kept().and_then(|ids| diff.pools.fields(ids)) else {
-            continue;
-        };
-        let is_unknown = diff.pools.zip(fields).map(|(pool, field)| {
-            let message = field.target.message();
-            message.is_some_and(|id| pool.is_incomplete(id))
-        });
-        // With another type, that is the change.
-        if !(is_unknown.old || is_unknown.new) || edit.has(&Property::Type) {
-            continue;
-        }
-
-        let features = edit.option_changes();
-        let features = features.filter(|(_, meaning)| *meaning == OptionMeaning::Resolved);
-        let features = features.map(|(change, _)| change);
-        for change in features.chain(edit.change(&Property::Default)) {
-            claims.add(diff.claim(&RULE, edit, change, |context| {
-                describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
-            }));
+        if keeps_unknown_type(diff.pools, edit) {
+            for change in changes_that_depend_on_type(edit) {
+                claims.add(diff.claim(&RULE, edit, change, |context| {
+                    describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
+                }));
+            }
         }
     }
+}
+
+/// Whether an edit is about a field that keeps its type, and a version only knows the name of that.
+fn keeps_unknown_type(pools: OldNew<&Pool>, edit: &Edit) -> bool {
+    let Some(fields) = edit.kept().and_then(|ids| pools.fields(ids)) else {
+        return false;
+    };
+    let is_unknown = pools.zip(fields).map(|(pool, field)| {
+        let message = field.target.message();
+        message.is_some_and(|id| pool.is_incomplete(id))
+    });
+    (is_unknown.old || is_unknown.new) && !edit.has(&Property::Type)
+}
+
+/// Returns the changes of the features that say how a field is encoded, and that of its default.
+fn changes_that_depend_on_type(edit: &Edit) -> impl Iterator<Item = &Change> {
+    let features = edit
+        .option_changes()
+        .filter(|(_, meaning)| *meaning == OptionMeaning::Resolved)
+        .map(|(change, _)| change);
+    features.chain(edit.change(&Property::Default))
 }
 
 /// Claims whatever no rule understands and is not known to be harmless. This comes last, so that no
@@ -69,6 +77,7 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
         Target::Message(id) => pool.is_incomplete(id),
         Target::Enum(_) | Target::Scalar => field.kind.wire_type() == WireType::Varint,
     });
+    // A type that cannot be found stands in as a message.
     let has_one_message = writer.kind.is_message() != reader.kind.is_message();
     if !(has_one_message && may_be_enum.writer && may_be_enum.reader) {
         return None;

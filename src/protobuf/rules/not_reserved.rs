@@ -12,21 +12,22 @@ pub static RULE: Rule = rule!(
     "a removed number or name is not reserved"
 );
 
+/// Claims each removed field or enum value whose number or name is free to be used again, and each
+/// message or enum that no longer reserves something.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     if !claims.wants(&RULE) {
         return;
     }
-    // A name is only reserved so that nobody uses it again.
+    // A name is only reserved so that nobody uses it again. If the user does not mind that, a free
+    // name alone is not reported.
     let names_matter = claims.wants(&name_reused::RULE);
 
     for types in &diff.types {
+        let new_members = &types.members.new;
         for edit in &types.edits {
-            if let OldNew {
-                old: Some(removed),
-                new: None,
-            } = diff.members_of(edit)
-                && (names_matter || types.members.new.is_free_number(removed.number))
-                && let Some(claim) = check_removed(diff, edit, removed, &types.members.new)
+            if let Some(removed) = edit.removed().and_then(|id| Member::of(diff.pools.old, id))
+                && (names_matter || new_members.is_free_number(removed.number))
+                && let Some(claim) = check_removed(diff, edit, removed, new_members)
             {
                 claims.add(claim);
             }
@@ -39,58 +40,48 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     }
 }
 
+/// Claims a `removed` member if its type could reserve its number or its name, but does not.
 fn check_removed(
     diff: &Diff<'_>,
     edit: &Edit,
     removed: Member<'_>,
-    members: &Members<'_>,
+    new_members: &Members<'_>,
 ) -> Option<ProtobufClaim> {
     // A number that is still in use cannot be reserved, and neither can that of an extension.
     let Member { number, name, .. } = removed;
-    if members.numbered(number).is_some()
+    if new_members.numbered(number).is_some()
         || removed.is_extension()
-        || members.is_extension_number(number)
+        || new_members.is_extension_number(number)
     {
         return None;
     }
 
-    let mut free_ranges = Vec::new();
-    if members.is_free_number(number) {
-        free_ranges.push((number, number));
-    }
-    let mut free_names = Vec::new();
-    if members.is_free_name(name) {
-        free_names.push(name);
-    }
-    let state = match (&free_ranges[..], &free_names[..]) {
-        ([], []) => return None,
-        ([], _) => "reserved only by number",
-        (_, []) => "reserved only by name",
-        _ => "not reserved",
+    let is_number_free = new_members.is_free_number(number);
+    let is_name_free = new_members.is_free_name(name);
+    let state = match (is_number_free, is_name_free) {
+        (false, false) => return None,
+        (false, true) => "reserved only by number",
+        (true, false) => "reserved only by name",
+        (true, true) => "not reserved",
     };
 
-    let statements = members.reserving(&free_ranges, &free_names);
-    let reserve = format!("add `{}`", statements.join(" "));
-    let removal = match removed.field {
-        Some(_) => &field_removed::RULE,
-        None => &enum_value_removed::RULE,
+    let free_ranges: &[(i32, i32)] = if is_number_free {
+        &[(number, number)]
+    } else {
+        &[]
     };
-    let describe = move |context: &mut Context<'_, '_>| {
-        let noun = context.site.noun();
-        let message = format!("{noun} {} was removed but {state}", context.subject());
-        let help = if context.passes(removal) {
-            reserve.clone()
-        } else {
-            let keep = context.keep_removed(field_removed::WHILE_USED);
-            format!("{keep}; to remove it now, {reserve} and accept the change")
-        };
-        Description::new(message, help).labels("", context.without() + " now")
-    };
-    let claim = Claim::about(&RULE, diff.pools, edit.site, edit.changes.clone(), describe);
-    Some(claim.with_fix(&free_ranges, &free_names))
+    let free_names: &[&str] = if is_name_free { &[name] } else { &[] };
+    let statements = new_members.reserving(free_ranges, free_names).join(" ");
+
+    let changes = edit.changes.clone();
+    let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
+        describe_removed(context, state, &statements)
+    });
+    Some(claim.with_fix(free_ranges, free_names))
 }
 
-/// What was reserved should stay reserved. If a member has it now, other rules say so.
+/// Claims the `change` of what a type reserves if that leaves numbers or names free. Those that a
+/// member has now are not free, and are left to other rules.
 fn check_reservations(
     diff: &Diff<'_>,
     edit: &Edit,
@@ -98,21 +89,40 @@ fn check_reservations(
     members: &OldNew<Members<'_>>,
 ) -> Option<ProtobufClaim> {
     let OldNew { old, new } = members;
+
     let taken = new.taken_numbers();
     let old_ranges = old.reserved.numbers().iter();
     let free_ranges: Vec<(i32, i32)> = old_ranges.flat_map(|range| taken.gaps(*range)).collect();
+
     let old_names = old.reserved.names().iter().map(|name| &**name);
     let free_names: Vec<&str> = old_names.filter(|name| new.is_free_name(name)).collect();
 
-    let statements = new.reserving(&free_ranges, &free_names);
-    if statements.is_empty() {
+    if free_ranges.is_empty() && free_names.is_empty() {
         return None;
     }
-    let lines = statements.join(" ");
-    let describe = move |context: &mut Context<'_, '_>| {
-        let message = format!("`{lines}` was removed from {}", context.subject());
-        Description::new(message, format!("add `{lines}`"))
-    };
-    let claim = diff.claim(&RULE, edit, change, describe);
+    let statements = new.reserving(&free_ranges, &free_names).join(" ");
+    let claim = diff.claim(&RULE, edit, change, move |context| {
+        let message = format!("`{statements}` was removed from {}", context.subject());
+        Description::new(message, format!("add `{statements}`"))
+    });
     Some(claim.with_fix(&free_ranges, &free_names))
+}
+
+/// `state` says how far the member is reserved, and `statements` would reserve the rest.
+fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
+    let noun = context.site.noun();
+    let message = format!("{noun} {} was removed but {state}", context.subject());
+
+    // Reserving is only enough if the removal itself is no error.
+    let removal = match context.fields().old {
+        Some(_) => &field_removed::RULE,
+        None => &enum_value_removed::RULE,
+    };
+    let help = if context.passes(removal) {
+        format!("add `{statements}`")
+    } else {
+        let keep = context.keep_removed(field_removed::WHILE_USED);
+        format!("{keep}; to remove it now, add `{statements}` and accept the change")
+    };
+    Description::new(message, help).labels("", context.without() + " now")
 }

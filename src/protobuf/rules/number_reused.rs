@@ -3,7 +3,7 @@
 //! `NUMBER_REUSED.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::diff::{BranchPrecedent, FormerMember, Memory};
+use crate::protobuf::diff::{BranchPrecedent, FormerMember, Memory, TypeDiff};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -20,40 +20,61 @@ struct NumberConflict {
     further_help: String,
 }
 
+/// Claims each field or enum value with a new number that another version reserves, or has for a
+/// different member.
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.newcomers(types) {
-            let conflict = conflict_with_past(diff.pools.new, &types.members, member, memory)
-                .or_else(|| conflict_with_branch(diff.pools.new, &types.members, member, memory));
-            let Some(conflict) = conflict else {
-                continue;
-            };
-            // If the old version still has the number, the two members are compared with each
-            // other.
-            if types.members.old.numbered(member.number).is_some() {
-                continue;
+            if let Some(conflict) = find_conflict(diff.pools.new, &types.members, member, memory) {
+                let changes = edit.changes_among(&[Property::Number]);
+                let describe = describer(types, member, memory, conflict);
+                let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
+                // If the number was reserved, dropping the reservation is part of this.
+                claims.add_explaining(claim, types.reserved_change());
             }
-
-            let number = member.number;
-            let highest = memory.highest_number(types);
-            let needs = if has_known_name(&types.members, member, memory) {
-                "a new name and a new number"
-            } else {
-                "a new number"
-            };
-            let describe = move |context: &mut Context<'_, '_>| {
-                let example = context.example_number_above(highest);
-                let subject = context.subject();
-                Description::new(
-                    format!("{subject} uses number {number}, which {}", conflict.reason),
-                    format!("use {needs}{example}{}", conflict.further_help),
-                )
-            };
-            let changes = edit.changes_among(&[Property::Number]);
-            let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
-            // If it was reserved, dropping the reservation is part of this.
-            claims.add_covering(claim, types.reserved_change());
         }
+    }
+}
+
+fn find_conflict(
+    new_pool: &Pool,
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NumberConflict> {
+    let conflict = conflict_with_past(new_pool, members, member, memory)
+        .or_else(|| conflict_with_branch(new_pool, members, member, memory))?;
+
+    // If the old version still has the number, the rules about reading compare the two members.
+    if members.old.numbered(member.number).is_some() {
+        return None;
+    }
+    Some(conflict)
+}
+
+/// Returns the function that puts a conflict into words. It keeps what it needs of the `memory`,
+/// which is gone by the time that it is called.
+fn describer(
+    types: &TypeDiff<'_>,
+    member: Member<'_>,
+    memory: &Memory,
+    conflict: NumberConflict,
+) -> impl Fn(&mut Context<'_, '_>) -> Description + use<> {
+    let number = member.number;
+    let highest = memory.highest_number(types);
+    let needs = if has_known_name(&types.members, member, memory) {
+        "a new name and a new number"
+    } else {
+        "a new number"
+    };
+
+    move |context| {
+        let example = context.example_number_above(highest);
+        let subject = context.subject();
+        Description::new(
+            format!("{subject} uses number {number}, which {}", conflict.reason),
+            format!("use {needs}{example}{}", conflict.further_help),
+        )
     }
 }
 
@@ -77,7 +98,7 @@ fn conflict_with_past(
     let past = memory.of_number(&member);
     let reason = match past {
         Some(past) => {
-            let other = tell_apart(&past.member, member, new_pool)?;
+            let other = name_if_different(&past.member, member, new_pool)?;
             format!("was {other} {}", past.when)
         }
         None if members.old.reserved.has_number(number) => "was reserved".to_owned(),
@@ -108,7 +129,7 @@ fn conflict_with_branch(
 
     for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
         let reason = if let Some(former) = &precedent.with_number
-            && let Some(other) = tell_apart(former, member, new_pool)
+            && let Some(other) = name_if_different(former, member, new_pool)
         {
             format!("is {other} on {branch}")
         } else if precedent.reserves_number && !was_reserved {
@@ -127,7 +148,7 @@ fn conflict_with_branch(
 
 /// Names a member that has the number of a new one, with its type if only that differs. Returns
 /// `None` if it is the same member, which has come back or was cherry-picked.
-fn tell_apart(former: &FormerMember, member: Member<'_>, new_pool: &Pool) -> Option<String> {
+fn name_if_different(former: &FormerMember, member: Member<'_>, new_pool: &Pool) -> Option<String> {
     if former.name != member.name {
         return Some(format!("`{}`", former.name));
     }

@@ -15,19 +15,24 @@ pub static RULE: Rule = rule!(
     "fields that a writer can set together share a oneof in the reader"
 );
 
-/// Looks at the reader's oneof with this index.
+/// Claims the reader's oneof with this index if the writer can set two of its fields together. The
+/// reader keeps only one of them.
 pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
     let WriterReader { writer, reader } = pair.messages;
     let oneof = &reader.oneofs[index as usize];
     if oneof.synthetic {
         return None;
     }
-    let offender = set_with_another(pair.messages, oneof)?;
+    let conflicting_index = set_with_another(pair.messages, oneof)?;
 
     // In the writer, the field that causes the conflict is the best place to look.
     let mut site = pair.site_in_reader(ElementId::Oneof(pair.ids.reader, index));
     site.containers = reading.versions(WriterReader {
-        writer: Some(ElementId::Field(pair.ids.writer, offender, Aspect::Whole)),
+        writer: Some(ElementId::Field(
+            pair.ids.writer,
+            conflicting_index,
+            Aspect::Whole,
+        )),
         reader: None,
     });
 
@@ -36,20 +41,15 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
         reader: Some(oneof),
     };
     let change = oneof_membership(reading.versions(pair.messages), reading.versions(oneofs));
+    let changes = Vec::from_iter(change);
 
-    let number = writer.fields[offender as usize].number;
+    let number = writer.fields[conflicting_index as usize].number;
     let evidence = ProtobufEvidence::of_oneof(reading.shared_pools(), pair.ids, oneof, number);
     let describe = match reading.direction {
         Direction::Backward => describe_joined,
         Direction::Forward => describe_split,
     };
-    let claim = reading.claim(
-        &RULE,
-        site,
-        Vec::from_iter(change),
-        Some(Impact::Lost),
-        describe,
-    );
+    let claim = reading.claim(&RULE, site, changes, Some(Impact::Lost), describe);
     Some(claim.with_evidence(evidence))
 }
 

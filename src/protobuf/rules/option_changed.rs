@@ -18,7 +18,8 @@ pub static RULE: Rule = rule!(
 const HELP: &str = "find out what it means for the programs that use the schema; \
                     if it hurts none of them, accept the change";
 
-/// Claims the changes of options that no other rule understands.
+/// Claims the changes of options that no other rule understands: those of a declaration itself,
+/// those of the file that it moved to, and those inside the type that replaces its old one.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {

@@ -14,25 +14,17 @@ pub static RULE: Rule = rule!(
     "messages are in a package with a different name"
 );
 
-/// Makes one claim for each pair of packages, at its first message or enum.
+/// Claims the messages and enums that are in another package now. All that have the same old and
+/// the same new package share one claim, which points at the first of them.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    let mut edits_by_packages: BTreeMap<PackageRename<'_>, Vec<&Edit>> = BTreeMap::new();
-    for (edit, change) in diff.changes_of(Property::Package) {
-        let OldNew { old, new } = change.texts();
-        let edits = edits_by_packages
-            .entry(PackageRename { old, new })
-            .or_default();
-        edits.push(edit);
-    }
+    for (rename, edits) in edits_by_rename(diff) {
+        if let Some(first_type) = edits.iter().find(|edit| !is_edit_of_file(edit)) {
+            let changes = first_type.changes_among(&[Property::Package]);
+            let claim = Claim::about(&RULE, diff.pools, first_type.site, changes, describe);
 
-    for (rename, edits) in edits_by_packages {
-        let Some(first) = edits.iter().find(|edit| !is_of_file(edit)) else {
-            continue;
-        };
-        let changes = first.changes_among(&[Property::Package]);
-        let claim = Claim::about(&RULE, diff.pools, first.site, changes, describe);
-        let covered = edits.iter().flat_map(|edit| consequences(edit));
-        claims.add_covering(claim.named(rename.new.to_owned()), covered);
+            let explained = edits.iter().flat_map(|edit| changes_due_to_rename(edit));
+            claims.add_explaining(claim.named(rename.new.to_owned()), explained);
+        }
     }
 }
 
@@ -43,17 +35,30 @@ struct PackageRename<'d> {
     new: &'d str,
 }
 
-fn is_of_file(edit: &Edit) -> bool {
+/// Groups the edits of the files and types that have another package.
+fn edits_by_rename<'d>(diff: &'d Diff<'_>) -> BTreeMap<PackageRename<'d>, Vec<&'d Edit>> {
+    let mut groups: BTreeMap<PackageRename<'_>, Vec<&Edit>> = BTreeMap::new();
+    for (edit, change) in diff.changes_of(Property::Package) {
+        let OldNew { old, new } = change.texts();
+        groups
+            .entry(PackageRename { old, new })
+            .or_default()
+            .push(edit);
+    }
+    groups
+}
+
+fn is_edit_of_file(edit: &Edit) -> bool {
     matches!(edit.site.declarations.new, Some(ElementId::File(_)))
 }
 
-/// Returns the changes of an edit that come with a new package. Files usually move to its
-/// directory.
-fn consequences(edit: &Edit) -> impl Iterator<Item = SitedChange<'_>> {
+/// Returns the changes of an edit that come with a new package. Files usually move to the directory
+/// of that package, so a file has another name, and a type is in another file.
+fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = SitedChange<'_>> {
     let changes = edit.sited_changes();
     changes.filter(|(_, change)| match change.property {
         Property::Package | Property::File => true,
-        Property::Name => is_of_file(edit),
+        Property::Name => is_edit_of_file(edit),
         _ => false,
     })
 }

@@ -11,32 +11,42 @@ pub static RULE: Rule = rule!(
     "a reader requires a field that writers may leave out"
 );
 
-/// Looks at the reader's field with this index.
+/// Claims the reader's field with this index if it is required, and the writer's field with its
+/// number is not, or does not exist.
 pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
     let read = pair.reader_field(index);
     if !read.is_required {
         return None;
     }
-    let fields = pair.by_number(index);
-    if fields.is_some_and(|fields| fields.fields.writer.is_required) {
-        return None;
-    }
 
     // Lists may be empty, and maps have entries without a value.
     let impact = if read.is_repeated || pair.messages.reader.map_entry {
-        Some(Impact::None)
+        Impact::None
     } else {
-        Some(Impact::Refused)
+        Impact::Refused
     };
 
-    if let Some(fields) = fields {
-        let site = reading.site_of(&fields, Aspect::Label);
-        let changes = reading.changes_of(&fields, &[Property::Label]);
-        let claim = reading.claim(&RULE, site, changes, impact, describe);
-        return Some(fields.adjust_concern(claim));
+    match pair.by_number(index) {
+        Some(both) if both.fields.writer.is_required => None,
+        Some(both) => Some(claim_other_label(reading, &both, impact)),
+        None => Some(claim_only_in_reader(reading, pair, index, impact)),
     }
+}
 
-    let site = pair.site_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Label));
+/// Claims a field that both versions have, but only the reader requires.
+fn claim_other_label(reading: &Reading<'_>, pair: &FieldPair<'_>, impact: Impact) -> ProtobufClaim {
+    let site = reading.site_of(pair, Aspect::Label);
+    let changes = reading.changes_of(pair, &[Property::Label]);
+    pair.adjust_concern(reading.claim(&RULE, site, changes, Some(impact), describe))
+}
+
+/// Claims the required field with this index, which the writer does not have at all.
+fn claim_only_in_reader(
+    reading: &Reading<'_>,
+    pair: &MessagePair<'_>,
+    index: u32,
+    impact: Impact,
+) -> ProtobufClaim {
     let only_in_reader = |property, value: String| {
         let values = WriterReader {
             writer: None,
@@ -46,12 +56,18 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
     };
     let changes = vec![
         only_in_reader(Property::Label, "required".to_owned()),
-        only_in_reader(Property::Number, read.number.to_string()),
+        only_in_reader(
+            Property::Number,
+            pair.reader_field(index).number.to_string(),
+        ),
     ];
-    let claim = reading.claim(&RULE, site, changes, impact, describe);
-    Some(claim.concerning(Concern::Identity))
+
+    let site = pair.site_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Label));
+    let claim = reading.claim(&RULE, site, changes, Some(impact), describe);
+    claim.concerning(Concern::Identity)
 }
 
+/// Says that a required field was added or removed, or that a field has another label.
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     let name = context.name();
@@ -82,6 +98,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         }
     };
 
+    // The version that requires the field is the one that fails to read.
     let direction = if is_required_now {
         Direction::Backward
     } else {

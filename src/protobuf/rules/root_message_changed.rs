@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(
     "the root message's full name changed"
 );
 
-/// Compares the names of the root messages, if there are any.
+/// Claims the root messages, if there are any and their full names differ.
 pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufClaim> {
     let roots = reading.matching.roots?;
     let names = reading.matching.pools.get(roots).map(|root| &root.name);

@@ -11,7 +11,8 @@ pub static RULE: Rule = rule!(
     "a service was removed, or its full name changed"
 );
 
-/// Looks at any edit. Old clients fail in both directions: they send requests, and read responses.
+/// Claims an edit if it removes or renames a service that has methods. Old clients fail in both
+/// directions: they send requests, and read responses.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
     let ElementId::Service(id) = edit.site.declarations.old? else {
         return None;

@@ -7,7 +7,8 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
 
-/// Compares two fields with the same number. A message with the delimited encoding is a group.
+/// Claims two fields with the same number if their kinds differ, such as `int32` and `string`. All
+/// messages are one kind, and so are all enums. A message with the delimited encoding is a group.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
     if pair.fields.writer.kind == pair.fields.reader.kind {
         return None;

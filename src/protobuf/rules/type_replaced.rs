@@ -6,6 +6,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed::message_forms;
 use super::prelude::*;
+use crate::protobuf::diff::Replacement;
 use crate::protobuf::matching::without_name_of;
 use crate::wording;
 
@@ -26,64 +27,76 @@ struct LackingMember {
     number: i32,
 }
 
+/// Claims each field or method that uses another message or enum than before, if the new type lacks
+/// members of the old one, or looks different in JSON.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     // Many fields may use the same large types.
-    let mut known = HashMap::default();
+    let mut lacking_by_types = HashMap::default();
 
     for replacement in &diff.replacements {
         let types = replacement.types;
-        let lacking = known
+        let lacking = lacking_by_types
             .entry(types)
-            .or_insert_with(|| lacking_members(diff.pools, types));
-        let (Some(lacking), Some(names)) = (lacking.clone(), diff.pools.type_names(types)) else {
-            continue;
-        };
+            .or_insert_with(|| first_lacking_members(diff.pools, types));
 
-        let mut changes = vec![replacement.change.clone()];
-        for LackingMember { name, number } in &lacking {
-            let change = Change::removed(Property::Number, number);
-            changes.push(change.inside(format!("{}.{name}", names.old)));
+        if !lacking.is_empty() || has_other_json_form(diff.pools, types) {
+            claims.add(claim(diff.pools, replacement, lacking.clone()));
         }
-        // If there may be more, the sizes show whether the same ones are lacking next time.
-        if lacking.len() == MAX_NAMES
-            && let Some(members) = Members::of_both(diff.pools, types)
-        {
-            let change = Change::new(Property::Content, members.map(|members| members.len()));
-            changes.push(change.inside(names.new.to_owned()));
-        }
-
-        let describe = move |context: &mut Context<'_, '_>| describe(context, types, &lacking);
-        claims.add(Claim::about(
-            &RULE,
-            diff.pools,
-            replacement.site,
-            changes,
-            describe,
-        ));
     }
 }
 
-/// Returns the first members that the new type lacks. `None` if it has everything that the old one
-/// had and looks the same in JSON, or if that is not known.
-fn lacking_members(pools: OldNew<&Pool>, types: OldNew<Target>) -> Option<Vec<LackingMember>> {
-    let lacking = match (types.old, types.new) {
-        (Target::Message(old), Target::Message(new)) if !pools.new.is_incomplete(new) => {
-            let messages = pools.get(OldNew { old, new });
-            let lacking = lacking_fields(messages);
+/// Claims a replacement. Its changes include the `lacking` members, so that accepting it does not
+/// also accept a type that lacks other ones.
+fn claim(
+    pools: OldNew<&Pool>,
+    replacement: &Replacement,
+    lacking: Vec<LackingMember>,
+) -> ProtobufClaim {
+    let types = replacement.types;
+    let type_names = pools.type_names(types).unwrap_or_default();
 
-            let as_read = WriterReader::from_versions(messages, Direction::Backward);
-            if !pools.old.is_incomplete(old) && message_forms(as_read).is_some() {
-                return Some(lacking);
-            }
-            lacking
+    let mut changes = vec![replacement.change.clone()];
+    for LackingMember { name, number } in &lacking {
+        let full_name = format!("{}.{name}", type_names.old);
+        changes.push(Change::removed(Property::Number, number).inside(full_name));
+    }
+
+    // If the list may be cut off, the sizes of both types stand for the members that it leaves out.
+    if lacking.len() == MAX_NAMES
+        && let Some(members) = Members::of_both(pools, types)
+    {
+        let sizes = Change::new(Property::Content, members.map(|members| members.len()));
+        changes.push(sizes.inside(type_names.new.to_owned()));
+    }
+
+    Claim::about(&RULE, pools, replacement.site, changes, move |context| {
+        describe(context, types, &lacking)
+    })
+}
+
+/// Whether a new message cannot parse the JSON of an old one, as a `Duration` cannot parse a
+/// `Timestamp`. Such messages may have the same fields, but these mean something else.
+fn has_other_json_form(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
+    let Some(ids) = types.map(Target::message).both() else {
+        return false;
+    };
+    if pools.old.is_incomplete(ids.old) || pools.new.is_incomplete(ids.new) {
+        return false;
+    }
+    let messages = WriterReader::from_versions(pools.get(ids), Direction::Backward);
+    message_forms(messages).is_some()
+}
+
+/// Returns up to [`MAX_NAMES`] members of the old type that the new one lacks. Returns none if only
+/// the name of the new type is known.
+fn first_lacking_members(pools: OldNew<&Pool>, types: OldNew<Target>) -> Vec<LackingMember> {
+    match (types.old, types.new) {
+        (Target::Message(old), Target::Message(new)) if !pools.new.is_incomplete(new) => {
+            lacking_fields(pools.get(OldNew { old, new }))
         }
         (Target::Enum(old), Target::Enum(new)) => lacking_values(pools.get(OldNew { old, new })),
         _ => Vec::new(),
-    };
-    if lacking.is_empty() {
-        return None;
     }
-    Some(lacking)
 }
 
 fn lacking_fields(messages: OldNew<&Message>) -> Vec<LackingMember> {

@@ -20,10 +20,10 @@ pub fn claim(
     element: String,
     construct: Unsupported,
 ) -> ProtobufClaim {
-    let describe = move |context: &mut Context<'_, '_>| describe(context.element, &construct);
-    reading
-        .claim(&RULE, site, Vec::new(), None, describe)
-        .named(element)
+    let claim = reading.claim(&RULE, site, Vec::new(), None, move |context| {
+        describe(context.element, &construct)
+    });
+    claim.named(element)
 }
 
 fn describe(element: &str, construct: &Unsupported) -> Description {

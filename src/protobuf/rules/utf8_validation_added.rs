@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(
     "only the reader requires valid UTF-8"
 );
 
-/// Compares two fields with the same number and type.
+/// Claims two fields with the same number and type if only the reader's demands valid UTF-8.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
     if pair.fields.writer.utf8_validated || !pair.fields.reader.utf8_validated {
         return None;
@@ -30,7 +30,7 @@ fn describe_gained(context: &mut Context<'_, '_>) -> Description {
          or turn validation off (possible in editions)",
     )
     .labels("any bytes", "valid UTF-8 only now")
-    .consequence(refusal(&context.places.new))
+    .consequence(consequence_for_reader(&context.places.new))
 }
 
 fn describe_lost(context: &mut Context<'_, '_>) -> Description {
@@ -39,9 +39,9 @@ fn describe_lost(context: &mut Context<'_, '_>) -> Description {
         "keep validation on, and use `bytes` for content that may not be UTF-8",
     )
     .labels("valid UTF-8 only", "any bytes now")
-    .consequence(refusal(&context.places.old))
+    .consequence(consequence_for_reader(&context.places.old))
 }
 
-fn refusal(place_of_reader: &str) -> String {
+fn consequence_for_reader(place_of_reader: &str) -> String {
     format!("text that is not valid UTF-8 cannot be parsed {place_of_reader}")
 }

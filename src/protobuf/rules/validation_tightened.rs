@@ -22,6 +22,8 @@ pub static RULE: Rule = rule!(
     "validation refuses values that it accepted"
 );
 
+/// Claims each message, field or oneof whose validation certainly refuses something that it
+/// accepted. If it only may do so, the change becomes `OPTION_CHANGED`.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     if !claims.wants(&RULE) && !claims.wants(&option_changed::RULE) {
         return;
@@ -54,7 +56,7 @@ struct ValidationCheck<'c, 'a, 'r> {
 }
 
 impl ValidationCheck<'_, '_, '_> {
-    /// Looks at the edit of a message or of one of its fields.
+    /// Compares the validation of an edited message or field, if either version of it has rules.
     fn check_edit(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>, edit: &Edit) {
         let pools = self.diff.pools;
         let declarations = edit.site.declarations;
@@ -91,13 +93,14 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// A oneof can become harder to satisfy without an edit of its own, if it loses a field.
+    /// Compares each oneof with rules in an edited message. That includes those without an edit of
+    /// their own, because a required oneof is harder to satisfy after one of its fields is removed.
     fn check_oneofs(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>) {
         let oneofs = &self.diff.pools.new[messages.new].oneofs;
         if oneofs.is_empty() || types.edits.is_empty() {
             return;
         }
-        let edits: HashMap<Option<ElementId>, &Edit> = types
+        let edit_by_declaration: HashMap<Option<ElementId>, &Edit> = types
             .edits
             .iter()
             .map(|edit| (edit.site.declarations.new, edit))
@@ -108,7 +111,7 @@ impl ValidationCheck<'_, '_, '_> {
                 continue;
             }
             let id = ElementId::Oneof(messages.new, index);
-            let edit = edits.get(&Some(id)).copied();
+            let edit = edit_by_declaration.get(&Some(id)).copied();
             let site = match edit {
                 Some(edit) => edit.site,
                 None => Site::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
@@ -118,10 +121,11 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Under `defined_only`, a field refuses the values that its enum has lost.
+    /// Compares each field with rules whose enum has lost a number. With `defined_only`, the field
+    /// refuses that number now, although it was not edited itself.
     fn check_enum_fields(&mut self) {
         let pools = self.diff.pools;
-        let shrunk: HashSet<Target> = self
+        let shrunk_enums: HashSet<Target> = self
             .diff
             .types
             .iter()
@@ -131,7 +135,7 @@ impl ValidationCheck<'_, '_, '_> {
 
         for &messages in &self.diff.enum_users {
             for (field, new_index) in pools.new[messages.new].fields.iter().zip(0..) {
-                if shrunk.contains(&pools.new.used_type(field))
+                if shrunk_enums.contains(&pools.new.used_type(field))
                     && validation::has_rules(field.options())
                     && let Some(old_index) = pools.old[messages.old].position(field.number)
                 {
@@ -152,7 +156,8 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Returns what there is to say about a declaration, which may have an `edit`.
+    /// Returns the claims for how the validation of a declaration compares. The declaration itself
+    /// need not have an `edit`.
     fn claims_for(
         &self,
         site: Site,
@@ -160,31 +165,46 @@ impl ValidationCheck<'_, '_, '_> {
         strictness: Strictness,
     ) -> Vec<ProtobufClaim> {
         let pools = self.diff.pools;
-        match strictness {
-            Strictness::NotTighter => Vec::new(),
-            Strictness::Undecided => {
-                let changes = option_changes(pools, site, edit);
-                if changes.is_empty() {
-                    return Vec::from_iter(edit.and_then(|edit| claim_lost_presence(pools, edit)));
-                }
-                changes
-                    .into_iter()
-                    .map(|change| option_changed::claim(pools, site, change))
-                    .collect()
-            }
-            Strictness::Tighter(proof) => {
-                // If the options are the same, the rules that now refuse something stand for them.
-                let mut changes = option_changes(pools, site, edit);
-                if changes.is_empty() {
-                    let rules = proof.rules.as_ref();
-                    let rules = rules.map(|rules| wording::join_or_none(rules, ", "));
-                    changes.push(Change::new(Property::option(proof.option), rules));
-                }
-                let describe = move |context: &mut Context<'_, '_>| describe(context, &proof);
-                vec![Claim::about(&RULE, pools, site, changes, describe)]
-            }
+        match (strictness, edit) {
+            (Strictness::Tighter(proof), _) => vec![claim_tighter(pools, site, edit, proof)],
+            (Strictness::Undecided, Some(edit)) => claim_undecided(pools, edit),
+            (Strictness::Undecided, None) | (Strictness::NotTighter, _) => Vec::new(),
         }
     }
+}
+
+fn claim_tighter(
+    pools: OldNew<&Pool>,
+    site: Site,
+    edit: Option<&Edit>,
+    proof: Proof,
+) -> ProtobufClaim {
+    let mut changes = match edit {
+        Some(edit) => option_changes(pools, edit),
+        None => Vec::new(),
+    };
+
+    // If no option of the declaration changed, the claim names the rules of the proof instead.
+    if changes.is_empty() {
+        let rules = proof.rules.as_ref();
+        let rules = rules.map(|rules| wording::join_or_none(rules, ", "));
+        changes.push(Change::new(Property::option(proof.option), rules));
+    }
+    Claim::about(&RULE, pools, site, changes, move |context| {
+        describe(context, &proof)
+    })
+}
+
+/// Claims as `OPTION_CHANGED` whatever in an edit may have made the validation tighter.
+fn claim_undecided(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufClaim> {
+    let changes = option_changes(pools, edit);
+    if changes.is_empty() {
+        return Vec::from_iter(claim_lost_presence(pools, edit));
+    }
+    changes
+        .into_iter()
+        .map(|change| option_changed::claim(pools, edit.site, change))
+        .collect()
 }
 
 /// Without presence, the same rules also apply to a field that is not set. Returns the claim for
@@ -212,24 +232,17 @@ fn loses_number(edit: &Edit) -> bool {
 
 /// Returns the changes of the options about validation. A declaration that is added or removed
 /// gains or loses all that it has.
-fn option_changes(pools: OldNew<&Pool>, site: Site, edit: Option<&Edit>) -> Vec<Change> {
-    let Some(edit) = edit else {
-        return Vec::new();
-    };
+fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
     if edit.kept().is_some() {
         let options = edit.option_changes();
         let validation = options.filter(|(_, meaning)| *meaning == OptionMeaning::Validation);
         return validation.map(|(change, _)| change.clone()).collect();
     }
 
-    let options = pools
-        .zip(site.declarations)
-        .map(|(pool, id)| Some(pool.options(id?)));
-    let Some(name) = options
-        .new
-        .or(options.old)
-        .and_then(validation::option_name)
-    else {
+    let sides = pools.zip(edit.site.declarations);
+    let options = sides.map(|(pool, id)| Some(pool.options(id?)));
+    let of_only_version = options.new.or(options.old);
+    let Some(name) = of_only_version.and_then(validation::option_name) else {
         return Vec::new();
     };
     let values = options.map(|options| {
@@ -239,48 +252,55 @@ fn option_changes(pools: OldNew<&Pool>, site: Site, edit: Option<&Edit>) -> Vec<
     vec![Change::optional(Property::option(name), values)]
 }
 
+/// Says what the validation refuses now, and gives the example of the proof.
 fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     let subject = context.subject();
-    let example = wording::cut(&proof.example);
-    let OldNew { old, new } = context.places;
     let fields = context.fields();
-
-    if fields.old.is_some() && fields.new.is_none() {
-        return Description::new(
-            format!("{subject} was removed from a request, but old servers demand it"),
-            "keep it, and drop its rules first; \
-             or upgrade all servers first, and use `--strategy BACKWARD`",
-        )
-        .labels(wording::list(&proof.rules.old), context.without() + " now")
-        .consequence(format!("{example} is valid {new}, but refused {old}"));
-    }
-
-    let description = if let (None, Some(added)) = (fields.old, fields.new) {
-        let help = if added.is_repeated {
-            "let the new field be empty, as it is in old messages"
-        } else if added.has_presence {
-            "do not require the new field"
-        } else {
-            "make the new field `optional`, and do not require it: \
-             otherwise, it is validated even if it is not set"
-        };
-        Description::new(
+    let description = match (fields.old, fields.new) {
+        (Some(_), None) => return describe_removed_field(context, proof),
+        (None, Some(added)) => Description::new(
             format!("the validation of {subject} refuses all old messages"),
-            help,
-        )
-    } else {
-        Description::new(
+            help_for_added_field(added),
+        ),
+        _ => Description::new(
             format!("the validation of {subject} is tighter"),
             "keep the old rules until all clients and stored messages follow the new ones, \
              then accept the change",
-        )
+        ),
     };
 
     let mut labels = proof.rules.as_ref().map(wording::list);
     if labels.old.is_empty() {
         "without it".clone_into(&mut labels.old);
     }
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
     description
         .label_values(labels)
         .consequence(format!("{example} is valid {old}, but refused {new}"))
+}
+
+fn help_for_added_field(field: &Field) -> &'static str {
+    if field.is_repeated {
+        "let the new field be empty, as it is in old messages"
+    } else if field.has_presence {
+        "do not require the new field"
+    } else {
+        "make the new field `optional`, and do not require it: \
+         otherwise, it is validated even if it is not set"
+    }
+}
+
+fn describe_removed_field(context: &Context<'_, '_>, proof: &Proof) -> Description {
+    let subject = context.subject();
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
+
+    Description::new(
+        format!("{subject} was removed from a request, but old servers demand it"),
+        "keep it, and drop its rules first; \
+         or upgrade all servers first, and use `--strategy BACKWARD`",
+    )
+    .labels(wording::list(&proof.rules.old), context.without() + " now")
+    .consequence(format!("{example} is valid {new}, but refused {old}"))
 }
