@@ -14,7 +14,8 @@ use crate::protobuf::{Diff, FileSet, Matching, PackageHistory, syntax};
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct SourceDigest([u8; 32]);
 
-/// Returns the digest of each own file that is a source.
+/// Returns the digest of each own file that is a source. Two files have the same one if they and
+/// their imports only differ in layout and comments.
 ///
 /// This is for the versions that a team has written itself. It is cheap for thousands of files.
 pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {

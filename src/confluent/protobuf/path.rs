@@ -17,7 +17,7 @@ pub fn claim_at_path(
 ) -> Option<ProtobufClaim> {
     let path = reason.path.as_deref()?;
     let sides = pools.zip(files);
-    let ends = sides.map(|(pool, file)| follow(path, pool, file));
+    let ends = sides.map(|(pool, file)| follow_path(path, pool, file));
     let site = Site {
         declarations: ends.map(|end| end.declaration),
         containers: ends.map(|end| end.container),
@@ -52,7 +52,7 @@ struct PathEnd {
     container: Option<ElementId>,
 }
 
-fn follow(path: &str, pool: &Pool, file: FileId) -> PathEnd {
+fn follow_path(path: &str, pool: &Pool, file: FileId) -> PathEnd {
     let scopes = MessageScopes::new(pool);
 
     let mut reached = ElementId::File(file);

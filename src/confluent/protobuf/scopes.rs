@@ -13,6 +13,7 @@ pub(super) struct MessageScopes<'p> {
 }
 
 impl<'p> MessageScopes<'p> {
+    /// Lists each message of a pool under the file or message that declares it.
     pub(super) fn new(pool: &'p Pool) -> Self {
         let fields = pool.messages.iter().flat_map(|message| &message.fields);
         let groups: HashSet<MessageId> = fields

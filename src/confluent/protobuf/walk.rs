@@ -177,41 +177,53 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the fields with a number, which both messages have.
+    /// Refuses the field with a number, which both messages have, if it has another type. If not,
+    /// it is refused if it is numeric and has another label.
     fn compare_fields(&mut self, ids: WriterReader<MessageId>, number: i32) {
         let messages = self.pools.get(ids);
         let Some(fields) = messages.map(|message| message.field(number)).both() else {
             return;
         };
-        let Some(elements) = self.field_ids(ids, number).both() else {
+        let Some(field_ids) = self.field_ids(ids, number).both() else {
             return;
         };
-        let elements = elements.versions(self.direction);
-        let site = Site::of(elements);
+        let declarations = field_ids.versions(self.direction);
+        let site = Site::of(declarations);
 
         if let Some(reason) = self.compare_types(fields) {
             let pools = self.pools.versions(self.direction);
-            let texts = type_texts(pools, elements, fields.versions(self.direction));
+            let texts = type_texts(pools, declarations, fields.versions(self.direction));
             let change = Change::new(Property::Type, texts);
             self.refuse(reason, site.with_aspect(Aspect::Type), change);
-            return;
-        }
-
-        if !RegistryType::of(self.pools.reader, fields.reader).is_numeric() {
-            return;
-        }
-        let sides = self.pools.zip(messages).zip(fields);
-        let labels = sides.map(|((pool, message), field)| written_label(pool, message, field));
-        if let Some(labels) = labels.both()
-            && labels.writer != labels.reader
-        {
-            let change = Change::new(Property::Label, labels.versions(self.direction));
+        } else if let Some(change) = self.numeric_label_change(messages, fields) {
             let site = site.with_aspect(Aspect::Label);
             self.refuse(RefusalReason::FieldNumericLabelChanged, site, change);
         }
     }
 
-    /// Returns why one type cannot replace the other.
+    /// Returns the change if two numeric fields are both written with a label, but not the same.
+    fn numeric_label_change(
+        &self,
+        messages: WriterReader<&Message>,
+        fields: WriterReader<&Field>,
+    ) -> Option<Change> {
+        if !RegistryType::of(self.pools.reader, fields.reader).is_numeric() {
+            return None;
+        }
+        let sides = self.pools.zip(messages).zip(fields);
+        let labels = sides.map(|((pool, message), field)| written_label(pool, message, field));
+        let labels = labels.both()?;
+        if labels.writer == labels.reader {
+            return None;
+        }
+        Some(Change::new(
+            Property::Label,
+            labels.versions(self.direction),
+        ))
+    }
+
+    /// Returns why one type cannot replace the other. Messages with the same name are queued, to be
+    /// compared later.
     fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<RefusalReason> {
         let types = self
             .pools
@@ -267,7 +279,8 @@ impl<'a> RegistryWalk<'a> {
         last_reason
     }
 
-    /// Refuses that the field with a number came, went, or entered or left a oneof.
+    /// Refuses the field with a number. If both messages have it, the change is that of its oneof.
+    /// Otherwise, it is that the field was added or removed.
     fn refuse_number(&mut self, reason: RefusalReason, ids: WriterReader<MessageId>, number: i32) {
         let messages = self.pools.get(ids).versions(self.direction);
         let fields = messages.map(|message| message.field(number));

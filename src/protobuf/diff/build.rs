@@ -47,7 +47,8 @@ impl<'a> Diff<'a> {
     }
 }
 
-/// Returns the differences of all types that have some.
+/// Compares all matched messages and enums, and returns those that differ. The ones that the
+/// schemas declare are many, so they are compared in parallel.
 fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
     let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
     let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
@@ -64,6 +65,7 @@ fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Ve
     });
 
     let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
+    // These have the same full name, and where they are declared is no change of the schema.
     for &ids in matching.used_types() {
         diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
     }
@@ -80,6 +82,8 @@ fn type_diff<'a>(
     let members = Members::of_both(matching.pools, ids)?;
     let mut edits = comparer.edits(&members, identity);
 
+    // A third party's type that differs is returned without edits, because only the rules about
+    // reading look at it.
     edits.retain(|edit| matching.coverage(edit.site.declarations) > Coverage::Nothing);
     if edits.is_empty() {
         return None;
@@ -259,8 +263,8 @@ fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<Mes
     let pool = matching.pools.new;
     let uses_edited_enum = |ids: &OldNew<MessageId>| {
         let fields = pool[pool.with_extensions(ids.new)].fields.iter();
-        let mut used = fields.map(|field| pool.used_type(field));
-        used.any(|used| matches!(used, Target::Enum(_)) && edited_enums.contains(&used))
+        let mut field_types = fields.map(|field| pool.used_type(field));
+        field_types.any(|used| matches!(used, Target::Enum(_)) && edited_enums.contains(&used))
     };
     let pairs = matching.compared_types();
     let messages = pairs.filter_map(|ids| ids.map(Target::message).both());

@@ -33,6 +33,8 @@ struct FieldComparison<'c> {
 }
 
 impl FieldComparison<'_> {
+    /// Adds a change for each attribute that differs. The pattern names all of them, so that a new
+    /// one cannot be forgotten.
     fn compare_attributes(&mut self) {
         let new = self.fields.new;
         let Field {

@@ -119,24 +119,23 @@ impl Memory {
         memory
     }
 
-    /// Remembers what the `former` version of a type says about its new members.
+    /// Remembers what an earlier `version` did with the numbers and names of the new members of
+    /// `types`. `former_type` is the same message or enum in that version.
     fn recall_type<'a>(
         &mut self,
         diff: &Diff<'a>,
         types: &TypeDiff<'a>,
-        former: Target,
+        former_type: Target,
         version: &Earlier,
     ) {
-        let Some(former) = Members::of(&version.pool, former) else {
+        let Some(former) = Members::of(&version.pool, former_type) else {
             return;
         };
         if former.is_enum() != types.members.old.is_enum() {
             return;
         }
 
-        let declared = former.iter().filter(|member| !member.is_extension());
-        let in_use = declared.map(|member| member.number).max();
-        if let Some(number) = in_use.max(former.reserved.highest()) {
+        if let Some(number) = highest_taken_number(&former) {
             let highest = self.highest_numbers.entry(types.ids.old).or_default();
             *highest = number.max(*highest);
         }
@@ -188,6 +187,13 @@ impl Memory {
         let highest = self.highest_numbers.get(&types.ids.old);
         highest.copied().unwrap_or_default()
     }
+}
+
+/// Returns the highest number that a type uses or reserves, apart from those of extensions.
+fn highest_taken_number(members: &Members<'_>) -> Option<i32> {
+    let declared = members.iter().filter(|member| !member.is_extension());
+    let highest_in_use = declared.map(|member| member.number).max();
+    highest_in_use.max(members.reserved.highest())
 }
 
 impl Precedent {

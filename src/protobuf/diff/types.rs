@@ -47,13 +47,15 @@ impl<'a> TypeComparer<'a> {
             }
             if !self.are_same_parent(parents) {
                 let sides = self.pools.zip(parents);
-                let names = sides.map(|(pool, parent)| Some(simple_name(&pool[parent?].name)));
-                changes.add(Property::Parent, names);
+                let parent_names = sides.map(|(pool, id)| Some(simple_name(&pool[id?].name)));
+                changes.add(Property::Parent, parent_names);
             }
         }
 
-        // A nested type is wherever its parent is.
-        if parents.old.is_none() || parents.new.is_none() || !self.are_same_parent(parents) {
+        // If a nested type only follows its parent to another file or package, that is an edit of
+        // the parent.
+        let stays_in_parent = parents.both().is_some() && self.are_same_parent(parents);
+        if !stays_in_parent {
             let packages = self.pools.files(ids).map(|file| &file.package);
             changes.compare(Property::Package, packages.old, packages.new);
             changes.0.extend(self.file_change(ids));
@@ -78,41 +80,37 @@ impl<'a> TypeComparer<'a> {
         Some(Change::new(Property::File, names))
     }
 
-    /// Returns the edits of two types and of all that is inside them, except nested types. The
-    /// edit of the type itself also gets the changes of its `identity`.
+    /// Returns the edits of two types: first that of the type itself, then those of its members,
+    /// and then those of its oneofs. Nested types are compared on their own.
+    ///
+    /// `identity` are the changes of the type's name and place. They become part of its edit.
     pub(super) fn edits(&self, members: &OldNew<Members<'a>>, identity: Vec<Change>) -> Vec<Edit> {
         let owners = members.as_ref().map(|members| members.owner);
         let messages = owners.map(ElementId::message).both();
+        let pairs = self.matching.member_pairs(members);
+
         // Of a message from a missing import, only the extension fields are known.
-        let is_incomplete = messages.is_some_and(|ids| {
-            self.pools.old.is_incomplete(ids.old) || self.pools.new.is_incomplete(ids.new)
-        });
+        if messages.is_some_and(|ids| self.has_incomplete(ids)) {
+            let extensions = pairs.filter(|pair| is_extension(*pair));
+            return extensions
+                .filter_map(|pair| self.member_edit(members, pair))
+                .collect();
+        }
+
+        let mut changes = ChangeList(identity);
+        self.compare_owners(owners, &mut changes);
 
         let mut edits = Vec::new();
-        if !is_incomplete {
-            let mut changes = ChangeList(identity);
-            self.compare_owners(owners, &mut changes);
-            edits.extend(Edit::new(Site::of(owners), changes.0));
-        }
-
-        for pair in self.matching.member_pairs(members) {
-            let is_extension = pair
-                .new
-                .or(pair.old)
-                .is_some_and(|member| member.is_extension());
-            if is_extension || !is_incomplete {
-                let changes = self.member_changes(members, pair);
-                let declarations = pair.map(|member| member.map(|member| member.id));
-                edits.extend(Edit::new(Site::inside(owners, declarations), changes));
-            }
-        }
-
-        if let Some(ids) = messages
-            && !is_incomplete
-        {
+        edits.extend(Edit::new(Site::of(owners), changes.0));
+        edits.extend(pairs.filter_map(|pair| self.member_edit(members, pair)));
+        if let Some(ids) = messages {
             self.add_oneof_edits(ids, &mut edits);
         }
         edits
+    }
+
+    fn has_incomplete(&self, ids: OldNew<MessageId>) -> bool {
+        self.pools.old.is_incomplete(ids.old) || self.pools.new.is_incomplete(ids.new)
     }
 
     fn compare_owners(&self, owners: OldNew<ElementId>, changes: &mut ChangeList) {
@@ -127,6 +125,7 @@ impl<'a> TypeComparer<'a> {
         }
     }
 
+    /// Adds what differs between two messages themselves, apart from their names and places.
     fn compare_messages(&self, ids: OldNew<MessageId>, changes: &mut ChangeList) {
         let OldNew { old, new } = self.pools.get(ids);
         let Message {
@@ -172,6 +171,7 @@ impl<'a> TypeComparer<'a> {
         );
     }
 
+    /// Adds what differs between two enums themselves, apart from their names and places.
     fn compare_enums(&self, ids: OldNew<EnumId>, changes: &mut ChangeList) {
         let enums = self.pools.get(ids);
         let new = enums.new;
@@ -211,6 +211,20 @@ impl<'a> TypeComparer<'a> {
         changes.compare_options(self.pools, ids.map(ElementId::Enum), options, &new.options);
     }
 
+    /// Returns the edit of a field or enum value, unless it is the same in both versions.
+    fn member_edit(
+        &self,
+        members: &OldNew<Members<'a>>,
+        pair: OldNew<Option<Member<'a>>>,
+    ) -> Option<Edit> {
+        let owners = members.as_ref().map(|members| members.owner);
+        let declarations = pair.map(|member| Some(member?.id));
+        Edit::new(
+            Site::inside(owners, declarations),
+            self.member_changes(members, pair),
+        )
+    }
+
     fn member_changes(
         &self,
         members: &OldNew<Members<'a>>,
@@ -232,6 +246,7 @@ impl<'a> TypeComparer<'a> {
         changes
     }
 
+    /// Returns what differs between two values of the enums with these `members`.
     fn value_changes(&self, members: &OldNew<Members<'a>>, ids: OldNew<ElementId>) -> Vec<Change> {
         let values = self.pools.zip(ids).map(|(pool, id)| pool.enum_value(id));
         let Some(OldNew { old, new }) = values.both() else {
@@ -249,7 +264,7 @@ impl<'a> TypeComparer<'a> {
         let mut changes = ChangeList::default();
         changes.compare(Property::Name, name, &new.name);
         changes.compare(Property::Number, number, &new.number);
-        // A value that kept its place is still before and after the same ones.
+        // A value can only have overtaken one of its aliases if its index is another one.
         if ids.old.value_index() != ids.new.value_index() {
             changes.0.extend(swapped_alias(members, new));
         }
@@ -258,6 +273,8 @@ impl<'a> TypeComparer<'a> {
         changes.0
     }
 
+    /// Adds an edit for each oneof of two messages that has other fields, another name or other
+    /// options.
     fn add_oneof_edits(&self, ids: OldNew<MessageId>, edits: &mut Vec<Edit>) {
         let messages = self.pools.get(ids);
         if messages.old.oneofs.is_empty() && messages.new.oneofs.is_empty() {
@@ -272,8 +289,8 @@ impl<'a> TypeComparer<'a> {
 
             let mut changes = ChangeList::default();
             changes.0.extend(oneof_membership(messages, oneofs));
-            if let (Some(oneofs), Some(ids)) = (oneofs.both(), declarations.both()) {
-                self.compare_oneofs(oneofs, ids, &mut changes);
+            if let (Some(oneofs), Some(oneof_ids)) = (oneofs.both(), declarations.both()) {
+                self.compare_oneofs(oneofs, oneof_ids, &mut changes);
             }
             let site = Site::inside(ids.map(ElementId::Message), declarations);
             edits.extend(Edit::new(site, changes.0));
@@ -300,6 +317,12 @@ impl<'a> TypeComparer<'a> {
         changes.compare(Property::Name, name, &oneofs.new.name);
         changes.compare_options(self.pools, ids, options, &oneofs.new.options);
     }
+}
+
+/// Whether a member is an extension field, in the latest version that has it.
+fn is_extension(pair: OldNew<Option<Member<'_>>>) -> bool {
+    let latest = pair.new.or(pair.old);
+    latest.is_some_and(|member| member.is_extension())
 }
 
 fn compare_ranges(changes: &mut ChangeList, property: Property, old: &Reserved, new: &Reserved) {

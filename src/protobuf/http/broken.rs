@@ -35,44 +35,36 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     }
     let bindings = declarations.map(bindings);
     let new_routes = resolve_all(pools.new, declarations.new, &bindings.new);
+    let resolve_old = |route| ResolvedRoute::new(pools.old, declarations.old, route);
 
     let mut lost = Vec::new();
     let mut kept_texts = HashSet::default();
-    let mut broken_requests = Vec::new();
+    let mut first_consequence = None;
     for binding in &bindings.old {
-        let broken_request = match binding {
-            // Nobody knows which requests a malformed route got, so none can be shown to break.
-            Binding::Malformed(_) => None,
-            Binding::Valid(route) => {
-                let route = ResolvedRoute::new(pools.old, declarations.old, route);
-                let broken = first_broken_request(&route, &new_routes);
-                broken.map(|broken| broken.describe(&pools.old.full_name(methods.old)))
-            }
-        };
-
-        if let Some(request) = broken_request {
+        // Nobody knows which requests a malformed route got, so none can be shown to break.
+        if let Binding::Valid(route) = binding
+            && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
+        {
             lost.push(binding);
-            broken_requests.push(request);
+            if first_consequence.is_none() {
+                first_consequence = Some(request.describe(&pools.old.full_name(methods.old)));
+            }
         } else {
             kept_texts.insert(binding.to_string());
         }
     }
-    if lost.is_empty() {
-        return None;
-    }
+    // Without a broken request, no route is lost.
+    let consequence = first_consequence?;
 
-    let instead: Vec<&Binding> = bindings
-        .new
-        .iter()
-        .filter(|binding| !kept_texts.contains(&binding.to_string()))
-        .collect();
+    let is_new = |binding: &&Binding| !kept_texts.contains(&binding.to_string());
+    let instead: Vec<&Binding> = bindings.new.iter().filter(is_new).collect();
     Some(BrokenRoutes {
         is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         routes: OldNew {
             old: lost.iter().map(ToString::to_string).collect(),
             new: instead.iter().map(ToString::to_string).collect(),
         },
-        consequence: broken_requests.remove(0),
+        consequence,
     })
 }
 
@@ -224,6 +216,8 @@ fn broken_request<'r>(
     })
 }
 
+/// Returns the first thing that two routes do differently with a request to a path that both
+/// match, or `None` if they do the same.
 fn route_difference(
     routes: OldNew<&ResolvedRoute<'_>>,
     path: SamplePath<'_>,

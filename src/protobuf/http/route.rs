@@ -112,7 +112,8 @@ pub struct Route {
 }
 
 impl Route {
-    /// Parses a `google.api.HttpRule`, without its additional bindings.
+    /// Parses a `google.api.HttpRule`, without its additional bindings. Returns `None` if it is
+    /// malformed, which it also is unless it has exactly one HTTP method with a path.
     fn parse(rule: &OptionValue) -> Option<Self> {
         let mut patterns = Vec::new();
         let mut body = HttpBody::Empty;

@@ -49,12 +49,12 @@ pub struct Shadowing {
 /// in the same package, and did not before. A route exists if the old version has it, and its
 /// method still accepts its requests.
 ///
-/// `methods` are those of the new version that are new or have other options. `existing` returns
-/// the old version of any method of the new version.
+/// `methods` are those of the new version that are new or have other options. `old_version_of`
+/// answers for any method of the new version.
 pub fn shadowed_routes(
     pools: OldNew<&Pool>,
     methods: &[ElementId],
-    existing: impl Fn(ElementId) -> Option<ElementId>,
+    old_version_of: impl Fn(ElementId) -> Option<ElementId>,
 ) -> ShadowedRoutes {
     let mut routed = methods.to_vec();
     routed.retain(|id| pools.new.method(*id).is_some_and(has_route));
@@ -62,10 +62,10 @@ pub fn shadowed_routes(
         return ShadowedRoutes::default();
     }
 
-    let mut search = ShadowSearch::new(pools, &routed, &existing);
+    let mut search = ShadowSearch::new(pools, &routed, &old_version_of);
     let mut result = ShadowedRoutes::default();
     for method in routed {
-        match search.shadowings_by(method, existing(method)) {
+        match search.shadowings_by(method, old_version_of(method)) {
             Ok(shadowings) => result.shadowings.extend(shadowings),
             Err(TooManyRoutes) => result.unchecked.push(method),
         }
@@ -107,33 +107,35 @@ impl ServedRoute {
 }
 
 impl<'p> ShadowSearch<'p> {
+    /// Collects the old routes of the packages that the new `methods` are in.
     fn new(
         pools: OldNew<&'p Pool>,
         methods: &[ElementId],
-        existing: impl Fn(ElementId) -> Option<ElementId>,
+        old_version_of: impl Fn(ElementId) -> Option<ElementId>,
     ) -> Self {
-        let wanted: HashSet<&str> = methods
+        let wanted_packages: HashSet<&str> = methods
             .iter()
             .map(|id| package_of(pools.new, *id))
             .collect();
 
-        let mut new_versions = HashMap::default();
+        let mut new_by_old = HashMap::default();
         for new_method in pools.new.method_ids() {
-            if wanted.contains(package_of(pools.new, new_method))
-                && let Some(old_method) = existing(new_method)
+            if wanted_packages.contains(package_of(pools.new, new_method))
+                && let Some(old_method) = old_version_of(new_method)
             {
-                new_versions.insert(old_method, new_method);
+                new_by_old.insert(old_method, new_method);
             }
         }
 
         let mut packages: HashMap<&str, Vec<ServedRoute>> = HashMap::default();
         for old_method in pools.old.method_ids() {
-            let new_method = new_versions.get(&old_method).copied();
+            let new_method = new_by_old.get(&old_method).copied();
+            // If a method has moved to another package, its routes count there.
             let package = match new_method {
                 Some(new_method) => package_of(pools.new, new_method),
                 None => package_of(pools.old, old_method),
             };
-            if !wanted.contains(package) {
+            if !wanted_packages.contains(package) {
                 continue;
             }
             for route in routes_of(pools.old, old_method) {
@@ -153,7 +155,8 @@ impl<'p> ShadowSearch<'p> {
         }
     }
 
-    /// Compares the routes of one method of the new version with those of its package.
+    /// Returns a shadowing for each new route of a `method` that takes all requests of another
+    /// method's route in its package. `old_method` is the old version of `method`, if it has one.
     fn shadowings_by(
         &mut self,
         method: ElementId,
@@ -170,7 +173,8 @@ impl<'p> ShadowSearch<'p> {
 
         let mut shadowings = Vec::new();
         for route in routes_of(pools.new, method) {
-            if earlier_routes.iter().any(|earlier| earlier.covers(&route)) {
+            let is_new_or_wider = !earlier_routes.iter().any(|earlier| earlier.covers(&route));
+            if !is_new_or_wider {
                 continue;
             }
             let covered = self.allowance.covered_by(&route, served)?;
@@ -179,6 +183,7 @@ impl<'p> ShadowSearch<'p> {
             }
 
             for other in covered {
+                // A method does not shadow itself, and what it has shadowed before is no change.
                 if has_same_name(pools, other.old_method, method)
                     || self.allowance.any_covers(&earlier_routes, &other.route)?
                 {

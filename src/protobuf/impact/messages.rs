@@ -59,13 +59,14 @@ impl Impacts<'_> {
     }
 
     /// Returns the worst outcome for any message of the writer's type that is read as the reader's
-    /// type.
+    /// type. That includes the messages inside it, at any depth.
     pub fn of_message(&mut self, start: WriterReader<MessageId>) -> Impact {
         let mut worst = Impact::None;
         let mut seen = HashSet::from_iter([start]);
         let mut pending = vec![start];
 
         while let Some(ids) = pending.pop() {
+            // Nothing is worse than a refusal, and without work left, no result is used.
             if worst == Impact::Refused || !self.is_complete() {
                 break;
             }
@@ -127,8 +128,8 @@ impl Impacts<'_> {
         let written_by_name = LazyCell::new(|| fields_by_name(writer));
         for read in &reader.fields {
             let written = writer.field(read.number);
-            let is_in_place = written.is_some_and(|written| written.name == read.name);
-            if !is_in_place && let Some(&moved) = written_by_name.get(&*read.name) {
+            let keeps_number = written.is_some_and(|written| written.name == read.name);
+            if !keeps_number && let Some(&moved) = written_by_name.get(&*read.name) {
                 let fields = WriterReader {
                     writer: moved,
                     reader: read,

@@ -13,7 +13,7 @@ pub enum Coverage {
     /// The file comes with Protobuf, so its version depends on the compiler.
     Nothing,
     /// The file is imported from someone else. Only what affects readers matters.
-    Reading,
+    OnlyReadability,
     /// The file belongs to the project.
     Everything,
 }
@@ -29,27 +29,22 @@ pub(super) struct Places<'p> {
 }
 
 impl<'p> Places<'p> {
+    /// Decides for each file of two inputs, and of their imports, how much is reported about it.
     pub(super) fn of_files(sets: OldNew<&'p FileSet>) -> Self {
         // Someone who checks nothing but the well-known files does want to hear about them.
-        let own_files = sets.new.own_files();
-        let is_about_well_known = !own_files.is_empty()
-            && sets.new.unread_count() == 0
-            && own_files
-                .iter()
-                .all(|id| sets.new.pool()[*id].is_well_known());
+        let reports_well_known = has_only_well_known_files(sets.new);
 
-        let coverage = |files: &FileSet, id: FileId| {
-            if files.pool()[id].is_well_known() && !is_about_well_known {
-                Coverage::Nothing
-            } else if files.is_own(id) || is_in_project(files, id) {
-                Coverage::Everything
-            } else {
-                Coverage::Reading
-            }
-        };
         let coverages = sets.map(|files| {
-            let ids = files.pool().file_ids();
-            ids.map(|id| coverage(files, id)).collect()
+            let mut coverages = Vec::new();
+            for id in files.pool().file_ids() {
+                let is_ignored = files.pool()[id].is_well_known() && !reports_well_known;
+                coverages.push(if is_ignored {
+                    Coverage::Nothing
+                } else {
+                    coverage_by_owner(files, id)
+                });
+            }
+            coverages
         });
         Self {
             pools: sets.map(|files| &**files.pool()),
@@ -125,12 +120,26 @@ impl<'p> Places<'p> {
     }
 }
 
-/// Whether an imported file is a source of the project, and not one of tests or third parties.
-fn is_in_project(files: &FileSet, id: FileId) -> bool {
+/// Whether an input consists of files that come with Protobuf, such as `timestamp.proto`, and of
+/// nothing else. If some of its files were not read, that is not known.
+fn has_only_well_known_files(files: &FileSet) -> bool {
+    let own_files = files.own_files();
+    !own_files.is_empty()
+        && files.unread_count() == 0
+        && own_files.iter().all(|id| files.pool()[*id].is_well_known())
+}
+
+/// Returns the coverage of a file by who can edit it. That is the user for the files of the input,
+/// and also for imported sources, unless they are in a directory for tests or third parties.
+fn coverage_by_owner(files: &FileSet, id: FileId) -> Coverage {
+    if files.is_own(id) {
+        return Coverage::Everything;
+    }
     let package = &files.pool()[id].package;
-    files
-        .path(id)
-        .is_some_and(|path| !is_test_or_third_party(path, package))
+    match files.path(id) {
+        Some(path) if !is_test_or_third_party(path, package) => Coverage::Everything,
+        _ => Coverage::OnlyReadability,
+    }
 }
 
 /// Returns the name of a file without the directories above those of its package.

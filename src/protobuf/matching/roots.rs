@@ -31,15 +31,8 @@ impl<'p> Matching<'p> {
         search.add(roots.map(Target::Message));
 
         // A type is compared even if other fields lead to it now.
-        let old_by_name: HashMap<Option<&str>, Target> = reached
-            .old
-            .iter()
-            .map(|&old| (pools.old.target_name(old), old))
-            .collect();
-        for &new in &reached.new {
-            if let Some(&old) = old_by_name.get(&pools.new.target_name(new)) {
-                search.follow_names(OldNew { old, new });
-            }
+        for types in pairs_by_full_name(pools, &reached) {
+            search.follow_names(types);
         }
         search.follow_fields();
 
@@ -59,6 +52,23 @@ impl<'p> Matching<'p> {
             omissible_scopes: OnceLock::new(),
         }
     }
+}
+
+/// Pairs those of some old and new `types` that have the same full name.
+fn pairs_by_full_name(pools: OldNew<&Pool>, types: &OldNew<Vec<Target>>) -> Vec<OldNew<Target>> {
+    let old_by_name: HashMap<Option<&str>, Target> = types
+        .old
+        .iter()
+        .map(|&old| (pools.old.target_name(old), old))
+        .collect();
+
+    let mut pairs = Vec::new();
+    for &new in &types.new {
+        if let Some(&old) = old_by_name.get(&pools.new.target_name(new)) {
+            pairs.push(OldNew { old, new });
+        }
+    }
+    pairs
 }
 
 /// Returns those of some `types` of a `pool` whose names the `other` pool lacks. Only they can have
@@ -107,8 +117,8 @@ pub fn former_root(files: OldNew<&FileSet>, root: &str) -> Option<String> {
     Some(pools.old[former].name.to_string())
 }
 
-/// Chooses among the removed messages: the only one with the simple name of the root, or else the
-/// only one at all, or else the only one that looks like the root.
+/// Returns the one among the `removed` messages that must have become the message called `root`.
+/// Returns `None` if none or several can have.
 fn only_possible_root(
     pools: OldNew<&Pool>,
     removed: &[MessageId],
@@ -116,23 +126,39 @@ fn only_possible_root(
 ) -> Option<MessageId> {
     let has_same_name = |id: &MessageId| simple_name(&pools.old[*id].name) == simple_name(root);
     let namesakes = removed.iter().copied().filter(has_same_name).collect_vec();
-    if !namesakes.is_empty() {
-        return namesakes.into_iter().exactly_one().ok();
-    }
-    if let [only] = removed {
-        return Some(*only);
-    }
 
-    // No other message uses a root, and it keeps its field numbers.
-    let used = pools.map(used_messages);
-    let mut new_ids = pools.new.message_ids();
-    let new_root = new_ids.find(|id| *pools.new[*id].name == *root && !used.new.contains(id))?;
-    let looks_like_root = |id: &MessageId| {
-        let mut numbers = pools.old[*id].fields.iter().map(|field| field.number);
-        !used.old.contains(id) && numbers.all(|number| pools.new[new_root].field(number).is_some())
+    let possible = if !namesakes.is_empty() {
+        namesakes
+    } else if removed.len() == 1 {
+        removed.to_vec()
+    } else {
+        messages_like_root(pools, removed, root)
     };
-    let possible = removed.iter().copied().filter(looks_like_root);
-    possible.exactly_one().ok()
+    possible.into_iter().exactly_one().ok()
+}
+
+/// Returns those of some `old_messages` that look like the new message called `root`: no other
+/// message uses either of the two, and the new one has all field numbers of the old one.
+fn messages_like_root(
+    pools: OldNew<&Pool>,
+    old_messages: &[MessageId],
+    root: &str,
+) -> Vec<MessageId> {
+    let used = pools.map(used_messages);
+    let is_unused_root = |id: &MessageId| *pools.new[*id].name == *root && !used.new.contains(id);
+    let Some(root_id) = pools.new.message_ids().find(is_unused_root) else {
+        return Vec::new();
+    };
+    let new_root = &pools.new[root_id];
+
+    let mut similar = Vec::new();
+    for &id in old_messages {
+        let mut fields = pools.old[id].fields.iter();
+        if !used.old.contains(&id) && fields.all(|field| new_root.field(field.number).is_some()) {
+            similar.push(id);
+        }
+    }
+    similar
 }
 
 /// Returns the messages that another message uses.

@@ -51,7 +51,7 @@ impl Budget {
     }
 
     /// Runs one search, which may only use a part of the budget.
-    pub fn for_search<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
+    pub fn with_limit_of_one_search<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
         let granted = self.steps_left.min(STEPS_PER_SEARCH);
         let mut part = Self {
             steps_left: granted,

@@ -139,7 +139,8 @@ impl Constraint {
         }
     }
 
-    /// Whether a value passes.
+    /// Whether a value passes. That is unknown if the check is not understood, or is for values of
+    /// another type.
     pub fn allows(&self, sample: &Sample, budget: &mut Budget) -> Answer {
         if !self.applies_to(sample) {
             return Answer::Yes;

@@ -102,6 +102,7 @@ fn wrapped_kind(name: &str) -> Option<Kind> {
     Some(kind)
 }
 
+/// Returns the values of a kind of field, and the field of the option that has its rules.
 fn domain_and_name(kind: Kind) -> (Domain, &'static str) {
     match kind {
         Kind::Double => (Domain::Number(Scale::Double), "double"),

@@ -231,8 +231,11 @@ pub enum NumberCheck {
 }
 
 impl NumberCheck {
-    /// Whether a number passes.
+    /// Whether a number passes. That may be unknown for a timestamp, if it depends on the moment of
+    /// validation.
     pub fn allows(&self, number: Number) -> Answer {
+        // That moment is only roughly known. So a fixed time has a range of distances from it, and
+        // a time at a fixed distance has a range of positions.
         let positions;
         let from_now;
         match number {

@@ -167,7 +167,8 @@ impl<'p> MemberPairing<'_, 'p> {
         self.pair_if(old_keys, new_keys, |_| true);
     }
 
-    /// Like [`Self::pair`], but only if `is_plausible` agrees.
+    /// Pairs each unpaired old member with the first new one that has one of its keys, if that is
+    /// not taken yet and `is_plausible` agrees. All other members stay unpaired.
     fn pair_if<K: Eq + Hash>(
         &mut self,
         old_keys: impl Fn(Member<'p>) -> Vec<K>,

@@ -103,7 +103,7 @@ impl SearchBudget {
 
     /// Pays for a search among so many old and new declarations. Returns `false` if it is too
     /// large.
-    pub(super) fn allows(&mut self, old_count: usize, new_count: usize) -> bool {
+    pub(super) fn try_spend(&mut self, old_count: usize, new_count: usize) -> bool {
         let pair_count = old_count.saturating_mul(new_count);
         let Some(pairs_left) = self.pairs_left.checked_sub(pair_count) else {
             self.is_exceeded = true;

@@ -15,6 +15,8 @@ pub(super) struct Leftovers {
 }
 
 impl Leftovers {
+    /// Lists what counts as removed or added, each removal with the new version of its file.
+    ///
     /// `unmatched` are the types and services of own files that are in no pair.
     pub(super) fn new(
         files: OldNew<&FileSet>,
@@ -74,18 +76,18 @@ fn stranded_extensions(
     unmatched: &HashSet<ElementId>,
 ) -> Vec<ElementId> {
     let pool = files.pool();
-    let imported: Vec<MessageId> = pool
+    let extended_imports: Vec<MessageId> = pool
         .extended_messages()
         .map(|(id, _)| id)
         .filter(|&id| !files.is_own(pool[id].file) && !unmatched.contains(&ElementId::Message(id)))
         .collect();
-    if imported.is_empty() {
+    if extended_imports.is_empty() {
         return Vec::new();
     }
 
     let other_names: HashSet<&str> = other.type_names().collect();
     let mut extensions = Vec::new();
-    for id in imported {
+    for id in extended_imports {
         if other_names.contains(&*pool[id].name) {
             continue;
         }

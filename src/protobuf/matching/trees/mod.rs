@@ -1,8 +1,8 @@
 //! Matches everything that two sets of files declare, from the strongest evidence to the weakest.
 //!
-//! Start at [`Matching::of_files`], which lists the steps. Types and services are `candidate`s.
-//! They are paired by their full `names`, by their uses, and as `moves` or renamed `services`. Then
-//! the `files` are paired, and the `leftovers` count as removed or added.
+//! Start at [`Matching::of_files`]. Types and services are `candidate`s. They are paired by their
+//! full `names`, by their uses, and as `moves` or renamed `services`. Then the `files` are paired,
+//! and the `leftovers` count as removed or added.
 
 mod candidate;
 mod names;
@@ -24,6 +24,7 @@ use self::moves::MoveSearch;
 use self::names::NameMatches;
 use self::services::MethodMatches;
 use super::Matching;
+use super::pairs::TypePairs;
 use super::places::Places;
 use super::uses::UseSearch;
 use crate::model::OldNew;
@@ -35,61 +36,37 @@ impl<'p> Matching<'p> {
     ///
     /// `history` tells a renamed package from an additional one.
     pub fn of_files(files: OldNew<&'p FileSet>, history: &PackageHistory) -> Self {
-        let pools = files.map(|files| &**files.pool());
         let places = Places::of_files(files);
-        let moves = MoveSearch {
-            files,
-            places: &places,
-            history,
-        };
-
-        let mut search = TreeSearch::new(files, &places);
-        search.match_full_names();
-        search.match_extended_imports();
-        search.follow_uses();
-        search.match_moved(&moves);
-        search.match_renamed_services();
-        search.follow_uses();
-        search.match_only_messages();
-
-        let unmatched = search.unmatched_ids();
-        let TreeSearch {
-            uses,
+        let DeclarationMatches {
+            types,
             services,
             methods,
-            budget,
-            ..
-        } = search;
-        let mut types = uses.pairs;
-        types
-            .declared
-            .sort_by_key(|pair| ElementId::from_target(pair.new));
+            unmatched,
+            is_incomplete,
+        } = match_declarations(files, &places, history);
 
-        let declarations = types.declared.iter();
-        let declarations = declarations.filter_map(|pair| pair.map(ElementId::from_target).both());
-        let service_pairs = services.iter().map(|pair| pair.map(ElementId::Service));
-        let file_matches = match_files(files, &places, declarations.chain(service_pairs));
+        let file_matches = match_files(files, &places, declaration_pairs(&types, &services));
 
         let Leftovers {
             mut removed,
             mut added,
         } = Leftovers::new(files, &file_matches, unmatched);
         // What was not searched for may still be there.
-        if budget.is_exceeded {
+        if is_incomplete {
             removed.clear();
         }
         removed.extend(methods.removed);
         added.extend(methods.added);
 
         Self {
-            pools,
+            pools: files.map(|files| &**files.pool()),
             roots: None,
             files: file_matches.pairs,
             services,
             methods: methods.pairs,
             removed,
             added,
-            is_incomplete: budget.is_exceeded,
+            is_incomplete,
             shared_pools: files.map(FileSet::pool),
             places,
             types,
@@ -98,7 +75,52 @@ impl<'p> Matching<'p> {
     }
 }
 
-/// The state of [`Matching::of_files`].
+/// The messages, enums, services and methods of two versions that belong together.
+struct DeclarationMatches {
+    types: TypePairs,
+    services: Vec<OldNew<ServiceId>>,
+    methods: MethodMatches,
+    /// The types and services of own files that are in no pair.
+    unmatched: OldNew<Vec<ElementId>>,
+    /// Whether a search was given up, because too many declarations have the same name.
+    is_incomplete: bool,
+}
+
+/// Pairs the types and services of two versions, from the strongest evidence to the weakest.
+fn match_declarations<'p>(
+    files: OldNew<&'p FileSet>,
+    places: &Places<'p>,
+    history: &PackageHistory,
+) -> DeclarationMatches {
+    let mut search = TreeSearch::new(files, places);
+    search.match_full_names();
+    search.match_extended_imports();
+    search.follow_uses();
+
+    search.match_moved(&MoveSearch {
+        files,
+        places,
+        history,
+    });
+    search.match_renamed_services();
+    // The fields and methods of these new pairs may lead to further ones.
+    search.follow_uses();
+
+    search.match_only_messages();
+    search.finish()
+}
+
+/// Returns the pairs of declared types, and then those of services.
+fn declaration_pairs(
+    types: &TypePairs,
+    services: &[OldNew<ServiceId>],
+) -> impl Iterator<Item = OldNew<ElementId>> {
+    let types = types.declared.iter();
+    let types = types.filter_map(|pair| pair.map(ElementId::from_target).both());
+    types.chain(services.iter().map(|pair| pair.map(ElementId::Service)))
+}
+
+/// The state of [`match_declarations`].
 struct TreeSearch<'s, 'p> {
     files: OldNew<&'p FileSet>,
     pools: OldNew<&'p Pool>,
@@ -245,9 +267,24 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         })
     }
 
-    fn unmatched_ids(&self) -> OldNew<Vec<ElementId>> {
-        self.unmatched()
-            .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect())
+    fn finish(self) -> DeclarationMatches {
+        let unmatched = self
+            .unmatched()
+            .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
+
+        // Pairs are listed in the order of the new version, whichever step has found them.
+        let mut types = self.uses.pairs;
+        types
+            .declared
+            .sort_by_key(|pair| ElementId::from_target(pair.new));
+
+        DeclarationMatches {
+            types,
+            services: self.services,
+            methods: self.methods,
+            unmatched,
+            is_incomplete: self.budget.is_exceeded,
+        }
     }
 }
 

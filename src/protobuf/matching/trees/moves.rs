@@ -32,7 +32,8 @@ struct NameSimilarity {
 }
 
 impl<'p> MoveSearch<'_, 'p> {
-    /// Pairs declarations that have no counterpart with the same full name.
+    /// Pairs those of the `unmatched` declarations that kept their simple name, and either stayed
+    /// in their file or moved with most of their package.
     pub(super) fn find(
         &self,
         unmatched: OldNew<&[Candidate<'p>]>,
@@ -45,17 +46,19 @@ impl<'p> MoveSearch<'_, 'p> {
         let packages = self.files.map(own_packages);
         let mut likely = Vec::new();
         for namesakes in group_namesakes(unmatched) {
-            if !budget.allows(namesakes.old.len(), namesakes.new.len()) {
+            if !budget.try_spend(namesakes.old.len(), namesakes.new.len()) {
                 continue;
             }
             likely.extend(most_similar(self.possible_moves(&namesakes, &packages)));
         }
 
-        let renamed = self.renamed_packages(&likely);
+        let renamed_packages = self.renamed_packages(&likely);
 
         let mut moves = Vec::new();
         for pair in likely {
-            if self.is_in_same_file(pair) || renamed.contains(&pair.map(Candidate::package)) {
+            if self.is_in_same_file(pair)
+                || renamed_packages.contains(&pair.map(Candidate::package))
+            {
                 moves.push(pair.map(|candidate| candidate.id));
             }
         }

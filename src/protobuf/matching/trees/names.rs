@@ -106,14 +106,16 @@ impl<'p> NameMatches<'p> {
         moved
     }
 
-    /// Pairs the copies of one declaration whose files have the most similar paths.
+    /// Pairs the copies of one declaration whose files have the most similar paths. The copies that
+    /// are left over are added to `unmatched`.
     fn pair_by_path(&mut self, copies: &OldNew<Vec<Candidate<'p>>>, budget: &mut SearchBudget) {
         let best_first = rank_by_path(copies, budget);
         let mut paired: OldNew<HashSet<ElementId>> = OldNew::default();
 
         for OldNew { old, new } in &best_first {
-            if !paired.old.contains(&old.id) && paired.new.insert(new.id) {
+            if !paired.old.contains(&old.id) && !paired.new.contains(&new.id) {
                 paired.old.insert(old.id);
+                paired.new.insert(new.id);
                 self.add(old, new);
             }
         }
@@ -121,7 +123,8 @@ impl<'p> NameMatches<'p> {
         // If a file was moved and also copied, nobody knows which of the two will be used. So both
         // are compared with the original.
         for OldNew { old, new } in &best_first {
-            if !new.file.is_test() && paired.new.insert(new.id) {
+            if !new.file.is_test() && !paired.new.contains(&new.id) {
+                paired.new.insert(new.id);
                 self.add(old, new);
             }
         }
@@ -159,7 +162,7 @@ fn rank_by_path<'c, 'p>(
 ) -> Vec<OldNew<&'c Candidate<'p>>> {
     let mut pairs = match moved_together(copies) {
         Some(pairs) => pairs,
-        None if budget.allows(copies.old.len(), copies.new.len()) => {
+        None if budget.try_spend(copies.old.len(), copies.new.len()) => {
             let all = copies.old.iter().cartesian_product(&copies.new);
             all.map(|(old, new)| OldNew { old, new }).collect()
         }
@@ -168,9 +171,9 @@ fn rank_by_path<'c, 'p>(
 
     pairs.retain(|pair| pair.old.is_own || pair.new.is_own);
     pairs.sort_by_cached_key(|OldNew { old, new }| {
-        let changes_role = old.file.is_test() != new.file.is_test();
+        let enters_or_leaves_tests = old.file.is_test() != new.file.is_test();
         let similarity = shared_parts(Path::new(old.path()), Path::new(new.path()));
-        (changes_role, Reverse(similarity))
+        (enters_or_leaves_tests, Reverse(similarity))
     });
     pairs
 }

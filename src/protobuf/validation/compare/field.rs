@@ -55,7 +55,7 @@ impl Naming<'_> {
 }
 
 impl<'a> OldValues<'a> {
-    /// Whether new rules refuse any of the values.
+    /// Finds out whether the `new` rules refuse any value that the old ones accept.
     pub fn compare(&mut self, new: &FieldRules, naming: Naming<'_>) -> Strictness {
         let mut strictness = Strictness::NotTighter;
         for rule in &new.whole.constraints {
@@ -69,14 +69,13 @@ impl<'a> OldValues<'a> {
             }
         }
 
-        // Nobody knows what a malformed rule did, so it cannot go unnoticed either.
-        let is_kept = |old: &Constraint| new.constraints().any(|rule| rule.check == old.check);
-        let is_malformed = |rule: &&Constraint| matches!(rule.check, Check::Malformed(_));
-        if !self.rules.constraints().filter(is_malformed).all(is_kept) {
+        // Nobody knows what a malformed rule did, so nobody knows what dropping it does either.
+        if drops_malformed_rule(self.rules, new) {
             strictness.add(Strictness::Undecided);
         }
 
         if let Strictness::Tighter(proof) = &mut strictness {
+            // The proof names the old rules that are gone.
             proof.rules.old = &rule_texts(self.rules) - &rule_texts(new);
         }
         strictness
@@ -140,13 +139,15 @@ impl<'a> OldValues<'a> {
         }
     }
 
-    /// Compares a new rule with the old ones for all values but zero.
+    /// Whether a `rule`, which is one of the `new` ones, accepts all values other than zero that
+    /// the `old` rules accept.
     fn compare_not_zero(
         &mut self,
         old: &'a ValueRules,
         new: &ValueRules,
         rule: &Constraint,
     ) -> Inclusion {
+        // Every value other than zero is populated.
         if matches!(rule.check, Check::IsSet | Check::IsNotZero) {
             return Inclusion::Holds;
         }
@@ -326,6 +327,13 @@ pub fn refuses_unset(rules: &FieldRules, name: &str, budget: &mut Budget) -> Str
         strictness.add(rule_strictness(rule, inclusion));
     }
     strictness
+}
+
+fn drops_malformed_rule(old: &FieldRules, new: &FieldRules) -> bool {
+    let is_malformed = |rule: &Constraint| matches!(rule.check, Check::Malformed(_));
+    let is_kept = |rule: &Constraint| new.constraints().any(|other| other.check == rule.check);
+    old.constraints()
+        .any(|rule| is_malformed(rule) && !is_kept(rule))
 }
 
 fn checks_of(rules: &ValueRules) -> impl Iterator<Item = &Check> {

@@ -41,6 +41,8 @@ pub fn for_checks(
     Ok(samples)
 }
 
+/// Returns the numbers around the limits of the checks and of the type, without zero. For rules
+/// such as `lt_now`, these are times at some offset from the moment of validation.
 fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
     let range = scale.positions();
     let mut limits = BTreeSet::from([0, *range.start(), *range.end()]);
@@ -55,7 +57,7 @@ fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
     limits.retain(|limit| range.contains(limit));
     offsets.retain(|offset| Scale::Duration.positions().contains(offset));
 
-    // The moment itself is over before anybody can validate it, so it comes last.
+    // The offset 0 makes a poor example, because that moment is over before it is validated.
     let mut offsets = Scale::Duration.around(&offsets);
     offsets.sort_by_key(|offset| *offset == 0);
     let mut numbers: Vec<Number> = offsets.into_iter().map(Number::FromNow).collect();

@@ -51,7 +51,8 @@ pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut
         return false;
     };
 
-    // A longer string stands for more others.
+    // A string that is found stands for all that differ from it in characters that the rules treat
+    // alike. For a long one, those are usually enough.
     let allowed_lengths = query.characters.clone();
     limit_size(
         &mut query,
@@ -63,8 +64,14 @@ pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut
     {
         return true;
     }
-    query.characters = allowed_lengths;
 
+    query.characters = allowed_lengths;
+    finds_one_by_one(query, count, budget)
+}
+
+/// Whether `count` different strings are found for a query, by excluding each one from the next
+/// search. It gives up after [`MAX_ENUMERATED`] searches.
+fn finds_one_by_one(mut query: TextQuery, count: u64, budget: &mut Budget) -> bool {
     for found in 1..=MAX_ENUMERATED {
         let Ok(Some(witness)) = query.find(budget) else {
             return false;
@@ -75,8 +82,8 @@ pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut
         let Some(bytes) = witness.bytes() else {
             return false;
         };
-        let other = TextCheck::NotIn([bytes].into());
-        match other.condition(Certainty::Certainly, encoding, budget) {
+        let any_other = TextCheck::NotIn([bytes].into());
+        match any_other.condition(Certainty::Certainly, query.encoding, budget) {
             Ok(condition) => query.conditions.push(condition),
             Err(Undecidable) => return false,
         }

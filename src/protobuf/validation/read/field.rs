@@ -153,6 +153,7 @@ struct NamedCheck {
 }
 
 impl RuleReader<'_> {
+    /// Adds the rules in the `option` of a field: those for the whole field, and for its parts.
     fn add_to_field(&self, option: &OptionValue, rules: &mut FieldRules) {
         if self.skips_messages(option) {
             rules.skipped_by = Some(self.family);
@@ -184,10 +185,9 @@ impl RuleReader<'_> {
         if option.is_on("ignore_empty") {
             return Some(Ignoring::IfUnpopulated);
         }
-        if option
-            .fields()
-            .any(|(_, typed)| typed.is_on("ignore_empty"))
-        {
+        // protoc-gen-validate has it among the rules for a type: `string.ignore_empty`.
+        let mut typed_rules = option.fields().map(|(_, typed)| typed);
+        if typed_rules.any(|typed| typed.is_on("ignore_empty")) {
             return Some(Ignoring::IfZero);
         }
 
@@ -209,33 +209,49 @@ impl RuleReader<'_> {
         }
     }
 
+    /// Reads the `option` for one value, which is the whole field or its items, keys or values, and
+    /// adds a constraint to its `rules` for each check.
     fn add_to_value(&self, option: &OptionValue, rules: &mut ValueRules) {
         self.recognize_unknown_enum(option, rules);
-
-        let mut ignoring = self.ignoring(option).unwrap_or(Ignoring::Normal);
-        if ignoring == Ignoring::Always && !option.get("malformed").is_set() {
+        if self.is_switched_off(option) {
             return;
         }
-        let checks = self.comparable_checks(option, rules);
 
-        let is_in_choice = rules.part == FieldPart::Whole
-            && self.family == Family::Protovalidate
-            && self.message.is_in_choice(self.field);
-        if is_in_choice && ignoring == Ignoring::Normal {
-            ignoring = Ignoring::IfUnpopulated;
-        }
-
-        for NamedCheck { mut text, check } in checks {
-            if rules.part != FieldPart::Whole {
-                text = format!("{}.{text}", rules.part.name());
-            }
-            let family = self.family;
+        let ignoring = self.effective_ignoring(option, rules.part);
+        for NamedCheck { text, check } in self.comparable_checks(option, rules) {
+            let written = WrittenRule {
+                family: self.family,
+                text: match rules.part {
+                    FieldPart::Whole => text,
+                    part => format!("{}.{text}", part.name()),
+                },
+            };
             rules.constraints.push(Constraint {
-                exemption: exemption(&check, ignoring, rules),
+                exemption: exempt_values(&check, ignoring, rules),
                 check,
-                written: Some(WrittenRule { family, text }),
+                written: Some(written),
             });
         }
+    }
+
+    /// Whether an option says that its rules never apply. One that is marked as `malformed` is not
+    /// trusted in that.
+    fn is_switched_off(&self, option: &OptionValue) -> bool {
+        self.ignoring(option) == Some(Ignoring::Always) && !option.get("malformed").is_set()
+    }
+
+    /// Returns when the rules in an option do not apply, given the rules of the message, too.
+    fn effective_ignoring(&self, option: &OptionValue, part: FieldPart) -> Ignoring {
+        let written = self.ignoring(option).unwrap_or(Ignoring::Normal);
+
+        // A field that a `oneof` rule of its message names is only validated if it is populated.
+        let is_in_oneof_rule = part == FieldPart::Whole
+            && self.family == Family::Protovalidate
+            && self.message.is_in_choice(self.field);
+        if written == Ignoring::Normal && is_in_oneof_rule {
+            return Ignoring::IfUnpopulated;
+        }
+        written
     }
 
     /// A type from a missing import counts as a message, but rules can show that it is an enum.
@@ -273,10 +289,12 @@ impl RuleReader<'_> {
             let is_typed = name == rules.value_type.rules_name
                 || name == "message" && rules.value_type.target.message().is_some();
             match name {
+                // These say when the other rules apply, and are read by `ignoring`.
                 "ignore" | "ignore_empty" | "skipped" => {}
                 "required" => checks.extend(self.required(option.get(name), rules)),
                 "cel" | "cel_expression" => checks.extend(values.into_iter().map(expression)),
                 _ if is_typed => self.add_typed_checks(option.get(name), rules, &mut checks),
+                // An extension is a rule that the user has defined.
                 _ if name.starts_with('(') => checks.push(opaque(name, &values)),
                 _ => checks.push(malformed(name, &values)),
             }
@@ -295,7 +313,9 @@ impl RuleReader<'_> {
         for name in field_names(typed) {
             let values: Vec<&OptionValue> = typed.all(name).collect();
             match name {
+                // These refuse nothing by themselves.
                 "example" | "ignore_empty" | "skip" | "strict" => {}
+                // These have the rules for the parts, which `add_to_field` reads.
                 "items" | "keys" | "values" if is_container => {}
                 "required" => checks.extend(self.required(typed.get(name), rules)),
                 _ if name.starts_with('(') => checks.push(opaque(name, &values)),
@@ -337,7 +357,7 @@ impl RuleReader<'_> {
 }
 
 /// Returns the values that a check does not look at.
-fn exemption(check: &Check, ignoring: Ignoring, rules: &ValueRules) -> Exemption {
+fn exempt_values(check: &Check, ignoring: Ignoring, rules: &ValueRules) -> Exemption {
     let zero = match ignoring {
         Ignoring::Normal => false,
         Ignoring::IfUnpopulated => !rules.has_presence,

@@ -109,7 +109,10 @@ impl<'p> MessageRules<'p> {
         group
     }
 
+    /// Reads the rules in `(buf.validate.message)`: CEL expressions, `oneof` rules, and extensions.
+    /// Whatever else it has is kept as malformed.
     fn read_rules(&mut self, option: &OptionValue) {
+        // Only `oneof` rules name fields, and most messages have none.
         let mut numbers_by_name = HashMap::default();
         if option.all("oneof").next().is_some() {
             let fields = self.declaration.fields.iter();

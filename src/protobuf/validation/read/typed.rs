@@ -13,13 +13,15 @@ use crate::protobuf::validation::text::{TextCheck, TextFormat};
 /// The length of the longest path in a field mask that is compared.
 const MAX_PATH_LENGTH: usize = 1_000;
 
-/// Returns what the rule `name` among the rules for a type demands. `None` if it is not understood.
+/// Returns what the rule `name` demands, or `None` if it is not understood. `typed` are all rules
+/// for the type, such as those in `string { … }`.
 pub fn typed_checks(
     pool: &Pool,
     value_type: ValidatedType,
     typed: &OptionValue,
     name: &str,
 ) -> Option<Vec<Check>> {
+    // `email = false` is switched off, but `const = false` demands that value of a bool.
     let value = typed.get(name);
     if value.word() == "false" && name != "const" {
         return Some(Vec::new());
@@ -27,15 +29,7 @@ pub fn typed_checks(
 
     let domain = value_type.domain;
     if let Some(measure) = measure_of(domain, name) {
-        let size = value.word().parse().ok()?;
-        let mut checks = Vec::new();
-        if !name.starts_with("max_") {
-            checks.push(Check::Size(measure, SizeLimit::AtLeast(size)));
-        }
-        if !name.starts_with("min_") {
-            checks.push(Check::Size(measure, SizeLimit::AtMost(size)));
-        }
-        return Some(checks);
+        return Some(size_checks(name, measure, value.word().parse().ok()?));
     }
 
     let check = match (domain, name) {
@@ -53,6 +47,19 @@ pub fn typed_checks(
         _ => return None,
     };
     Some(vec![check])
+}
+
+/// Returns the limits of the rule `name`. One such as `len` is both a lower and an upper limit.
+fn size_checks(name: &str, measure: Measure, size: u64) -> Vec<Check> {
+    let at_least = Check::Size(measure, SizeLimit::AtLeast(size));
+    let at_most = Check::Size(measure, SizeLimit::AtMost(size));
+    if name.starts_with("min_") {
+        vec![at_least]
+    } else if name.starts_with("max_") {
+        vec![at_most]
+    } else {
+        vec![at_least, at_most]
+    }
 }
 
 /// Returns what the rule `name` counts, if it limits a size.
@@ -77,6 +84,7 @@ pub fn defined_values(pool: &Pool, target: Target) -> Option<Check> {
     Some(Check::Number(NumberCheck::In(numbers.collect())))
 }
 
+/// Reads the rule `name` among those for a type of numbers. `None` if it is not understood.
 fn number_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCheck> {
     let value = typed.get(name);
     let listed = || typed.all(name).map(|item| scale.read(item));
@@ -87,6 +95,7 @@ fn number_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberC
         "not_in" => NumberCheck::NotIn(listed().collect::<Option<_>>()?),
         "gt" | "gte" | "lt" | "lte" => range_check(scale, typed, name)?,
         "finite" if scale.is_floating() && typed.is_on(name) => {
+            // The first and the last position are the two infinities.
             let all = scale.positions();
             NumberCheck::Inside(all.start() + 1..=all.end() - 1)
         }
@@ -109,8 +118,11 @@ struct RangeEnd {
     allowed: i128,
 }
 
-/// Reads one limit of a number. If the lower limit is above the upper one, numbers must lie outside
-/// the range, and each of the two rules stands for both.
+/// Reads the rule `name`, which is `gt`, `gte`, `lt` or `lte`. Returns `None` if any limit is no
+/// number of this type, or if there are two lower or two upper ones.
+///
+/// If the lower limit is above the upper one, numbers must lie outside the range, and each of the
+/// two rules stands for both.
 fn range_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCheck> {
     let mut lower = None;
     let mut upper = None;
@@ -124,9 +136,10 @@ fn range_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCh
         };
         let named = scale.read(value)?;
         let allowed = named + step;
-        if end.replace(RangeEnd { named, allowed }).is_some() {
+        if end.is_some() {
             return None;
         }
+        *end = Some(RangeEnd { named, allowed });
     }
 
     let check = match (lower, upper) {
@@ -139,6 +152,7 @@ fn range_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCh
     Some(check)
 }
 
+/// Reads the rule `name` among those for strings or bytes. `None` if it is not understood.
 fn text_check(domain: Domain, typed: &OptionValue, name: &str) -> Option<TextCheck> {
     let bytes_of = |value: &OptionValue| match value {
         OptionValue::Text(bytes) => Some(bytes.clone()),
@@ -156,6 +170,7 @@ fn text_check(domain: Domain, typed: &OptionValue, name: &str) -> Option<TextChe
         "not_contains" => TextCheck::NotContains(bytes_of(value)?),
         "pattern" => TextCheck::Pattern(value.text()?.to_owned()),
         "well_known_regex" => return header_check(typed),
+        // Any other rule is a format that is switched on: `email = true`.
         _ if !typed.is_on(name) => return None,
         _ if domain == Domain::Bytes => TextCheck::Format(TextFormat::of_bytes(name)?),
         _ => TextCheck::Format(name.parse().ok()?),

@@ -21,6 +21,9 @@ const WORD: [(char, char); 4] = [('0', '9'), ('A', 'Z'), ('_', '_'), ('a', 'z')]
 /// The code points at which the length in UTF-8 changes, and the ends of the surrogates.
 const UTF8_BOUNDARIES: [u32; 7] = [0, 0x80, 0x800, 0xD800, 0xE000, 0x1_0000, 0x11_0000];
 
+/// Looking a character up in so many sets is one step of work.
+const SETS_PER_STEP: usize = 4;
+
 /// Ranges of characters in ascending order, each with its first and last one.
 type CharacterSet = Vec<(char, char)>;
 
@@ -36,6 +39,9 @@ pub struct Letter {
 }
 
 /// Returns the letters for a search with these patterns, the most readable ones first.
+///
+/// There is one for each group of characters that have the same number of bytes, and that are in
+/// the same classes of the patterns.
 pub fn letters<'h>(
     patterns: impl Iterator<Item = &'h Hir>,
     encoding: Encoding,
@@ -45,17 +51,8 @@ pub fn letters<'h>(
     for pattern in patterns {
         collect_sets(pattern, &mut sets);
     }
-
-    let mut boundaries = match encoding {
-        Encoding::Utf8 => BTreeSet::from(UTF8_BOUNDARIES),
-        Encoding::Latin1 => BTreeSet::from([0, 0x100]),
-    };
-    let end = boundaries.last().copied().unwrap_or_default();
-    for &(first, last) in sets.iter().flatten() {
-        boundaries.extend([u32::from(first), u32::from(last) + 1]);
-    }
-    boundaries.retain(|boundary| *boundary <= end);
-    budget.spend(boundaries.len() * (sets.len() / 4 + 1))?;
+    let boundaries = boundaries(&sets, encoding);
+    budget.spend(boundaries.len() * (sets.len() / SETS_PER_STEP + 1))?;
 
     let mut groups = BTreeMap::new();
     for (&start, &next) in boundaries.iter().tuple_windows() {
@@ -83,6 +80,23 @@ pub fn letters<'h>(
     Ok(letters)
 }
 
+/// Cuts all characters of an encoding into ranges in which neither the width changes, nor the
+/// membership in any set. Returns the code point at which each range starts, and the one after the
+/// last range.
+fn boundaries(sets: &BTreeSet<CharacterSet>, encoding: Encoding) -> BTreeSet<u32> {
+    let mut boundaries = match encoding {
+        Encoding::Utf8 => BTreeSet::from(UTF8_BOUNDARIES),
+        Encoding::Latin1 => BTreeSet::from([0, 0x100]),
+    };
+    let end_of_encoding = boundaries.last().copied().unwrap_or_default();
+
+    for &(first, last) in sets.iter().flatten() {
+        boundaries.extend([u32::from(first), u32::from(last) + 1]);
+    }
+    boundaries.retain(|boundary| *boundary <= end_of_encoding);
+    boundaries
+}
+
 /// Adds the sets of characters that a pattern tells from others. The parser limits its depth.
 fn collect_sets(pattern: &Hir, sets: &mut BTreeSet<CharacterSet>) {
     match pattern.kind() {
@@ -103,7 +117,7 @@ fn collect_sets(pattern: &Hir, sets: &mut BTreeSet<CharacterSet>) {
                 sets.insert(vec![('\n', '\n')]);
             }
         }
-        // The only class of bytes is the empty one, because all patterns are about characters.
+        // A class of bytes adds nothing: all patterns are about characters, so it is the empty one.
         other => {
             for inner in other.subs() {
                 collect_sets(inner, sets);

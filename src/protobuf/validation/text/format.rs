@@ -102,6 +102,8 @@ impl TextFormat {
         format!("(?s)^({})$", self.body(certainty))
     }
 
+    /// Returns the pattern without its anchors. Where a format is only partly known, `choose` gets
+    /// one pattern for the values that are certainly valid, and one for those that possibly are.
     fn body(self, certainty: Certainty) -> String {
         let of = |format: Self| format.body(certainty);
         let either = |one, other| format!("({}|{})", of(one), of(other));

@@ -98,7 +98,8 @@ impl<'a> PatternRewriter<'a> {
         Some(self.take(length))
     }
 
-    /// Rewrites anything but a repetition.
+    /// Rewrites the next part of the pattern, which is no repetition: the start of a group, a
+    /// class, quoted text, an assertion, an operator, or a character.
     fn element(&mut self) -> Option<()> {
         if self.eat("(?") {
             return self.group_start();
@@ -112,6 +113,7 @@ impl<'a> PatternRewriter<'a> {
             self.output.push_str(&regex_syntax::escape(quoted));
             return Some(());
         }
+        // In RE2, only ASCII characters are part of a word.
         for assertion in [r"\b", r"\B", r"\A", r"\z"] {
             if self.eat(assertion) {
                 self.output.extend(["(?-u:", assertion, ")"]);
@@ -122,10 +124,14 @@ impl<'a> PatternRewriter<'a> {
         if self.rest.starts_with(['(', ')', '|', '^', '$', '.']) {
             let operator = self.take(1);
             self.output.push_str(operator);
-        } else if self.named_class().is_none() {
-            let character = self.character()?;
-            self.write_literal(character);
+            return Some(());
         }
+        if self.named_class().is_some() {
+            return Some(());
+        }
+
+        let character = self.character()?;
+        self.write_literal(character);
         Some(())
     }
 
@@ -167,12 +173,14 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
+    /// Rewrites one item inside `[…]`: a class like `[:alpha:]` or `\d`, a character or a range.
     fn class_item(&mut self) -> Option<()> {
         if self.rest.starts_with("[:")
             && let Some(name_length) = self.rest["[:".len()..].find(":]")
         {
             let class = self.take(name_length + "[::]".len());
             let name = class.trim_matches(['[', ':', '^', ']']);
+            // RE2 refuses a name that it does not know.
             regex_syntax::ast::ClassAsciiKind::from_name(name)?;
             self.large_classes += usize::from(class.contains('^'));
             self.output.push_str(class);
@@ -184,6 +192,7 @@ impl<'a> PatternRewriter<'a> {
 
         let first = self.character()?;
         self.write_literal(first);
+        // A `-` at the end of the class is an ordinary character.
         if !self.rest.starts_with("-]") && self.eat("-") {
             let last = self.character()?;
             self.output.push('-');

@@ -84,36 +84,48 @@ impl TextQuery {
         Ok(Some(shortest))
     }
 
+    /// Like [`Self::find`], but it only tries the characters for which `is_allowed` is true.
     fn find_among(
         &self,
         is_allowed: fn(char) -> bool,
         budget: &mut Budget,
     ) -> Result<Option<Witness>, Undecidable> {
+        // If no characters at all can meet both limits for the size, the answer costs no budget.
         if !self.has_possible_size(MAX_WIDTH) {
             return Ok(None);
         }
-
-        budget.for_search(|budget| {
-            let patterns = self.conditions.iter().map(|condition| &condition.pattern);
-            let mut letters = alphabet::letters(patterns.clone(), self.encoding, budget)?;
-            letters.retain(|letter| is_allowed(letter.character));
-            let widest = letters.iter().map(|letter| letter.width).max();
-            if !self.has_possible_size(widest.unwrap_or(0)) {
-                return Ok(None);
-            }
-
-            let automata = patterns.map(|pattern| Automaton::new(pattern, budget));
-            let search = TextSearch {
-                query: self,
-                automata: automata.collect::<Result<_, _>>()?,
-                strings: Vec::new(),
-                seen: HashMap::default(),
-            };
-            search.run(&letters, budget)
-        })
+        budget.with_limit_of_one_search(|budget| self.search(is_allowed, budget))
     }
 
-    /// Whether the two sizes fit together, if no character has more than `widest` bytes.
+    /// Chooses one allowed character for each group that the patterns treat alike, and tries the
+    /// strings that are made of these.
+    fn search(
+        &self,
+        is_allowed: fn(char) -> bool,
+        budget: &mut Budget,
+    ) -> Result<Option<Witness>, Undecidable> {
+        let patterns = self.conditions.iter().map(|condition| &condition.pattern);
+        let mut letters = alphabet::letters(patterns.clone(), self.encoding, budget)?;
+        letters.retain(|letter| is_allowed(letter.character));
+
+        // The allowed characters may be too narrow to make enough bytes.
+        let widest = letters.iter().map(|letter| letter.width).max();
+        if !self.has_possible_size(widest.unwrap_or(0)) {
+            return Ok(None);
+        }
+
+        let automata = patterns.map(|pattern| Automaton::new(pattern, budget));
+        let search = TextSearch {
+            query: self,
+            automata: automata.collect::<Result<_, _>>()?,
+            strings: Vec::new(),
+            seen: HashMap::default(),
+        };
+        search.run(&letters, budget)
+    }
+
+    /// Whether some string has both an allowed number of characters and an allowed number of bytes,
+    /// if each character has from one to `widest` bytes.
     fn has_possible_size(&self, widest: u64) -> bool {
         !self.characters.is_empty()
             && !self.bytes.is_empty()
@@ -173,6 +185,8 @@ struct TextSearch<'q> {
 }
 
 impl TextSearch<'_> {
+    /// Starts with the empty string, and appends each letter to each string that it has reached.
+    /// Returns the first one that meets the query, or `None` if no new string is left.
     fn run(
         mut self,
         letters: &[Letter],
@@ -248,8 +262,8 @@ impl TextSearch<'_> {
             states.push(state);
         }
 
-        // Limits may be in the millions. A letter that changes no state can be repeated at will, so
-        // the search also leaps most of the way with it.
+        // The least size may be in the millions. A letter that changes no state can be repeated at
+        // will, so the search also adds it many times at once, up to nearly that size.
         let missing = self.missing(string.size);
         let needed = missing.characters.max(missing.bytes.div_ceil(letter.width));
         let appended = Appended {
@@ -287,12 +301,14 @@ impl TextSearch<'_> {
             states: states.clone(),
             missing: self.missing(size),
         };
-        let rivals = self.seen.entry(prospect).or_default();
-        budget.spend(1 + rivals.len())?;
-        if rivals.iter().any(|rival| rival.fits_in(size)) {
+        // An earlier string with the same prospect that is no larger can take every ending that
+        // this one can take.
+        let earlier_sizes = self.seen.entry(prospect).or_default();
+        budget.spend(1 + earlier_sizes.len())?;
+        if earlier_sizes.iter().any(|earlier| earlier.fits_in(size)) {
             return Ok(());
         }
-        rivals.push(size);
+        earlier_sizes.push(size);
 
         self.strings.push(ReachedText {
             origin: Some(appended),

@@ -11,7 +11,7 @@ use crate::protobuf::validation::answer::{Answer, Inclusion};
 use crate::protobuf::validation::budget::Undecidable;
 use crate::protobuf::validation::compare::Naming;
 use crate::protobuf::validation::family::{Family, MESSAGE_RULES};
-use crate::protobuf::validation::read::FieldGroup;
+use crate::protobuf::validation::read::{FieldGroup, MessageRules};
 use crate::protobuf::validation::{Proof, Strictness};
 
 impl<'p> Validator<'p> {
@@ -28,10 +28,7 @@ impl<'p> Validator<'p> {
             strictness.add(self.compare_choice(messages, choice));
         }
 
-        let mut families = Family::VARIANTS.iter();
-        let enabled =
-            families.find(|family| old.is_disabled(**family) && !new.is_disabled(**family));
-        match enabled.and_then(|family| old.disabled_by(*family)) {
+        match dropped_off_switch(&old, &new) {
             Some(option) => strictness.add(self.compare_enabled(messages, option)),
             None => strictness.add(self.compare_former_choices(messages)),
         }
@@ -151,6 +148,7 @@ impl<'p> Validator<'p> {
 
         let mut inclusion = Inclusion::Holds;
         for [one, other] in fields.iter().array_combinations() {
+            // Fields that shared a group before were never set together.
             let groups = old.groups_of(one.number);
             self.budget.spend(1 + groups.len())?;
             let has_other = |index: &usize| old.groups()[*index].numbers.contains(&other.number);
@@ -179,8 +177,8 @@ impl<'p> Validator<'p> {
         Ok(self.old_values(&rules).can_be_populated())
     }
 
-    /// Whether old messages have at least one of the fields of a new group. If not, `example` says
-    /// so in words.
+    /// Whether all valid old messages have at least one of the fields of a new group. If some have
+    /// none, the result has the `example`, which describes such a message.
     fn compare_required(
         &mut self,
         messages: OldNew<MessageId>,
@@ -193,30 +191,18 @@ impl<'p> Validator<'p> {
 
         let mut may_all_be_unset = Answer::Yes;
         let mut loses_presence = false;
-        let mut former_groups: HashMap<usize, usize> = HashMap::default();
         for &number in &group.numbers {
-            let Some(field) = old.declaration.field(number) else {
+            let Some(old_field) = old.declaration.field(number) else {
                 continue;
             };
-            let member = self.versions.old.member(messages.old, field);
+            let member = self.versions.old.member(messages.old, old_field);
             let rules = member.all_limits(&mut self.budget)?;
             may_all_be_unset = may_all_be_unset.and(self.old_values(&rules).may_be_unset());
-            loses_presence |=
-                field.has_presence && new.field(number).is_some_and(|field| !field.has_presence);
-            for &index in old.groups_of(number) {
-                *former_groups.entry(index).or_default() += 1;
-            }
-        }
 
-        // An old group only helps if the new one has all of its fields.
-        for (index, shared_count) in former_groups {
-            let former = &old.groups()[index];
-            if shared_count == former.numbers.len() && former.required_by.is_some() {
-                may_all_be_unset = Answer::No;
-            } else if former.is_malformed {
-                may_all_be_unset = may_all_be_unset.and(Answer::Unknown);
-            }
+            let lacks_presence_now = new.field(number).is_some_and(|field| !field.has_presence);
+            loses_presence |= old_field.has_presence && lacks_presence_now;
         }
+        may_all_be_unset = may_all_be_unset.and(groups_allow_none_of(&old, group));
 
         Ok(match may_all_be_unset {
             Answer::Yes => Inclusion::Fails(example),
@@ -225,6 +211,37 @@ impl<'p> Validator<'p> {
             _ => Inclusion::Unknown,
         })
     }
+}
+
+/// Returns the option that turned a library off for the old message, if it is on for the new one.
+fn dropped_off_switch(old: &MessageRules<'_>, new: &MessageRules<'_>) -> Option<&'static str> {
+    let mut enabled = Family::VARIANTS
+        .iter()
+        .filter(|family| !new.is_disabled(**family));
+    enabled.find_map(|family| old.disabled_by(*family))
+}
+
+/// Whether the oneofs and choices of the `old` message let it lack all fields of a new `group`.
+fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
+    let mut shared_counts: HashMap<usize, usize> = HashMap::default();
+    for &number in &group.numbers {
+        for &index in old.groups_of(number) {
+            *shared_counts.entry(index).or_default() += 1;
+        }
+    }
+
+    let mut answer = Answer::Yes;
+    for (index, shared_count) in shared_counts {
+        // If a required group has further fields, a message can have one of those instead.
+        let old_group = &old.groups()[index];
+        if old_group.required_by.is_some() && shared_count == old_group.numbers.len() {
+            return Answer::No;
+        }
+        if old_group.is_malformed {
+            answer = Answer::Unknown;
+        }
+    }
+    answer
 }
 
 /// Whether the old message has a oneof with the same options as a new one, and no further fields.

@@ -74,22 +74,26 @@ impl ValidatedField<'_> {
         Ok(FieldRules::read(self.pool, &self.message, self.field))
     }
 
-    /// Like [`Self::rules`], with all else that limits the values of the field in valid messages.
+    /// Returns all that limits the values of the field in valid messages: the rules in its options,
+    /// and those that follow from its label, its message and its enum.
     fn all_limits(&self, budget: &mut Budget) -> Result<FieldRules, Undecidable> {
         let mut rules = self.rules(budget)?;
-        let always = Exemption::default();
+        let no_exemption = Exemption::default();
         let whole = &mut rules.whole;
 
         budget.spend(self.message.groups_of(self.field.number).len())?;
         if self.field.must_be_set() || self.message.demands(self.field).is_some() {
             let check = whole.presence_check();
-            whole.constraints.push(Constraint::implicit(check, always));
+            whole
+                .constraints
+                .push(Constraint::implicit(check, no_exemption));
         }
         if self.message.may_constrain(self.field) {
-            let rule = Constraint::implicit(Check::OfMessage, always);
+            let rule = Constraint::implicit(Check::OfMessage, no_exemption);
             whole.constraints.push(rule);
         }
 
+        // A field with a closed enum can only have the numbers of its values.
         for value in rules.parts.iter_mut().chain([&mut rules.whole]) {
             let target = value.value_type.target;
             if matches!(target, Target::Enum(id) if self.pool[id].closed)
@@ -203,7 +207,7 @@ impl<'p> Validator<'p> {
             && let Target::Message(inner) = fields.new.pool.used_type(fields.new.field)
         {
             let name = &fields.new.field.name;
-            let inclusion = self.compare_unskipped(&old, inner, name);
+            let inclusion = self.compare_no_longer_skipped(&old, inner, name);
             let inclusion = inclusion.unwrap_or(Inclusion::Unknown);
             strictness.add(Strictness::of(
                 inclusion,
@@ -222,35 +226,48 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Whether the message type of the field `name` refuses anything, now that it is validated.
-    fn compare_unskipped(
+    /// Compares the field `name`, whose messages were not validated under its `old` rules, but are
+    /// now. `inner` is the type of these messages in the new version.
+    fn compare_no_longer_skipped(
         &mut self,
         old: &FieldRules,
         inner: MessageId,
         name: &str,
     ) -> Result<Inclusion, Undecidable> {
-        let pool = self.versions.new.pool;
-        if self.old_values(old).can_be_populated() {
-            for field in &pool[inner].fields {
-                let member = self.versions.new.member(inner, field);
-                let rules = member.rules(&mut self.budget)?;
-                let mut anything = OldValues {
-                    pool,
-                    rules: &FieldRules::none(pool, field),
-                    budget: &mut self.budget,
-                };
-                let path = format!("{name}.{}", field.name);
-                if let Strictness::Tighter(proof) = anything.compare(&rules, Naming::Member(&path))
-                {
-                    return Ok(Inclusion::Fails(proof.example));
-                }
-            }
+        if self.old_values(old).can_be_populated()
+            && let Some(example) = self.refused_value_inside(inner, name)?
+        {
+            return Ok(Inclusion::Fails(example));
         }
-
-        if may_reach_rules(pool, inner, &mut self.budget)? {
+        if may_reach_rules(self.versions.new.pool, inner, &mut self.budget)? {
             return Ok(Inclusion::Unknown);
         }
         Ok(Inclusion::Holds)
+    }
+
+    /// Returns an example of any value that a field of the new message `inner` refuses. The example
+    /// names that field as part of the field `outer_name`.
+    fn refused_value_inside(
+        &mut self,
+        inner: MessageId,
+        outer_name: &str,
+    ) -> Result<Option<String>, Undecidable> {
+        let pool = self.versions.new.pool;
+        for field in &pool[inner].fields {
+            let member = self.versions.new.member(inner, field);
+            let rules = member.rules(&mut self.budget)?;
+
+            let mut all_values = OldValues {
+                pool,
+                rules: &FieldRules::none(pool, field),
+                budget: &mut self.budget,
+            };
+            let path = format!("{outer_name}.{}", field.name);
+            if let Strictness::Tighter(proof) = all_values.compare(&rules, Naming::Member(&path)) {
+                return Ok(Some(proof.example));
+            }
+        }
+        Ok(None)
     }
 }
 
