@@ -96,10 +96,10 @@ pub use cli::main;
 pub use model::{
     Acceptance, Admission, Broker, BrokerFacts, Calls, Cell, Change, Checker, Comparison,
     Component, Description, Direction, ElementKind, ErrorKind, Example, Exception, Finding,
-    Fingerprint, Fix, Impact, InnerProperty, InputError, Level, Levels, Location, Matrix, Obstacle,
-    Occurrence, OldNew, Operation, Origin, Outcome, Profile, Property, Rejection, Remark, Report,
-    Role, Rule, SchemaSize, Side, Status, Strategy, UnknownName, Unseen, UnseenCause, UnseenPart,
-    UsedBy, Verdict, Version, Work, WriterReader,
+    Fingerprint, Fix, Impact, InnerProperty, InputError, InvalidValue, Level, Levels, Location,
+    Matrix, Obstacle, Occurrence, OldNew, Operation, Origin, Outcome, Profile, Property, Rejection,
+    Remark, Report, Role, Rule, SchemaSize, Side, Status, Strategy, UnknownName, Unseen,
+    UnseenCause, UnseenPart, UsedBy, Verdict, Version, Work, WriterReader,
 };
 pub use output::{Format, Style, Verbosity};
 #[cfg(feature = "registries")]

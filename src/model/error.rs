@@ -86,6 +86,11 @@ impl InputError {
     }
 }
 
+/// The error for a text that is no source, topic or size. It says what is expected instead.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidValue(pub(crate) String);
+
 /// Lets `?` fail with one error where there can be several.
 impl From<InputError> for Vec<InputError> {
     fn from(error: InputError) -> Self {

@@ -13,7 +13,7 @@ mod finding;
 mod report;
 
 pub(crate) use error::Result;
-pub use error::{ErrorKind, InputError};
+pub use error::{ErrorKind, InputError, InvalidValue};
 pub use finding::acceptance::{
     Acceptance, AcceptedBreak, AcceptedChange, Decision, ElementKind, Exception, Footprint,
 };

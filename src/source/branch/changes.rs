@@ -3,6 +3,7 @@
 //!
 //! Without them, a branch could turn its own check off, and a new directory could break anything.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
@@ -47,7 +48,8 @@ pub enum BranchSearch<'a> {
 }
 
 impl<'a> Branch<'a> {
-    /// Finds the branch that is checked.
+    /// Finds the branch that is checked: the work tree or the index, and the commit that it builds
+    /// on.
     ///
     /// `inputs` must come from the command line, because the branch may have edited those in the
     /// settings.
@@ -179,16 +181,10 @@ impl Branch<'_> {
     /// `name` in the `scope`. A file that git does not track is not part of the branch.
     pub fn changed_settings(&self, name: &str, scope: SettingsScope) -> Result<Vec<StatedClaim>> {
         let repository = &self.new.repository;
-        let directory = match scope {
-            SettingsScope::Repository => Path::new(""),
-            SettingsScope::Project => &self.new.path,
-        };
-        let has_name = |path: &Path| path.ends_with(name) && path.starts_with(directory);
-        let mut paths = self
-            .new
-            .differing_files(&self.old, MaxSize::default(), has_name)?;
+        let mut paths = self.changed_files_named(name, scope)?;
 
-        // This file may have any name, or be a link to the file that changed.
+        // The followed file is always compared. It may have any name, or be a link to the file that
+        // changed.
         let followed = self
             .settings
             .and_then(|file| repository.path_from_top(&file.path));
@@ -205,6 +201,7 @@ impl Branch<'_> {
             };
             let old = read_if_present(&self.old, path)?;
 
+            // A new file only counts if git tracks it. Git is asked when the first one turns up.
             if old.is_none() {
                 let tracked = match &tracked {
                     Some(paths) => paths,
@@ -226,6 +223,17 @@ impl Branch<'_> {
         Ok(claims)
     }
 
+    /// Returns the files with this `name` in the `scope` that the branch has changed.
+    fn changed_files_named(&self, name: &str, scope: SettingsScope) -> Result<BTreeSet<PathBuf>> {
+        let directory = match scope {
+            SettingsScope::Repository => Path::new(""),
+            SettingsScope::Project => &self.new.path,
+        };
+        let has_name = |path: &Path| path.ends_with(name) && path.starts_with(directory);
+        self.new
+            .differing_files(&self.old, MaxSize::default(), has_name)
+    }
+
     /// Reads the new version of settings that the check does not follow, if there is one.
     fn read_other_settings(&self, path: &Path) -> Result<Option<Vec<u8>>> {
         if let Some(index) = &self.new.snapshot {
@@ -243,6 +251,7 @@ impl Branch<'_> {
         if let Some(target) = disk::link_target(&on_disk)? {
             return Ok(Some(with_slashes(&target).into_bytes()));
         }
+        // The path is missing, leads through a link to a directory, or is no file.
         if disk::real(&on_disk)?.as_ref() != Some(&on_disk) || disk::is_dir(&on_disk)? {
             return Ok(None);
         }

@@ -16,7 +16,7 @@ use crate::protobuf::schema::{ElementId, Pool, Reserved};
 use crate::source::history::{History, Input};
 use crate::source::request::Inputs;
 use crate::source::system::MaxSize;
-use crate::source::tree::{Repositories, Repository, Snapshot};
+use crate::source::tree::{CheckedRevision, Repositories, Repository, Snapshot};
 
 /// The fork points of the proposed version of a history. Git only runs once one is needed.
 pub struct ForkPoints<'a> {
@@ -98,8 +98,8 @@ impl<'a> ForkPoints<'a> {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(slot) => {
                 let checked = match &proposed.version.origin {
-                    Origin::Commit { revision, .. } => Some(revision.as_str()),
-                    _ => None,
+                    Origin::Commit { revision, .. } => CheckedRevision::Named(revision),
+                    _ => CheckedRevision::WorkTree,
                 };
                 let repository = self.repositories.open(directory)?;
                 let snapshot = repository.fork_from(revision, checked)?;

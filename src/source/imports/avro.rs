@@ -45,6 +45,7 @@ pub fn avro_files(
         files: Vec::new(),
         total_size: 0,
     };
+    // IDL files and protocols say what they import. A plain schema only has the names of types.
     if schema.index.is_collection(&schema.path) {
         needed.add_with_imports(&schema.index, &schema.path)?;
     } else {

@@ -175,7 +175,8 @@ impl AvroIndex {
         Ok(())
     }
 
-    /// Returns the path that an imported file has here, or `None` if there is no such file.
+    /// Returns the path by which this index knows an imported file, or `None` if there is no such
+    /// file. A file outside of the indexed directory gets a made-up path, which is recorded.
     fn find_import(
         &mut self,
         import: &str,
@@ -195,6 +196,7 @@ impl AvroIndex {
             return Ok(None);
         };
 
+        // The search may have led to a file inside of the indexed directory after all.
         if found.tree.id() == self.tree.id()
             && let Some(top) = self.tree.real_path(&self.locate(Path::new("")).path)?
             && let Ok(inside) = found.path.strip_prefix(top)

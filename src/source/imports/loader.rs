@@ -77,8 +77,12 @@ pub fn load(
     files.is_tree = is_tree;
     files.selection = selection;
 
-    let mut own_files = files.own_files().iter();
-    if files.is_partial() || own_files.any(|id| !files.pool()[*id].is_broken) {
+    // The files that were not read are the same in both versions, so they count as compared.
+    let has_valid_file = files
+        .own_files()
+        .iter()
+        .any(|id| !files.pool()[*id].is_broken);
+    if has_valid_file || files.is_partial() {
         let exclusions = Exclusions(&resolver.context.inputs.exclude);
         return Ok(Arc::new(files.excluding(exclusions)));
     }

@@ -135,7 +135,8 @@ impl Plan {
         Ok(())
     }
 
-    /// Compares with the commit that the checked one builds on, if there is one.
+    /// Sets [`Self::against`] to the commit that the checked revision builds on, if there is one.
+    /// Fails unless all proposed schemas are from the same revision.
     fn choose_base(&mut self, context: &LoadContext<'_>) -> Result<()> {
         let named = self.proposed[0].commit();
         if let Some(other) = self.proposed.iter().find(|source| source.commit() != named) {
@@ -153,6 +154,7 @@ impl Plan {
         let repository = context.repositories.open(&directory_of_schemas(context))?;
         let base = ComparisonBase::find(&repository, checked)?;
 
+        // Then the paths mean the files of the pushed commit, not those on disk.
         if let Some(name) = pushed {
             let revision = Revision::Commit(name.to_owned());
             for source in &mut self.proposed {

@@ -53,8 +53,8 @@ impl InputType {
             return Ok(Self::Avro);
         }
 
-        // A source with a syntax error can start with a brace, too, a template with two, and a
-        // merge conflict with `<<`.
+        // A source with a syntax error can start with a bracket or a brace, and a template with two
+        // braces. So a `.proto` file only counts as JSON if its second character fits, too.
         let is_named_source = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
@@ -70,10 +70,12 @@ impl InputType {
         if is_truncated_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
+        // `<<` is no tag, but the start of a merge conflict.
         if !is_named_source && start.starts_with(b"<") && start != b"<<" {
             return Err(unsupported(input, "this is an HTML page, not a schema"));
         }
 
+        // The content has not settled it, so the name does. Any other text is taken for a source.
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
@@ -130,12 +132,13 @@ fn is_type_of_json_schema(value: &str) -> bool {
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     let text = envelope::to_utf8(bytes);
     let mut evidence = JsonEvidence::Nothing;
-    let read = envelope::for_each_member(&text, |key, value| {
+    let parsed = envelope::for_each_member(&text, |key, value| {
         evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
     });
 
-    // A broker may have stored broken data, but a list of versions is always a response.
-    if read.is_err() {
+    // Invalid JSON may be broken data that a broker has stored. But if it mentions a list of
+    // versions, it is a damaged response.
+    if parsed.is_err() {
         return Ok(match memchr::memmem::find(&text, ALL_VERSIONS.as_bytes()) {
             Some(_) => InputType::Registry,
             None => InputType::Native,

@@ -44,8 +44,10 @@ impl PathKind {
     }
 }
 
-/// Reads the versions in a directory in the order of their names, or the directory itself if it is
-/// no list of versions. `proposed` are the names in the proposed directory.
+/// Reads a directory that is either a list of versions, such as `1.proto` and `2.proto`, or one
+/// version with several files. Its names and its contents decide which.
+///
+/// `proposed` are the names in the proposed directory.
 pub fn versions(
     context: &LoadContext<'_>,
     tree: &FileTree,
@@ -54,25 +56,25 @@ pub fn versions(
     read: ReadVersion<'_>,
 ) -> Result<RawHistory> {
     let children = tree.list(directory)?;
-    let read_whole = || read(directory, PathKind::Directory, None);
+    let read_as_one_version = || read(directory, PathKind::Directory, None);
     if mirrors(&children, proposed) {
-        return Ok(read_whole());
+        return Ok(read_as_one_version());
     }
 
     let origin = tree.origin(directory);
     let entries = DirectoryEntries::new(&children);
-    let mut history = entries.empty_history(tree);
     if entries.numbered.is_empty() && children.iter().all(is_hidden_or_document) {
-        let notice = format!("`{origin}` contains no version yet");
-        history.add_notice(notice);
+        let mut history = entries.empty_history(tree);
+        history.add_notice(format!("`{origin}` contains no version yet"));
         return Ok(history);
     }
 
-    // Unlike the parts of a schema, its versions declare the same names.
+    // If the names suggest one version, the contents have to confirm that. Unlike the parts of a
+    // schema, its versions declare the same names.
     if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
-        let whole = read_whole();
-        if !has_copies(context, &whole)? {
-            return Ok(whole);
+        let one_version = read_as_one_version();
+        if !has_copies(context, &one_version)? {
+            return Ok(one_version);
         }
         if entries.numbered.is_empty() {
             let message = "has copies of a schema, but no version numbers";
@@ -80,22 +82,11 @@ pub fn versions(
         }
     }
 
-    if entries.unnumbered.is_empty() {
-        entries.ensure_clear_order(&origin)?;
-    } else {
-        let names = names(&entries.unnumbered);
-        let message = format!("no version number in the name of {names}");
-        history
-            .observations
-            .errors
-            .push(no_history(&origin, message));
-    }
-    for (version, children) in &entries.numbered {
-        history.append(read_version(tree, &origin, version, children, read)?);
-    }
+    let mut history = entries.read_numbered(tree, &origin, read)?;
 
+    // The packages `shop.v1` and `shop.v2` exist side by side, and are parts of one version.
     if history.versions.len() > 1 && history.versions.iter().all(is_package) {
-        return Ok(read_whole());
+        return Ok(read_as_one_version());
     }
     // Registry responses contain version numbers, which can contradict the names of their files.
     if let Some(message) = out_of_order(&history.versions) {
@@ -173,6 +164,32 @@ impl<'c> DirectoryEntries<'c> {
         history
     }
 
+    /// Reads each numbered entry of a `directory` as a version, in the order of the numbers. A
+    /// schema file without a number becomes an error in the history.
+    fn read_numbered(
+        &self,
+        tree: &FileTree,
+        directory: &Origin,
+        read: ReadVersion<'_>,
+    ) -> Result<RawHistory> {
+        let mut history = self.empty_history(tree);
+        if self.unnumbered.is_empty() {
+            self.ensure_clear_order(directory)?;
+        } else {
+            let names = names(&self.unnumbered);
+            let message = format!("no version number in the name of {names}");
+            history
+                .observations
+                .errors
+                .push(no_history(directory, message));
+        }
+
+        for (version, children) in &self.numbered {
+            history.append(read_version(tree, directory, version, children, read)?);
+        }
+        Ok(history)
+    }
+
     fn ensure_clear_order(&self, directory: &Origin) -> Result<()> {
         let versions: Vec<&Child> = self.numbered.values().flatten().copied().collect();
         let stems: Vec<&str> = versions.iter().copied().map(stem).collect();
@@ -201,6 +218,7 @@ fn read_version(
 
     let minor_versions = minor_versions(tree, child)?;
     if minor_versions.is_empty() {
+        // A version such as `1.4` is no single number, and is only known by its name.
         let number = match version {
             [only] => Some(*only),
             _ => None,
@@ -394,6 +412,7 @@ fn walk(tree: &FileTree, start: &Path) -> Result<Vec<String>> {
             }
 
             match InputType::of_name(&path) {
+                // A name that is not UTF-8 was altered on its way into `relative`.
                 Some(InputType::Proto) if !path.ends_with(&relative) => {
                     return Err(disk::not_utf8(&tree.origin(&path)));
                 }

@@ -45,6 +45,7 @@ pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeP
     Ok(Some(TreePath { tree, path }))
 }
 
+/// Does the same as [`read`], but fails if the source cannot be found or fetched.
 fn try_read(
     context: &LoadContext<'_>,
     source: &Source,

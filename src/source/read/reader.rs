@@ -125,6 +125,7 @@ impl<'a> Reader<'a> {
 
 /// Single files. One from standard input has no `path`.
 impl Reader<'_> {
+    /// Parses the `bytes` of a file. Only the response of a registry can have several versions.
     fn file(
         &self,
         bytes: Vec<u8>,
@@ -150,6 +151,7 @@ impl Reader<'_> {
         Ok(Input::new(Arc::clone(version), Ok(content)).into())
     }
 
+    /// Parses an Avro schema, an IDL file or a protocol, with the files that it needs.
     fn avro_file(
         &self,
         bytes: Vec<u8>,
@@ -256,15 +258,17 @@ impl Reader<'_> {
             }
         }
 
-        // Files are only chosen among sources, even if none of these has to be read.
+        // A choice is only made in a directory with sources, but may include none of them.
         let has_sources = chosen.is_some() || !sources.is_empty();
-        if !has_sources && avro_names.is_empty() && !other_names.is_empty() {
+        let has_avro = !avro_names.is_empty();
+        if !has_sources && !has_avro && !other_names.is_empty() {
             return self.only_file(directory, &other_names, version);
         }
 
-        let content = if !has_sources && !avro_names.is_empty() {
+        let content = if has_avro && !has_sources {
             Ok(Content::nothing())
         } else {
+            // If the directory has no schema at all, this yields the error that says so.
             resolver.prepare_to_read(&sources)?;
             let sources = InputSources::Files {
                 files: sources,
@@ -272,14 +276,17 @@ impl Reader<'_> {
             };
             imports::load(sources, &resolver, &version.origin).map(Content::Files)
         };
-        let mut input = Input::new(Arc::clone(version), content);
-        if !avro_names.is_empty() {
-            input.avro = Some(Arc::new(AvroDirectory {
-                tree: self.tree.id(),
-                path: directory.to_owned(),
-                names: avro_names,
-            }));
-        }
+
+        // The Avro files are read later, when it is known which of their types are compared.
+        let avro = has_avro.then(|| AvroDirectory {
+            tree: self.tree.id(),
+            path: directory.to_owned(),
+            names: avro_names,
+        });
+        let input = Input {
+            avro: avro.map(Arc::new),
+            ..Input::new(Arc::clone(version), content)
+        };
         Ok(input.into())
     }
 

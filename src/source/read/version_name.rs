@@ -7,14 +7,18 @@
 /// first.
 pub fn of(stem: &str) -> Option<Vec<u64>> {
     let starts = number_starts(stem);
-    let marked = starts.iter().find(|start| is_marked(stem, **start));
+    let certain = starts
+        .iter()
+        .find(|start| is_certainly_version(stem, **start));
     let trailing = starts
         .iter()
         .find(|start| is_only_numbers(&stem[**start..]));
-    let start = *marked.or(trailing)?;
+    // Any other number only counts at the end of the name, as in `order-7`.
+    let start = *certain.or(trailing)?;
 
     let mut parts = Vec::new();
-    for digits in run(&stem[start..]) {
+    for digits in leading_numbers(&stem[start..]) {
+        // `20240301` is split, so that it sorts like `2024-03-01`.
         if is_compact_date(digits) {
             parts.extend([&digits[..4], &digits[4..6], &digits[6..8], &digits[8..]]);
         } else {
@@ -35,8 +39,8 @@ fn number_starts(stem: &str) -> Vec<usize> {
 
 /// Whether the number at an offset is a version wherever it is: it starts the name or a date, or
 /// follows a `v`.
-fn is_marked(stem: &str, start: usize) -> bool {
-    match run(&stem[start..])[..] {
+fn is_certainly_version(stem: &str, start: usize) -> bool {
+    match leading_numbers(&stem[start..])[..] {
         [year, _, ..] if is_year(year) => true,
         [first, ..] => start == 0 || follows_v(&stem[..start]) || is_compact_date(first),
         [] => false,
@@ -159,7 +163,7 @@ fn has_v(stem: &str) -> bool {
 const SEPARATORS: [char; 4] = ['-', '_', '.', 'T'];
 
 /// The numbers at the start of a text. Only the first one may be followed by letters.
-fn run(text: &str) -> Vec<&str> {
+fn leading_numbers(text: &str) -> Vec<&str> {
     let (first, rest) = text.split_at(text.find(|c| !is_digit(c)).unwrap_or(text.len()));
     let more = rest
         .strip_prefix(SEPARATORS)

@@ -132,9 +132,8 @@ pub(super) fn of_subject(
 
         // This version stays in the history, so the findings are tied to it.
         for reference in missing {
-            let mut finding = report_missing(reference, &version);
-            finding.site.existing = Some(Arc::clone(&version));
-            history.observations.changes.push(finding);
+            let claim = report_missing(reference, &version).against(Some(Arc::clone(&version)));
+            history.observations.changes.push(claim);
         }
 
         let input = Input::new(version, content);

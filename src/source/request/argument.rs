@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::buf_input;
 use super::locator::Locator;
-use crate::model::Origin;
+use crate::model::{InvalidValue, Origin};
 use crate::source::system::MemoryFiles;
 
 /// Where to read a schema, or several versions of one.
@@ -223,6 +223,20 @@ impl Source {
 }
 
 impl Locator {
+    /// Parses a topic or subject. Returns `None` if the argument does not have the prefix of one.
+    fn parse(argument: &str) -> Result<Option<Self>, InvalidValue> {
+        let locator = match argument.split_once(':') {
+            Some(("pulsar", topic)) => Self::Topic(topic.parse()?),
+            // This is how Pulsar's own tools and logs name a topic.
+            Some(("persistent" | "non-persistent", rest)) if rest.starts_with("//") => {
+                Self::Topic(argument.parse()?)
+            }
+            Some(("confluent", subject)) => Self::subject(subject).map_err(InvalidValue)?,
+            _ => return Ok(None),
+        };
+        Ok(Some(locator))
+    }
+
     pub(crate) fn origin(&self) -> Origin {
         let registry = if matches!(self, Self::Topic(_)) {
             "pulsar"
@@ -289,19 +303,13 @@ fn is_anchored(path: &Path) -> bool {
 }
 
 impl FromStr for Source {
-    type Err = String;
+    type Err = InvalidValue;
 
-    fn from_str(argument: &str) -> Result<Self, String> {
-        match argument.split_once(':') {
-            Some(("pulsar", topic)) => {
-                return topic.parse().map(Locator::Topic).map(Self::Registry);
-            }
-            // This is how Pulsar's own tools and logs name a topic.
-            Some(("persistent" | "non-persistent", rest)) if rest.starts_with("//") => {
-                return argument.parse().map(Locator::Topic).map(Self::Registry);
-            }
-            Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
-            _ => {}
+    /// Parses a source as it is written on the command line. A text without a known prefix is a
+    /// path, unless it is in the syntax of `buf`.
+    fn from_str(argument: &str) -> Result<Self, InvalidValue> {
+        if let Some(locator) = Locator::parse(argument)? {
+            return Ok(Self::Registry(locator));
         }
 
         let after_tree = argument.strip_prefix("tree:");
@@ -327,7 +335,7 @@ impl FromStr for Source {
             return Ok(Self::Stdin);
         }
         match buf_input::correction(rest) {
-            Some(correction) => Err(correction),
+            Some(correction) => Err(InvalidValue(correction)),
             None => Ok(Self::Path(rest.into())),
         }
     }

@@ -6,6 +6,8 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 
+use crate::model::InvalidValue;
+
 /// A history in a live registry. With a `*`, it is a pattern for several.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -57,24 +59,26 @@ const EXPECTED: &str =
     "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`";
 
 impl FromStr for Topic {
-    type Err = String;
+    type Err = InvalidValue;
 
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self, InvalidValue> {
+        let expected = || InvalidValue(EXPECTED.to_owned());
+
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
         let is_persistent = match domain {
             "persistent" => true,
             "non-persistent" => false,
-            _ => return Err(EXPECTED.into()),
+            _ => return Err(expected()),
         };
 
         let (tenant, namespace, name) = match path.split('/').collect_tuple() {
             Some(parts) => parts,
             None if !text.contains('/') => ("public", "default", text),
-            None => return Err(EXPECTED.into()),
+            None => return Err(expected()),
         };
         let name = without_partition(name);
         if !is_name(tenant) || !is_name(namespace) || !is_name(name) {
-            return Err(EXPECTED.into());
+            return Err(expected());
         }
 
         Ok(Self {

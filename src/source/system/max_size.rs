@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::model::{ErrorKind, InputError, Origin};
+use crate::model::{ErrorKind, InputError, InvalidValue, Origin};
 
 /// How many bytes an input may have, together with everything that it imports. The default is 256
 /// MiB, far more than real schemas have.
@@ -60,13 +60,15 @@ impl fmt::Display for MaxSize {
 }
 
 impl FromStr for MaxSize {
-    type Err = String;
+    type Err = InvalidValue;
 
     /// Reads a number of bytes, which may have the suffix `K`, `M` or `G` in either case.
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self, InvalidValue> {
         let expected = || {
             let largest = Self::LARGEST;
-            format!("expected a number of bytes from 1 to {largest}, such as 65536 or 64K")
+            InvalidValue(format!(
+                "expected a number of bytes from 1 to {largest}, such as 65536 or 64K"
+            ))
         };
 
         let (digits, unit) = split_unit(text);
@@ -133,6 +135,7 @@ mod tests {
             assert!(
                 text.parse::<MaxSize>()
                     .expect_err(text)
+                    .to_string()
                     .contains("a number of bytes"),
                 "{text}"
             );
@@ -141,6 +144,7 @@ mod tests {
             assert!(
                 text.parse::<MaxSize>()
                     .expect_err(text)
+                    .to_string()
                     .contains("from 1 to 2G"),
                 "{text}"
             );

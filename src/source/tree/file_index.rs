@@ -134,23 +134,33 @@ impl FileIndex {
             .find(|path| *path != importer)
     }
 
-    /// Many directories may have a file with the same name, so these are compared once, and not for
-    /// each file that imports them.
-    fn nearest_files(&self, import: &str) -> NearestFiles {
+    /// Returns the indices of the files whose paths end with all parts of an import.
+    fn files_ending_with(&self, import: &str) -> Vec<usize> {
+        // The files are sorted by their ends, so these follow each other.
         let first = self
             .files
             .partition_point(|path| compare_ends(path, import).is_lt());
 
-        let mut candidates = Vec::new();
+        let mut indices = Vec::new();
         for (index, path) in self.files.iter().enumerate().skip(first) {
             let Some(start) = path.strip_suffix(import) else {
                 break;
             };
             if start.is_empty() || start.ends_with('/') {
-                candidates.push(index);
+                indices.push(index);
             }
         }
+        indices
+    }
+
+    /// Finds out for each directory which file an import means there, by the rules of
+    /// [`Self::find`].
+    ///
+    /// Many directories may have a file with the same name, so these are compared once, and not for
+    /// each file that imports them.
+    fn nearest_files(&self, import: &str) -> NearestFiles {
         let is_fixture = |path: &str| path.strip_suffix(import).is_some_and(is_for_tests);
+        let mut candidates = self.files_ending_with(import);
         candidates.sort_by_key(|&index| {
             let path = &self.files[index];
             (is_fixture(path), directories(path).count(), path)
@@ -160,6 +170,8 @@ impl FileIndex {
         for index in candidates {
             let path = &self.files[index];
             for directory in directories(path) {
+                // Outside of the tests, a copy for them is only found from the top, which is tried
+                // last.
                 if is_fixture(path) && !is_for_tests(directory) && !directory.is_empty() {
                     continue;
                 }

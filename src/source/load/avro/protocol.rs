@@ -17,8 +17,10 @@ struct HeaderClaim {
     offsets: OldNew<Option<usize>>,
 }
 
-/// Returns the claims about the headers of a pair. There are none if a version has errors, because
-/// these are reported instead.
+/// Returns the claims about what two versions of a file have besides types: the messages and the
+/// name of a protocol, or the `schema` statement.
+///
+/// There are none if a version has errors, because these are reported instead.
 pub(super) fn claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
     let files = pair.as_ref().map(Option::as_ref);
     let has_errors = |file: &PairedFile<'_>| file.outline.header.is_none();
@@ -37,7 +39,14 @@ pub(super) fn claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
     if found.is_empty() {
         return Ok(Vec::new());
     }
+    locate(found, files)
+}
 
+/// Reads the `files` again, to point each claim at its element in the latest version that has it.
+fn locate(
+    found: Vec<HeaderClaim>,
+    files: OldNew<Option<&PairedFile<'_>>>,
+) -> Result<Vec<StatedClaim>> {
     let texts = OldNew {
         old: files.old.map(open).transpose()?,
         new: files.new.map(open).transpose()?,
@@ -112,6 +121,7 @@ fn message_claims(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderClaim> 
     claims
 }
 
+/// Claims what happened to the message with this full `name`. Returns `None` if it is the same.
 fn message_claim(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<StatedClaim> {
     let what_happened = match (messages.old, messages.new) {
         (None, _) => {

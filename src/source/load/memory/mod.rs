@@ -35,8 +35,11 @@ pub struct Recalled {
     pub unseen: Option<Unseen>,
 }
 
-/// Finds the other versions of the types that have or need new members, if the latest existing
-/// version is a commit.
+/// Finds the versions that other commits have of some Protobuf types: those with new members, whose
+/// numbers may have been used before, and those with a field of another type, for which a help
+/// suggests a free number.
+///
+/// Finds nothing unless the latest existing version is a commit.
 pub fn recall(
     context: &LoadContext<'_>,
     existing: &RawHistory,
@@ -66,25 +69,32 @@ pub fn recall(
         _ => CheckedRevision::WorkTree,
     };
     let branches = OtherBranches::find(&repository, checked, base)?;
-
-    // The tips come first, because a long past may use up the limits.
     let mut archive = Archive::new(repository);
+    let earlier = search_other_commits(&mut archive, &branches, trails)?;
+
+    // Without new members, no finding depends on what the clone hides. If it hides both a branch
+    // and the past, the command that fetches the branch also gets the rest.
+    let unseen = if with_newcomers.is_empty() {
+        None
+    } else {
+        branches.unseen.or(archive.unseen)
+    };
+    Ok(Recalled { earlier, unseen })
+}
+
+/// Looks for some types at the tips of other branches, and in the past of the compared commit.
+fn search_other_commits(
+    archive: &mut Archive,
+    branches: &OtherBranches,
+    trails: Vec<Trail>,
+) -> Result<Vec<Earlier>> {
+    // The tips come first, because a long past may use up the limits.
     let mut earlier = Vec::new();
     for tip in &branches.tips {
-        earlier.extend(tips::recall(&mut archive, &branches.base, tip, &trails)?);
+        earlier.extend(tips::recall(archive, &branches.base, tip, &trails)?);
     }
-    earlier.extend(past::recall(&mut archive, &branches.base, trails)?);
-
-    // Without new members, no finding depends on what the clone hides.
-    if with_newcomers.is_empty() {
-        return Ok(Recalled {
-            earlier,
-            unseen: None,
-        });
-    }
-    // The command that fetches a missing branch also gets the rest of the history.
-    let unseen = branches.unseen.or(archive.unseen);
-    Ok(Recalled { earlier, unseen })
+    earlier.extend(past::recall(archive, &branches.base, trails)?);
+    Ok(earlier)
 }
 
 /// Returns where to start looking for some types, as far as their files are from git.

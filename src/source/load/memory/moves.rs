@@ -94,6 +94,7 @@ fn read_changed_files(
     archive.charge(ReadPurpose::Move, BYTES_PER_SEARCH + path_bytes);
 
     let chosen = choose_files(changed, missing);
+    // A commit that only adds files moves nothing.
     if chosen.iter().all(|file| file.ids.old.is_none()) {
         return Ok(None);
     }

@@ -150,6 +150,7 @@ impl PastWalk<'_> {
                 keys.push((&*file.path, id));
                 texts.push(text);
             } else {
+                // The search ends at a version that is out of reach, so older ones are of no use.
                 *left = 0;
             }
         }
@@ -167,8 +168,11 @@ impl PastWalk<'_> {
         Ok(replaced)
     }
 
-    /// Takes the types of a file back to the version that a commit has replaced. Those that the
-    /// commit brought there are taken out of `types`, and returned.
+    /// Looks for some `types` in the version that their `file` had before a commit, and remembers
+    /// those that it has.
+    ///
+    /// The types that only came into the file with this commit may have been moved. They are taken
+    /// out of `types`, and returned.
     fn undo_change(
         &mut self,
         types: &mut Vec<FollowedType>,
@@ -181,6 +185,7 @@ impl PastWalk<'_> {
             return Vec::new();
         }
         let Some(id) = &file.ids.old else {
+            // The commit created the file.
             return types
                 .extract_if(.., |followed| followed.is_present)
                 .collect();
@@ -203,11 +208,13 @@ impl PastWalk<'_> {
             if let Some(&target) = declared.get(&followed.trail.place) {
                 found.push((followed.trail.start.clone(), target));
                 followed.is_present = true;
+                types.push(followed);
             } else if followed.is_present {
                 missing.push(followed);
-                continue;
+            } else {
+                // It is missing on both sides of the commit, but an older version may have it.
+                types.push(followed);
             }
-            types.push(followed);
         }
         self.remember(pool, found, commit);
         missing
@@ -239,6 +246,7 @@ impl PastWalk<'_> {
                 followed.is_present = false;
             }
 
+            // If the running query does not cover its file, another `git log` has to.
             match query.files.get_mut(&followed.trail.place.file) {
                 Some(types) => types.push(followed),
                 None => self.queue(parent, followed),

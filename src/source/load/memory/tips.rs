@@ -40,6 +40,7 @@ pub(super) fn recall(
         by_path.entry(&trail.place.file).or_default().push(trail);
     }
 
+    // Most types are still in the same file. Only the others are searched for in the whole commit.
     let mut earlier = Vec::new();
     let mut missing = Vec::new();
     for (path, trails) in by_path {
@@ -68,6 +69,7 @@ pub(super) fn recall(
 
 /// Reads a file from the newer of two commits, if it differs between them.
 fn read_file(archive: &mut Archive, commits: OldNew<&str>, path: &str) -> Result<FileAtTip> {
+    // The outer `None` means that the clone cannot tell, and the inner one that there is no file.
     let old_id = archive.within_reach(archive.repository.file_id(commits.old, path))?;
     let new_id = archive.within_reach(archive.repository.file_id(commits.new, path))?;
     let (Some(old_id), Some(new_id)) = (old_id, new_id) else {

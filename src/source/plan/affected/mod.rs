@@ -19,6 +19,7 @@ use crate::protobuf::{Exclusions, FileSelection};
 use crate::source::imports::{LoadContext, NamedFile};
 use crate::source::read::ChosenFiles;
 use crate::source::request::Source;
+use crate::source::tree::TreePath;
 
 /// What has to be parsed of two directories.
 pub struct AffectedFiles {
@@ -43,6 +44,7 @@ pub fn choose(
     try_to_choose(context, proposed, existing).ok()?
 }
 
+/// Does the work of [`choose`] for the only `existing` source.
 fn try_to_choose(
     context: &LoadContext<'_>,
     proposed: &Source,
@@ -56,23 +58,19 @@ fn try_to_choose(
     };
     let files = &survey.files;
 
-    // A file that cannot be scanned may use a changed one. So it is read, which reports the error.
-    // But a partial clone is expected to lack files.
-    let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
-    let has_changes = files.iter().any(|file| file.is_changed);
-    let mut unseen = None;
-    let mut needs_unscanned = false;
-    if has_changes && unscanned_count > 0 {
-        if let Some(snapshot) = directories.old.tree.snapshot() {
-            let what = UnseenPart::Files(unscanned_count);
-            unseen = snapshot.repository.unseen_if_partial(what)?;
-        }
-        needs_unscanned = unseen.is_none();
-    }
-
     let mut is_chosen = reach::files_to_parse(files);
-    for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
-        *is_chosen |= needs_unscanned && file.is_unscanned;
+    let mut unseen = None;
+
+    // A file that cannot be scanned may use a changed one. So it is chosen, and reading it reports
+    // the error. But a partial clone is expected to lack files, which then only count as unseen.
+    let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
+    if unscanned_count > 0 && files.iter().any(|file| file.is_changed) {
+        unseen = unseen_in_partial_clone(&directories.old, unscanned_count)?;
+        if unseen.is_none() {
+            for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
+                *is_chosen |= file.is_unscanned;
+            }
+        }
     }
 
     let exclusions = Exclusions(&context.inputs.exclude);
@@ -82,6 +80,16 @@ fn try_to_choose(
         new: chosen_files(Age::New, new, &survey, &is_chosen, exclusions),
     };
     Ok(Some(AffectedFiles { chosen, unseen }))
+}
+
+/// Says that some files were not seen, if their `directory` is in a commit of a partial clone.
+fn unseen_in_partial_clone(directory: &TreePath, file_count: usize) -> Result<Option<Unseen>> {
+    let Some(snapshot) = directory.tree.snapshot() else {
+        return Ok(None);
+    };
+    snapshot
+        .repository
+        .unseen_if_partial(UnseenPart::Files(file_count))
 }
 
 /// Lists the chosen files of the version in a `directory`, and counts the others.

@@ -29,6 +29,7 @@ pub(super) fn files_to_parse(files: &[SurveyedFile]) -> Vec<bool> {
         }
     }
 
+    // A file can only be linked together with all that it imports.
     chosen.revisit_all();
     while let Some(index) = chosen.next() {
         for import in &files[index].imports {
@@ -51,7 +52,8 @@ fn affected_files(files: &[SurveyedFile]) -> FileWalk {
         }
     }
 
-    // A file extends a message that it can see: one of an import, or of a public import of that.
+    // A change spreads to the files that import an affected one. It also spreads to the messages
+    // that an affected file extends, which can be in its imports, or in public imports of those.
     let mut extended = FileWalk::new(files.len());
     while let Some(index) = affected.next() {
         for &importer in &importers[index] {
@@ -65,12 +67,10 @@ fn affected_files(files: &[SurveyedFile]) -> FileWalk {
 
         while let Some(index) = extended.next() {
             affected.add(index);
-            for import in files[index]
-                .imports
-                .iter()
-                .filter(|import| import.is_public)
-            {
-                extended.add(import.index);
+            for import in &files[index].imports {
+                if import.is_public {
+                    extended.add(import.index);
+                }
             }
         }
     }

@@ -86,18 +86,26 @@ impl Survey {
     ) -> Result<Option<Self>> {
         let resolver =
             |TreePath { tree, path }: &TreePath| ImportResolver::new(context, tree, path);
-        let mut surveyor = Surveyor {
-            resolvers: OldNew {
-                old: resolver(&directories.old)?,
-                new: resolver(&directories.new)?,
-            },
-            files: Vec::new(),
-            indices: OldNew::default(),
-            other_files: OldNew::default(),
+        let resolvers = OldNew {
+            old: resolver(&directories.old)?,
+            new: resolver(&directories.new)?,
         };
-        if !surveyor.add_own_files(directories)? {
+        let new = DirectoryListing::new(&resolvers.new, &directories.new)?;
+        let old = DirectoryListing::new(&resolvers.old, &directories.old)?;
+        if old.sources.is_empty() || new.sources.is_empty() {
             return Ok(None);
         }
+
+        let mut surveyor = Surveyor {
+            resolvers,
+            files: Vec::new(),
+            indices: OldNew::default(),
+        };
+        surveyor.add_own_files(OldNew {
+            old: old.sources,
+            new: new.sources,
+        });
+
         let git_changes = GitChanges::new(context, directories)?;
         if matches!(git_changes, GitChanges::Submodule) {
             return Ok(None);
@@ -107,8 +115,31 @@ impl Survey {
 
         Ok(Some(Self {
             files: surveyor.files,
-            other_files: surveyor.other_files,
+            other_files: OldNew {
+                old: old.other_files,
+                new: new.other_files,
+            },
         }))
+    }
+}
+
+/// The schema files of one directory.
+struct DirectoryListing {
+    /// The `.proto` files.
+    sources: Vec<NamedFile>,
+    other_files: Vec<NamedFile>,
+}
+
+impl DirectoryListing {
+    /// Lists a directory, and tells its `resolver` that these files exist.
+    fn new(resolver: &ImportResolver<'_>, directory: &TreePath) -> Result<Self> {
+        let files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
+        resolver.prepare_to_read(&files)?;
+        let (sources, other_files) = files.into_iter().partition(|file| is_proto(&file.name));
+        Ok(Self {
+            sources,
+            other_files,
+        })
     }
 }
 
@@ -118,41 +149,21 @@ struct Surveyor<'a> {
     files: Vec<SurveyedFile>,
     /// The index in `files` for each place of each version.
     indices: OldNew<HashMap<TreePlace, usize>>,
-    other_files: OldNew<Vec<NamedFile>>,
 }
 
 impl Surveyor<'_> {
-    /// Adds the sources of both directories, and pairs them by their names. Returns whether both
-    /// have some.
-    fn add_own_files(&mut self, directories: &OldNew<TreePath>) -> Result<bool> {
-        let list = |resolver: &ImportResolver<'_>, directory: &TreePath| -> Result<_> {
-            let files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
-            resolver.prepare_to_read(&files)?;
-            Ok(files)
-        };
-        let mut new_files = list(&self.resolvers.new, &directories.new)?;
-        let mut old_files = list(&self.resolvers.old, &directories.old)?;
-
-        let is_other = |file: &mut NamedFile| !is_proto(&file.name);
-        self.other_files = OldNew {
-            old: old_files.extract_if(.., is_other).collect(),
-            new: new_files.extract_if(.., is_other).collect(),
-        };
-        if old_files.is_empty() || new_files.is_empty() {
-            return Ok(false);
-        }
-
+    /// Adds the `sources` of both directories, and pairs them by their names.
+    fn add_own_files(&mut self, sources: OldNew<Vec<NamedFile>>) {
         let mut by_name: BTreeMap<String, OldNew<Option<TreePlace>>> = BTreeMap::new();
-        for file in old_files {
+        for file in sources.old {
             by_name.entry(file.name).or_default().old = Some(file.place);
         }
-        for file in new_files {
+        for file in sources.new {
             by_name.entry(file.name).or_default().new = Some(file.place);
         }
         for (name, places) in by_name {
             self.add_file(Some(name), places);
         }
-        Ok(true)
     }
 
     /// Adds a file that is yet to be scanned, and returns its index.
@@ -172,33 +183,46 @@ impl Surveyor<'_> {
         index
     }
 
-    /// Scans all files, and those that they import. `origin` is what an error about their total
-    /// size names.
+    /// Scans all files, and those that they import. Fails if they are larger than `max_size`
+    /// together, with an error about `origin`.
+    ///
+    /// Each file takes two steps. Any thread can *scan* its text, but only this one can *record*
+    /// the result, because that resolves imports. So while one batch of files is recorded, the next
+    /// one is already scanned.
     fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
-        let mut scans: Vec<FileScan> = Vec::new();
-        let mut batch = 0..0;
+        let mut recorded_count = 0;
+        // The scans of the files that follow the recorded ones.
+        let mut unrecorded: Vec<FileScan> = Vec::new();
         let mut total_size = 0;
 
-        // Recording the scans can add further files to the end of the list.
-        while batch.start < self.files.len() {
-            let next_batch = batch.end..self.files.len().min(batch.end + BATCH_SIZE);
-            let files = self.files[next_batch.clone()].iter();
-            let texts: Vec<_> = files.map(|file| self.texts_of(file, changes)).collect();
+        // The list grows meanwhile: recording a file appends its imports, unless they are known.
+        while recorded_count < self.files.len() {
+            let scanned_count = recorded_count + unrecorded.len();
+            let next_batch = self.files[scanned_count..].iter().take(BATCH_SIZE);
+            let texts: Vec<_> = next_batch
+                .map(|file| self.texts_of(file, changes))
+                .collect();
 
-            // Only this thread can resolve imports, so the others already scan the next batch.
-            let is_large = texts.len() >= FILES_PER_TASK;
-            let scan_next = || parallel::map(texts, FILES_PER_TASK, FileTexts::scan);
-            let record = || {
-                let mut scanned = batch.zip(&scans);
-                scanned.try_for_each(|(index, scan)| self.record(index, scan))
-            };
-            let (next_scans, recorded) = parallel::join_if(is_large, scan_next, record);
+            let is_worth_a_thread = texts.len() >= FILES_PER_TASK;
+            let (new_scans, recorded) = parallel::join_if(
+                is_worth_a_thread,
+                || parallel::map(texts, FILES_PER_TASK, FileTexts::scan),
+                || self.record_batch(recorded_count, &unrecorded),
+            );
             recorded?;
 
-            total_size += next_scans.iter().map(|scan| scan.size).sum::<u64>();
+            total_size += new_scans.iter().map(|scan| scan.size).sum::<u64>();
             max_size.check(total_size, origin)?;
-            scans = next_scans;
-            batch = next_batch;
+            recorded_count = scanned_count;
+            unrecorded = new_scans;
+        }
+        Ok(())
+    }
+
+    /// Records the `scans` of consecutive files, starting at the one with the index `first`.
+    fn record_batch(&mut self, first: usize, scans: &[FileScan]) -> Result<()> {
+        for (offset, scan) in scans.iter().enumerate() {
+            self.record(first + offset, scan)?;
         }
         Ok(())
     }
@@ -236,6 +260,7 @@ impl Surveyor<'_> {
             headers.map(|header| header.map_or(Extends::Nothing, |header| header.extends));
         file.extends = extends.old.max(extends.new);
 
+        // A change can come from the files that either version imports.
         file.imports_other_files = old_imports != new_imports;
         file.imports = new_imports;
         if file.imports_other_files {

@@ -41,6 +41,8 @@ fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Opti
     }
 }
 
+/// Returns the directory that the existing `source` names. Returns `None` if it is no directory, or
+/// a revision that is not exactly one commit.
 fn existing_directory(
     context: &LoadContext<'_>,
     proposed: &Source,
@@ -92,6 +94,8 @@ pub(super) enum GitChanges {
 }
 
 impl GitChanges {
+    /// Asks git, if the old directory is in a commit or the index, and the new one is in the same
+    /// repository.
     pub(super) fn new(context: &LoadContext<'_>, directories: &OldNew<TreePath>) -> Result<Self> {
         let OldNew { old, new } = directories;
         let Some(old) = old.tree.snapshot() else {

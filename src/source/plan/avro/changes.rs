@@ -29,7 +29,7 @@ pub struct AvroChanges<'a> {
     /// The pairs that do not make the types that use them count as changed: they are compared on
     /// their own, or are known to be the same.
     irrelevant_to_users: HashSet<DefinitionIds>,
-    /// The pairs that need no comparison of their own, because that of a changed type includes them.
+    /// The pairs that need no comparison of their own, because a changed type includes them.
     compared_within_others: HashSet<DefinitionIds>,
     steps: usize,
 }

@@ -131,18 +131,20 @@ impl ConfluentSubject<'_> {
             history.observations.changes.extend(fetched.unsupported);
         }
 
-        if let Some(proposed) = proposed
-            && let proposed = &proposed.to_register(history.versions.last())
-            && proposed.content.is_ok()
-            && let Some(latest) = versions.last()
-        {
-            match self.ask(proposed, latest, &all_numbers) {
-                Ok(verdict) => history.live.verdict = Some(verdict),
-                Err(NoVerdict::Failed(error)) => return Err(error),
-                Err(NoVerdict::NotAsked(why)) => history.add_notice(format!(
-                    "the registry was not asked whether it accepts the schema: {why}"
-                )),
-            }
+        // The registry is only asked about a schema that we can read ourselves.
+        let (Some(proposed), Some(latest)) = (proposed, versions.last()) else {
+            return Ok(history);
+        };
+        let to_register = proposed.to_register(history.versions.last());
+        if to_register.content.is_err() {
+            return Ok(history);
+        }
+        match self.ask(&to_register, latest, &all_numbers) {
+            Ok(verdict) => history.live.verdict = Some(verdict),
+            Err(NoVerdict::Failed(error)) => return Err(error),
+            Err(NoVerdict::NotAsked(why)) => history.add_notice(format!(
+                "the registry was not asked whether it accepts the schema: {why}"
+            )),
         }
         Ok(history)
     }

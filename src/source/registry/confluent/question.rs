@@ -107,6 +107,10 @@ impl ConfluentSubject<'_> {
         Ok(same.and_then(|same| same.version.number))
     }
 
+    /// Builds what a client would send to register the `proposed` schema after the `latest` one.
+    ///
+    /// A Protobuf source needs a reference to a registered version for each of its imports. If the
+    /// registry has none that equals our copy, it cannot be asked.
     fn prepare_upload(
         &self,
         proposed: &Input,
@@ -128,8 +132,11 @@ impl ConfluentSubject<'_> {
         };
         let mut references = Vec::new();
         for import in &file.imports {
-            let mut earlier = latest.references.iter();
-            let earlier = earlier.find(|reference| reference.name == *import.written);
+            let earlier = latest
+                .references
+                .iter()
+                .find(|reference| reference.name == *import.written);
+            // A built-in file needs no reference, but keeps the one that it had.
             if is_built_in(&import.written) {
                 references.extend(earlier.cloned());
                 continue;

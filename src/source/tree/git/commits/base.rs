@@ -42,7 +42,7 @@ pub enum CheckedRevision<'a> {
 
 impl<'a> CheckedRevision<'a> {
     /// The name by which git knows the last commit that is checked.
-    fn name(self) -> &'a str {
+    pub(super) fn name(self) -> &'a str {
         match self {
             Self::WorkTree => "HEAD",
             Self::Named(name) | Self::Pushed(name) => name,
@@ -131,7 +131,8 @@ pub struct OtherBranches {
 }
 
 impl OtherBranches {
-    /// Finds the branches for a revision that is compared with the one called `base`.
+    /// Finds the tips of the target branch and the default branch, for a `checked` revision that is
+    /// compared with the one called `base`.
     pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
         let mut found = Self {
             base: repository.require_commit(base, FetchDepth::OneCommit)?,

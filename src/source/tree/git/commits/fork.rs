@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use super::base::CheckedRevision;
 use crate::model::Result;
 use crate::source::system::disk;
 use crate::source::tree::git::objects::short_id;
@@ -9,36 +10,49 @@ use crate::source::tree::git::repository::Repository;
 use crate::source::tree::git::snapshot::Snapshot;
 
 impl Repository {
-    /// Returns the last commit that `other` has in common with the `checked` commit, where `None`
-    /// stands for the work tree. If a shallow clone hides it, returns the checked commit itself:
-    /// the branch certainly had what is in there.
+    /// Returns the commit at which the `checked` revision and the branch `other` separated.
     ///
-    /// Returns `None` if no merge can bring in anything from `other`, because the branch contains
-    /// it already, or because their histories are unrelated.
+    /// Returns `None` unless `other` has work that a merge could still bring in.
     pub fn fork_from(
         self: &Rc<Self>,
         other: &str,
-        checked: Option<&str>,
+        checked: CheckedRevision<'_>,
     ) -> Result<Option<Snapshot>> {
-        let head = self.commit_id(checked.unwrap_or("HEAD"))?;
-        let (Some(head), Some(other)) = (head, self.commit_id(other)?) else {
+        let ids = (self.commit_id(checked.name())?, self.commit_id(other)?);
+        let (Some(checked_id), Some(other_id)) = ids else {
             return Ok(None);
         };
 
-        let mut args = vec!["merge-base", "--end-of-options", &other, &head];
-        // During a merge, the files already contain the changes of the other branch.
-        if checked.is_none() && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
-            args.push("MERGE_HEAD");
-        } else if other == head {
-            return Ok(None);
-        }
-
-        let fork = match self.query(&args)? {
-            Some(common) if common == other => return Ok(None),
-            Some(common) => common,
-            None if self.is_shallow()? => head,
+        let fork_id = match self.common_ancestor(&other_id, &checked_id, checked)? {
+            // The checked revision already contains all of the other branch.
+            Some(ancestor) if ancestor == other_id => return Ok(None),
+            Some(ancestor) => ancestor,
+            // The clone may hide the ancestor. The checked commit is the best substitute, because
+            // the branch certainly had what is in there.
+            None if self.is_shallow()? => checked_id,
+            // The histories are unrelated.
             None => return Ok(None),
         };
-        self.snapshot_named(&short_id(&fork), &fork).map(Some)
+        self.snapshot_named(&short_id(&fork_id), &fork_id).map(Some)
+    }
+
+    /// Returns the id of the last commit that another one has in common with the `checked`
+    /// revision, if the clone has such a commit.
+    fn common_ancestor(
+        &self,
+        other_id: &str,
+        checked_id: &str,
+        checked: CheckedRevision<'_>,
+    ) -> Result<Option<String>> {
+        if other_id == checked_id {
+            return Ok(Some(other_id.to_owned()));
+        }
+
+        let mut args = vec!["merge-base", "--end-of-options", other_id, checked_id];
+        // During a merge, the files already contain the changes of the branch that is merged.
+        if checked == CheckedRevision::WorkTree && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
+            args.push("MERGE_HEAD");
+        }
+        self.query(&args)
     }
 }

@@ -43,6 +43,7 @@ impl TrackedPath {
                 continue;
             }
 
+            // A checked schema that is a link now must not lead out of the repository.
             if changed.kinds.new == Some(EntryKind::Link)
                 && is_schema(path)
                 && self.is_ancestor_of(path)
