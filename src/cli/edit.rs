@@ -8,25 +8,19 @@ use anyhow::Context;
 use foldhash::HashSet;
 
 use super::files;
-use super::terminal::print_details;
+use super::terminal::print_note;
 use crate::model::{Fix, Report};
-use crate::output::escape;
 use crate::protobuf;
-
-/// Says something at once, because a later step may fail.
-pub fn note(text: &str) {
-    print_details(&format!("note: {}\n", escape(text)));
-}
 
 /// Applies all fixes, and returns whether any file was edited. A file is left alone if a compiler
 /// objects to the result.
 pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     // Subjects may share files, and name them differently.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
-    for fix in report
-        .findings()
-        .filter_map(|finding| finding.fix.as_deref())
-    {
+    for finding in report.findings() {
+        let Some(fix) = finding.fix.as_deref() else {
+            continue;
+        };
         let path = fix.location.file.path();
         let file = fs::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
         by_file.entry(file).or_default().push(fix);
@@ -39,7 +33,7 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     Ok(has_edited)
 }
 
-/// Applies fixes that all belong to one file.
+/// Applies fixes that all belong to one file, and returns whether it was edited.
 fn fix_file(fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let Some(&first) = fixes.first() else {
         return Ok(false);
@@ -48,14 +42,14 @@ fn fix_file(fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let edited = apply(&first.original, fixes);
 
     if let Some(objection) = protobuf::objection(&first.original, &edited) {
-        note(&format!(
+        print_note(&format!(
             "`{path}` was not fixed, because it would no longer compile: {objection}"
         ));
         return Ok(false);
     }
 
     files::update(Path::new(path), &first.original, &edited)?;
-    note(&format!("added `reserved` statements to `{path}`"));
+    print_note(&format!("added `reserved` statements to `{path}`"));
     Ok(true)
 }
 

@@ -1,12 +1,13 @@
 //! The command line. Only this module reads the environment, writes files and chooses the exit
 //! code.
+//!
+//! Start with `commands`. `args` defines their options, and `run` checks or audits what these
+//! select. `edit` applies fixes, `files` writes files safely, and `terminal` writes to the streams.
 
 mod examples;
 mod terminal;
-mod explain;
 mod args;
 mod files;
-mod projects;
 mod run;
 pub mod edit;
 mod commands;
@@ -16,7 +17,7 @@ use std::process::ExitCode;
 use args::{Cli, Command};
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
-use commands::{accept, check, init, inspect, man};
+use commands::{accept, audit, check, explain, init, inspect, man};
 use terminal::{Stream, print, print_details};
 
 use crate::model::Verdict;
@@ -24,7 +25,7 @@ use crate::output::{self, Verbosity};
 
 /// Runs the `protoward` command with the arguments, the environment and the streams of the process.
 pub fn main() -> ExitCode {
-    let verdict = match run(Cli::parse().command) {
+    let verdict = match run_command(Cli::parse().command) {
         Ok(verdict) => verdict,
         Err(error) => {
             // `:#` includes the causes.
@@ -36,11 +37,11 @@ pub fn main() -> ExitCode {
     ExitCode::from(verdict.exit_code())
 }
 
-fn run(command: Command) -> anyhow::Result<Verdict> {
+fn run_command(command: Command) -> anyhow::Result<Verdict> {
     match command {
-        Command::Check(args) => check::check(&args),
+        Command::Check(args) => check::run(&args),
         Command::Accept(args) => accept::run(args),
-        Command::Audit(args) => check::audit(&args),
+        Command::Audit(args) => audit::run(&args),
         Command::Inspect(args) => inspect::run(&args),
         Command::Init { print: true } => succeed_with(&init::preview()?),
         Command::Init { print: false } => succeed_with(&init::run()?),

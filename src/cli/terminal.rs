@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, IsTerminal, Write};
 use anyhow::Context;
 use clap::ColorChoice;
 
-use crate::output::{Style, Verbosity};
+use crate::output::{Style, Verbosity, escape};
 
 /// Where a text goes.
 #[derive(Clone, Copy)]
@@ -79,4 +79,10 @@ fn write_and_flush(mut stream: impl Write, text: &str) -> io::Result<()> {
 /// Writes to standard error. If that is closed, nobody can be told.
 pub fn print_details(text: &str) {
     let _ = io::stderr().write_all(text.as_bytes());
+}
+
+/// Writes a note to standard error. Unlike a notice in a report, it is seen even if a later step
+/// fails.
+pub fn print_note(text: &str) {
+    print_details(&format!("note: {}\n", escape(text)));
 }

@@ -44,9 +44,9 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     file.check_subjects(&top)?;
     file.check_exceptions(&top)?;
 
-    file.make_independent(&mut top);
+    file.resolve_paths(&mut top);
     for subject in &mut top.subject {
-        file.make_independent(subject.get_mut());
+        file.resolve_paths(subject.get_mut());
     }
     Ok(top)
 }
@@ -87,9 +87,8 @@ impl SettingsText<'_> {
         }
 
         // `auto-update = false` only matters when a schema is registered.
-        let mut subjects = top.subject.iter().map(Spanned::get_ref);
         let anything_registers =
-            registers(top, top) || subjects.any(|subject| registers(subject, top));
+            registers(top, top) || top.subjects().any(|subject| registers(subject, top));
         if top.auto_update == Some(false) && !anything_registers {
             let key = table.keys().find(|key| key.get_ref() == "auto-update");
             return Err(self.error(key.map(Spanned::span), NEEDS_REGISTER));
@@ -142,8 +141,8 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Makes a layer independent of this file: its paths then start at the working directory.
-    fn make_independent(&self, layer: &mut Settings) {
+    /// Turns the paths in a layer, which start at this file, into paths from the working directory.
+    fn resolve_paths(&self, layer: &mut Settings) {
         for source in layer.proposed.iter_mut().chain(&mut layer.against) {
             *source = source.under(self.directory);
         }

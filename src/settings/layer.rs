@@ -72,6 +72,18 @@ pub struct Settings {
     pub root: Vec<String>,
 }
 
+impl Settings {
+    /// Returns the `[[subject]]` tables in the top level of a file.
+    pub fn subjects(&self) -> impl Iterator<Item = &Self> {
+        self.subject.iter().map(Spanned::get_ref)
+    }
+
+    /// Returns the name if this layer is a `[[subject]]` table.
+    pub fn subject_name(&self) -> Option<&str> {
+        self.name.as_ref().map(|NonBlank(name)| name.as_str())
+    }
+}
+
 /// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 

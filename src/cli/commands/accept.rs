@@ -8,9 +8,9 @@ use itertools::Itertools;
 
 use super::check;
 use crate::cli::args::{AcceptArgs, CheckArgs, Denial};
-use crate::cli::edit;
 use crate::cli::files;
-use crate::cli::run::{self, Purpose};
+use crate::cli::run::{self, Purpose, Run};
+use crate::cli::terminal::print_note;
 use crate::model::{
     AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
 };
@@ -27,13 +27,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     } = args;
     ensure_decisions_count(&args)?;
 
-    // Some elements look like paths or topics. Only a check without arguments can tell them apart.
-    let arguments = mem::take(&mut args.proposed);
-    let mut run = run::check(&args, Purpose::Edit)?;
-    let elements = sort_arguments(arguments, &mut args, &run.report);
-    if !args.proposed.is_empty() {
-        run = run::check(&args, Purpose::Edit)?;
-    }
+    let (elements, run) = take_elements_and_check(&mut args)?;
 
     // The errors say why there are no findings.
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
@@ -45,14 +39,15 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let run = check::fix(&args, run)?;
     let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(&folder));
     if breaks.is_empty() {
-        edit::note(
+        print_note(
             "there is nothing new to accept; warnings and undecided findings count only if named",
         );
         return check::finish(&args, run);
     }
 
     write_decision(&folder, &reason.0, &breaks, &args)?;
-    check::finish(&args, run::check(&args, Purpose::Edit)?)
+    let run = run::check(&args, Purpose::Edit)?;
+    check::finish(&args, run)
 }
 
 /// Fails if an option would ignore the new file.
@@ -60,31 +55,37 @@ fn ensure_decisions_count(args: &CheckArgs) -> anyhow::Result<()> {
     if args.comparison.no_config {
         bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
     }
-    if args.comparison.deny.contains(&Denial::Accepted) {
+
+    let denials = &args.comparison.deny;
+    if denials.contains(&Denial::Accepted) {
         bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
     }
-    if args
-        .comparison
-        .deny
-        .contains(&Denial::Rule(&settings_changed::RULE))
-    {
+    if denials.contains(&Denial::Rule(&settings_changed::RULE)) {
         bail!("`--deny SETTINGS_CHANGED` is for branches that may accept nothing: leave it out");
     }
     Ok(())
 }
 
-/// Returns the arguments that name what to accept, and adds the others to what `args` checks.
-/// `report` is that of a check without arguments.
-fn sort_arguments(arguments: Vec<Source>, args: &mut CheckArgs, report: &Report) -> Vec<String> {
+/// Removes the elements, which name what to accept, from the positional arguments, and checks the
+/// remaining ones. Returns the elements and the result of that check.
+fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>, Run)> {
+    // Some elements look like paths or topics. Only a check without arguments can tell them apart.
+    let arguments = mem::take(&mut args.proposed);
+    let mut run = run::check(args, Purpose::Edit)?;
+
     let mut elements = Vec::new();
     for argument in arguments {
-        if is_element(&argument, args, report) {
+        if is_element(&argument, args, &run.report) {
             elements.push(argument.to_string());
         } else {
             args.proposed.push(argument);
         }
     }
-    elements
+
+    if !args.proposed.is_empty() {
+        run = run::check(args, Purpose::Edit)?;
+    }
+    Ok((elements, run))
 }
 
 /// Returns the folder for the new file. Fails if the checked paths have several.
@@ -96,26 +97,32 @@ fn only_folder(folders: &[PathBuf]) -> anyhow::Result<PathBuf> {
     bail!("these paths have different settings, and so {folders}: accept one at a time")
 }
 
-/// Whether an argument names what to accept, and not what to check. `report` is that of a check
+/// Whether an argument names what to accept, and not what to check.
+///
+/// `args.proposed` has the earlier arguments that name what to check. `report` is that of a check
 /// without arguments.
 fn is_element(argument: &Source, args: &CheckArgs, report: &Report) -> bool {
     let name = argument.to_string();
-    if report
-        .outcomes
-        .iter()
-        .any(|outcome| outcome.name.as_ref() == Some(&name))
-    {
+    let mut outcomes = report.outcomes.iter();
+    let is_subject = outcomes.any(|outcome| outcome.name.as_ref() == Some(&name));
+    if is_subject {
         return false;
     }
     if args.against.contains(argument) || report.findings().any(|finding| finding.element == name) {
         return true;
     }
 
-    // The files of two directories are named from there. But a lone schema may be a deleted one.
-    let may_be_checked = |path| is_schema(path) && args.proposed.is_empty();
-    argument
-        .path()
-        .is_some_and(|path| !path.exists() && !may_be_checked(path))
+    let Some(path) = argument.path() else {
+        return false;
+    };
+    if path.exists() {
+        return false;
+    }
+
+    // A missing schema file can be either. As the first thing to check, it may have been deleted.
+    // After a directory, it is the element of a finding, which names files from that directory.
+    let may_be_deleted_schema = is_schema(path) && args.proposed.is_empty();
+    !may_be_deleted_schema
 }
 
 /// Fails unless each element matches an error or a warning.
@@ -192,7 +199,7 @@ fn write_decision(
     let path = free_path(folder, reason, &(commit.unwrap_or_default() + &text));
     files::create(&path, &text)?;
     let breaks = count(breaks.len(), "break");
-    edit::note(&format!(
+    print_note(&format!(
         "accepted {breaks} in `{}`: commit it with the change",
         path.display()
     ));

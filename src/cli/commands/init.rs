@@ -33,22 +33,33 @@ pub fn run() -> anyhow::Result<String> {
         );
     }
 
-    let mut lines = Vec::new();
-    if let Some(translation) = Translation::find()? {
-        files::create(Path::new(FILE_NAME), &translation.text)?;
-        let sources = wording::list(translation.files.iter().map(|path| path.to_string_lossy()));
-        lines.push(format!("wrote {FILE_NAME}, translated from {sources}"));
-        lines.extend(translation.notes);
-    } else {
-        files::create(Path::new(FILE_NAME), NEW_FILE)?;
-        lines.push(format!("wrote {FILE_NAME}, which contains the defaults"));
-    }
-
-    if repository_top(here).is_some_and(|top| Some(top) != absolute_path(here)) {
+    let mut lines = create_file()?;
+    let is_below_top = repository_top(here).is_some_and(|top| Some(top) != absolute_path(here));
+    if is_below_top {
         lines.push(BELOW_THE_TOP.to_owned());
     }
-    Ok(lines
-        .iter()
-        .map(|line| escape(line).into_owned() + "\n")
-        .collect())
+
+    // The lines can quote the files of buf.
+    let mut text = String::new();
+    for line in &lines {
+        text += &escape(line);
+        text.push('\n');
+    }
+    Ok(text)
+}
+
+/// Creates the settings file in the working directory, and returns lines that say what is in it.
+fn create_file() -> anyhow::Result<Vec<String>> {
+    let path = Path::new(FILE_NAME);
+    let Some(translation) = Translation::find()? else {
+        files::create(path, NEW_FILE)?;
+        let line = format!("wrote {FILE_NAME}, which contains the defaults");
+        return Ok(vec![line]);
+    };
+
+    files::create(path, &translation.text)?;
+    let sources = wording::list(translation.files.iter().map(|file| file.to_string_lossy()));
+    let mut lines = vec![format!("wrote {FILE_NAME}, translated from {sources}")];
+    lines.extend(translation.notes);
+    Ok(lines)
 }

@@ -1,7 +1,11 @@
-//! One file for each command. `check` also has `audit`, and `accept` builds on it.
+//! One file for each command. `reports` writes the results of `check` and `audit`, and `accept`
+//! builds on `check`.
 
+mod reports;
 pub mod check;
 pub mod accept;
+pub mod audit;
 pub mod inspect;
 pub mod init;
+pub mod explain;
 pub mod man;

@@ -33,8 +33,11 @@ pub fn checked_directories(
     directories
 }
 
-/// Returns the outermost directory from which a file does not look like a test or third-party code,
-/// or `None` if it does not from the `checked` one.
+/// Returns the directory that a subject must name so that the breaks in a file count.
+///
+/// Whether a file is taken for a test or third-party code depends on its path from the checked
+/// directory. So this is the outermost directory from which that path looks ordinary. Returns
+/// `None` if the path from the `checked` directory already does.
 fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
     let is_forgiven = |directory: &Path, package: &str| {
         let name = file.strip_prefix(directory).unwrap_or(file);

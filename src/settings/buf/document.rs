@@ -42,15 +42,12 @@ pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String 
         write_policy(&mut document, policy);
     }
     if !outside.is_empty() {
-        let mut entry = Table::from_iter([("rule", file_skipped::RULE.id)]);
-        write_list(
-            &mut entry,
-            "path",
-            outside.iter().map(|path| path_pattern(path)),
-        );
-        allow(&mut document, entry, "it is in none of buf's modules");
+        let mut conditions = Table::from_iter([("rule", file_skipped::RULE.id)]);
+        write_path_condition(&mut conditions, outside);
+        allow(&mut document, conditions, "it is in none of buf's modules");
     }
 
+    // Without a `[[subject]]`, the whole repository is checked anyway.
     if let [only] = subjects
         && only.is_whole_repository(&repository)
     {
@@ -60,12 +57,7 @@ pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String 
 
     let mut names = HashSet::default();
     for subject in subjects {
-        let mut table = Table::from_iter([("name", unique_name(&subject.path, &mut names))]);
-        write_list(
-            &mut table,
-            "proposed",
-            subject.proposed.iter().map(|path| source_text(path)),
-        );
+        let mut table = subject_table(subject, &mut names);
         if shared_policy.is_none() {
             write_policy(&mut table, &subject.policy);
         }
@@ -83,6 +75,16 @@ impl ModuleSubject {
     }
 }
 
+/// Starts a `[[subject]]` table with the keys `name` and `proposed`. Its name is added to those
+/// that are `taken`.
+fn subject_table(subject: &ModuleSubject, taken: &mut HashSet<String>) -> Table {
+    let mut table = Table::from_iter([("name", unique_name(&subject.path, taken))]);
+    let directories = subject.proposed.iter().map(|path| source_text(path));
+    write_list(&mut table, "proposed", directories);
+    table
+}
+
+/// Writes the keys `profile` and `rules`, and an `[[allow]]` entry for each waiver.
 fn write_policy(table: &mut Table, policy: &Policy) {
     table["profile"] = value(policy.profile.to_string());
     if !policy.levels.is_empty() {
@@ -95,27 +97,25 @@ fn write_policy(table: &mut Table, policy: &Policy) {
     }
 }
 
+/// Returns the keys of the `[[allow]]` entry for a waiver, except its reason.
 fn conditions_of(waiver: &Waiver) -> Table {
     let mut entry = Table::from_iter([("rule", waiver.rule.id)]);
     write_list(&mut entry, "kind", waiver.kinds.iter().copied());
     write_list(&mut entry, "property", waiver.properties.iter().copied());
-    write_list(
-        &mut entry,
-        "path",
-        waiver.paths.iter().map(|path| path_pattern(path)),
-    );
+    write_path_condition(&mut entry, &waiver.paths);
     entry
 }
 
+/// Sets the key `path` of an `[[allow]]` entry, unless there are no paths.
+fn write_path_condition(entry: &mut Table, paths: &BTreeSet<PathBuf>) {
+    write_list(entry, "path", paths.iter().map(|path| path_pattern(path)));
+}
+
+/// Writes the key `exclude`, and an `[[allow]]` entry for the paths that buf ignores.
 fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &RepoPaths) {
     let mut patterns = Vec::new();
     for path in &subject.excluded {
-        // Without a slash, a pattern would be about packages.
-        patterns.push(match path_from_top(path, repository) {
-            path if path.is_empty() => "./*".to_owned(),
-            path if path.contains('/') => path,
-            name => format!("./{name}"),
-        });
+        patterns.push(exclusion_pattern(path, repository));
     }
     if subject.ignores_unstable_packages {
         patterns.push(UNSTABLE.to_owned());
@@ -126,17 +126,10 @@ fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &Rep
 
     // We compare an excluded type where another file uses it, but buf does not.
     if !subject.ignored.is_empty() {
-        let mut entry = Table::new();
-        write_list(
-            &mut entry,
-            "path",
-            subject.ignored.iter().map(|path| path_pattern(path)),
-        );
-        allow(
-            table,
-            entry,
-            "buf.yaml ignores it, even where other files use it",
-        );
+        let mut conditions = Table::new();
+        write_path_condition(&mut conditions, &subject.ignored);
+        let reason = "buf.yaml ignores it, even where other files use it";
+        allow(table, conditions, reason);
     }
 }
 
@@ -146,6 +139,7 @@ fn allow(table: &mut Table, mut conditions: Table, reason: &str) {
     push_table(table, "allow", conditions);
 }
 
+/// Appends a table to the array of tables with this key, such as `[[allow]]`.
 fn push_table(parent: &mut Table, key: &str, table: Table) {
     let tables = parent.entry(key).or_insert(ArrayOfTables::new().into());
     if let Some(tables) = tables.as_array_of_tables_mut() {
@@ -163,6 +157,7 @@ fn write_list(table: &mut Table, key: &str, texts: impl Iterator<Item = impl Int
     }
 }
 
+/// Makes a list, which has a line for each item if it is long.
 fn array(texts: Vec<String>) -> Array {
     let mut array = Array::from_iter(texts);
     if array.to_string().len() > MAX_LIST_WIDTH {
@@ -197,6 +192,19 @@ fn source_text(directory: &Path) -> String {
     match text.parse() {
         Ok(Source::Path(_)) if !text.trim().is_empty() => text,
         _ => format!("./{text}"),
+    }
+}
+
+/// Returns the pattern for a path in `exclude`. It has a slash, because it would otherwise be about
+/// packages.
+fn exclusion_pattern(path: &Path, repository: &RepoPaths) -> String {
+    let path = path_from_top(path, repository);
+    if path.is_empty() {
+        "./*".to_owned()
+    } else if path.contains('/') {
+        path
+    } else {
+        format!("./{path}")
     }
 }
 

@@ -85,6 +85,7 @@ impl Translation {
     }
 }
 
+/// Translates one module. `schemas` are all `.proto` files below the working directory.
 fn subject_for(
     module: &BufModule,
     schemas: &[PathBuf],

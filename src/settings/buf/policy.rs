@@ -87,8 +87,8 @@ enum RuleState {
     Named,
 }
 
-/// The rules of buf that fail for each of our findings.
-type Guards<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'m>>>;
+/// For each sort of our findings, the rules of buf that fail for the same changes.
+type RulesByCounterpart<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'m>>>;
 
 impl Policy {
     /// Translates the rules of a module, and notes where the result is stricter.
@@ -99,12 +99,7 @@ impl Policy {
             .map(|rule| ConfiguredRule::new(rule, &used, module))
             .collect();
 
-        let mut guards = Guards::new();
-        for configured in &rules {
-            for counterpart in configured.rule.counterparts() {
-                guards.entry(counterpart).or_default().push(configured);
-            }
-        }
+        let by_counterpart = group_by_counterpart(&rules);
 
         let mut policy = Self {
             profile: profile_for(&used),
@@ -112,21 +107,26 @@ impl Policy {
             waivers: Vec::new(),
             ignored: paths_ignored_by_all(rules.iter()),
         };
-        policy.raise_levels(&guards);
+
+        // The levels come first, because waivers are only needed for what these still report.
+        policy.raise_levels(&by_counterpart);
         if only_numbers_must_be_reserved(&rules) {
             policy.levels.insert(&name_reused::RULE, Level::Off);
         }
-        policy.turn_off_excepted_rules(&guards);
-        for (counterpart, rules) in &guards {
-            policy.waive(*counterpart, rules);
+        policy.turn_off_excepted_rules(&by_counterpart);
+
+        for (counterpart, buf_rules) in &by_counterpart {
+            if let Some(waiver) = policy.waiver_for(*counterpart, buf_rules) {
+                policy.add_waiver(waiver);
+            }
         }
-        policy.note_new_checks(&guards, notes);
+        policy.note_new_checks(&by_counterpart, notes);
         policy
     }
 
     /// Makes an error of each rule that stands for one that is on in buf.
-    fn raise_levels(&mut self, guards: &Guards<'_, '_>) {
-        for (Counterpart { rule, .. }, rules) in guards {
+    fn raise_levels(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
+        for (Counterpart { rule, .. }, rules) in by_counterpart {
             let must_fail = match state_of(rules) {
                 RuleState::Named => true,
                 // A team that chose a category for data has no use for findings about code.
@@ -140,57 +140,68 @@ impl Policy {
     }
 
     /// Turns off each rule that only stands for rules in `except`.
-    fn turn_off_excepted_rules(&mut self, guards: &Guards<'_, '_>) {
-        for (rule, parts) in &guards.iter().chunk_by(|(counterpart, _)| counterpart.rule) {
-            let mut states = parts.map(|(_, rules)| state_of(rules));
+    fn turn_off_excepted_rules(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
+        // The map is sorted, so the counterparts with the same rule of ours follow each other.
+        for (rule, group) in &by_counterpart
+            .iter()
+            .chunk_by(|(counterpart, _)| counterpart.rule)
+        {
+            let mut states = group.map(|(_, rules)| state_of(rules));
             if states.all(|state| state == RuleState::Excepted) {
                 self.levels.insert(rule, Level::Off);
             }
         }
     }
 
-    /// Lets some findings pass where their `rules` in buf do not apply.
-    fn waive(&mut self, counterpart: Counterpart, rules: &[&ConfiguredRule<'_>]) {
+    /// Returns a waiver that lets the findings of a counterpart pass where none of its `buf_rules`
+    /// applies. Returns `None` if no waiver is needed.
+    fn waiver_for(
+        &self,
+        counterpart: Counterpart,
+        buf_rules: &[&ConfiguredRule<'_>],
+    ) -> Option<Waiver> {
         let rule = counterpart.rule;
-        if self.level(rule) < Level::Warning {
-            return;
+        let level = self.level(rule);
+        if level < Level::Warning {
+            return None;
         }
 
-        let mut paths = BTreeSet::new();
-        let state = state_of(rules);
-        let cause = match state {
-            RuleState::Unused if self.level(rule) == Level::Error && !hurts_data(rule) => {
-                WaiverCause::Unused
-            }
-            RuleState::Unused => return,
-            RuleState::Excepted => WaiverCause::Except,
-            RuleState::InCategory | RuleState::Named => {
-                paths = &paths_ignored_by_all(rules.iter().copied()) - &self.ignored;
-                if paths.is_empty() {
-                    return;
+        let state = state_of(buf_rules);
+        let everywhere = BTreeSet::new();
+        let (cause, paths) = match state {
+            RuleState::Excepted => (WaiverCause::Except, everywhere),
+            RuleState::Unused => {
+                // A warning fails nothing, and an error that hurts data stays as a new check.
+                if level != Level::Error || hurts_data(rule) {
+                    return None;
                 }
-                WaiverCause::IgnoreOnly
+                (WaiverCause::Unused, everywhere)
+            }
+            RuleState::InCategory | RuleState::Named => {
+                // The paths in which no rule at all is on are excluded from the check already.
+                let paths = &paths_ignored_by_all(buf_rules.iter().copied()) - &self.ignored;
+                if paths.is_empty() {
+                    return None;
+                }
+                (WaiverCause::IgnoreOnly, paths)
             }
         };
 
-        let decisive = rules.iter().filter(|other| other.state == state);
-        self.add_waiver(Waiver {
+        let decisive = buf_rules.iter().filter(|other| other.state == state);
+        Some(Waiver {
             rule,
             kinds: counterpart.kinds().collect(),
             properties: counterpart.properties().collect(),
             paths,
             cause,
             buf_rules: decisive.map(|configured| configured.rule.id).collect(),
-        });
+        })
     }
 
     /// Adds a waiver, as a part of an earlier one if that allows nothing more.
     fn add_waiver(&mut self, waiver: Waiver) {
-        match self
-            .waivers
-            .iter_mut()
-            .find(|known| known.can_absorb(&waiver))
-        {
+        let mut earlier = self.waivers.iter_mut();
+        match earlier.find(|known| known.can_absorb(&waiver)) {
             Some(known) => {
                 known.kinds.extend(waiver.kinds);
                 known.properties.extend(waiver.properties);
@@ -201,7 +212,11 @@ impl Policy {
     }
 
     /// Notes what can fail the check although buf passes.
-    fn note_new_checks(&self, guards: &Guards<'_, '_>, notes: &mut TranslationNotes) {
+    fn note_new_checks(
+        &self,
+        by_counterpart: &RulesByCounterpart<'_, '_>,
+        notes: &mut TranslationNotes,
+    ) {
         for rule in BEYOND_BUF {
             if self.level(rule) == Level::Error {
                 notes.add_new_check(rule);
@@ -210,10 +225,10 @@ impl Policy {
 
         for counterpart in BufRule::all().flat_map(|rule| rule.counterparts()) {
             let rule = counterpart.rule;
-            let is_new = match guards.get(&counterpart) {
+            let is_new = match by_counterpart.get(&counterpart) {
                 Some(rules) => state_of(rules) == RuleState::Unused && hurts_data(rule),
                 // Only a later version of `buf.yaml` has a rule for it.
-                None => !guards.keys().any(|known| known.rule == rule),
+                None => !by_counterpart.keys().any(|known| known.rule == rule),
             };
             if is_new && self.level(rule) == Level::Error {
                 notes.add_new_check(rule);
@@ -231,6 +246,7 @@ impl Policy {
         }
     }
 
+    /// Returns the level that one of our rules has under this policy.
     fn level(&self, rule: &Rule) -> Level {
         let in_profile = rule.levels.in_profile(self.profile);
         self.levels.get(rule).copied().unwrap_or(in_profile)
@@ -292,6 +308,16 @@ impl<'m> ConfiguredRule<'m> {
     }
 }
 
+fn group_by_counterpart<'r, 'm>(rules: &'r [ConfiguredRule<'m>]) -> RulesByCounterpart<'r, 'm> {
+    let mut groups = RulesByCounterpart::new();
+    for configured in rules {
+        for counterpart in configured.rule.counterparts() {
+            groups.entry(counterpart).or_default().push(configured);
+        }
+    }
+    groups
+}
+
 /// Returns the state of the rule that the team cares about most.
 fn state_of(rules: &[&ConfiguredRule<'_>]) -> RuleState {
     let states = rules.iter().map(|rule| rule.state);
@@ -338,10 +364,8 @@ fn hurts_data(rule: &Rule) -> bool {
 
 /// Returns the profile for the strictest category in `use`.
 fn profile_for(used: &[&str]) -> Profile {
-    if ["FILE", "PACKAGE", "CSR"]
-        .iter()
-        .any(|name| used.contains(name))
-    {
+    let api_categories = ["FILE", "PACKAGE", "CSR"];
+    if api_categories.iter().any(|name| used.contains(name)) {
         Profile::Api
     } else if used.contains(&"WIRE_JSON") {
         Profile::Json

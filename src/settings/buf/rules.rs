@@ -91,6 +91,7 @@ impl BufRule {
         rules.filter(|rule| !rule.categories.is_empty())
     }
 
+    /// Returns the categories that contain the rule in a version. The table has those of version 2.
     fn categories_in(self, version: BufVersion) -> &'static str {
         use BufVersion::{V1, V1Beta1};
 
@@ -160,12 +161,14 @@ impl Counterpart {
         })
     }
 
-    /// Returns the kinds of declarations that the findings are about. None means any.
+    /// Returns the kinds of declarations that the findings are about. If there are none, the
+    /// findings can be about any kind.
     pub fn kinds(&self) -> impl Iterator<Item = &'static str> + use<> {
         self.kinds.split_terminator(',')
     }
 
-    /// Returns patterns for the properties that the findings change. None means any.
+    /// Returns patterns for the properties that the findings change. If there are none, the
+    /// findings can change any property.
     pub fn properties(&self) -> impl Iterator<Item = &'static str> + use<> {
         self.properties.split_terminator(',')
     }

@@ -20,6 +20,7 @@ const WORKSPACE_FILE: &str = "buf.work.yaml";
 /// How many levels of directories are searched for these files.
 const MAX_DEPTH: u32 = 5;
 
+/// The maximum size of each file.
 const MAX_KIB: usize = 64;
 
 /// Each alias can multiply the size of a document.
@@ -117,7 +118,7 @@ impl BufWorkspace {
 
     /// Adds the modules of either file.
     pub fn add_file(&mut self, path: &Path, bytes: &[u8]) -> Result<()> {
-        let file = self.parse(path, bytes)?;
+        let file = self.read(path, bytes)?;
         if file.directories.is_empty() {
             return self.add_modules(path, file);
         }
@@ -126,9 +127,10 @@ impl BufWorkspace {
             let directory = resolve(path, directory)?;
             match SettingsFile::below(&directory, &[MODULE_FILE], 0)?.pop() {
                 Some(SettingsFile { path, bytes, .. }) => {
-                    let file = self.parse(&path, &bytes)?;
+                    let file = self.read(&path, &bytes)?;
                     self.add_modules(&path, file)?;
                 }
+                // A module of a workspace needs no file of its own.
                 None => self.modules.push(BufModule {
                     path: directory,
                     version: BufVersion::V1,
@@ -139,7 +141,8 @@ impl BufWorkspace {
         Ok(())
     }
 
-    fn parse(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
+    /// Parses either file, adds it to those that were read, and notes its untranslated keys.
+    fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
         if bytes.len() > MAX_KIB * 1024 || count_aliases(bytes) > MAX_ALIASES {
             let message =
                 format!("has more than {MAX_KIB} KiB, or more than {MAX_ALIASES} aliases");
@@ -156,6 +159,7 @@ impl BufWorkspace {
 
     /// Adds the modules of the `buf.yaml` at `path`.
     fn add_modules(&mut self, path: &Path, mut file: BufFile) -> Result<()> {
+        // Only version 2 lists its modules, and even there the list is optional.
         if file.modules.is_empty() {
             file.modules = file.build.into_modules(&file.breaking);
         }
@@ -202,6 +206,7 @@ impl BufWorkspace {
         Ok(applied)
     }
 
+    /// Notes the keys that are not translated, unless they have nothing to do with breaks.
     fn note_keys(&mut self, keys: &OtherKeys) {
         for key in keys.keys() {
             if !UNRELATED_KEYS.contains(&key.as_str()) {
@@ -223,6 +228,7 @@ impl BufModule {
 }
 
 impl BreakingSection {
+    /// Returns the paths of `ignore`, and those of each entry in `ignore_only`.
     fn path_lists(&mut self) -> impl Iterator<Item = &mut Vec<PathBuf>> {
         self.ignore_only.values_mut().chain([&mut self.ignore])
     }

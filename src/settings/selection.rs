@@ -1,4 +1,4 @@
-//! Finds the subjects that a command line asks for, and combines the layers of their settings.
+//! Finds the subjects that a command line asks for.
 //!
 //! An argument such as `orders` can be the name of a `[[subject]]`, a path that a subject checks,
 //! a part of that, or a schema that the settings file does not mention. [`Selection`] decides which
@@ -8,16 +8,11 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
-use super::layer::{NonBlank, Settings};
+use super::layer::Settings;
+use super::precedence::SubjectLayers;
 use crate::check::Subject;
-use crate::model::{Broker, Exception, Level, Operation, Profile, Rule, Strategy};
-use crate::source::{
-    Inputs, Source, absolute_path, is_schema, path_below, place_of, repository_top,
-};
+use crate::source::{Source, absolute_path, is_schema, path_below, place_of, repository_top};
 use crate::wording;
-
-const NEEDS_PULSAR: &str =
-    "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`";
 
 /// The command line and the settings file of a run.
 #[derive(Debug)]
@@ -64,6 +59,15 @@ struct ChosenSubject<'a> {
     parts: Option<Vec<Source>>,
 }
 
+/// What the arguments of `check` have selected so far.
+#[derive(Default)]
+struct SubjectChoice<'a> {
+    /// The `[[subject]]` tables, each once.
+    subjects: Vec<ChosenSubject<'a>>,
+    /// The arguments with schemas that belong to no `[[subject]]`.
+    other_schemas: Vec<Source>,
+}
+
 impl Selection {
     /// Returns the subjects that `check` runs on. There is at least one.
     ///
@@ -76,25 +80,12 @@ impl Selection {
     /// If a name is unknown, or the settings contradict each other.
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
         let arguments = self.split_arguments();
-
-        let mut chosen = Vec::new();
-        if arguments.sources.is_empty() {
-            chosen.extend(self.configured_subjects().map(ChosenSubject::whole));
-        }
-
-        let mut unnamed = Settings::default();
-        for argument in arguments.sources.into_iter().unique() {
-            let matches = self.subjects_for(argument)?;
-            if matches
-                .iter()
-                .all(|found| found.selected == Selected::Enclosed)
-            {
-                unnamed.proposed.push(argument.clone());
-            }
-            for found in matches {
-                found.add_to(&mut chosen, argument);
-            }
-        }
+        let choice = self.choose(arguments.sources)?;
+        let mut chosen = choice.subjects;
+        let unnamed = Settings {
+            proposed: choice.other_schemas,
+            ..Settings::default()
+        };
 
         // If nothing is chosen, there are neither arguments nor configured subjects. The unnamed
         // subject then has no paths, which means that it checks the whole repository.
@@ -184,6 +175,29 @@ impl Selection {
         }
     }
 
+    /// Finds out what each argument selects. No arguments select all subjects of the file.
+    fn choose(&self, arguments: Vec<&Source>) -> Result<SubjectChoice<'_>, String> {
+        let mut choice = SubjectChoice::default();
+        if arguments.is_empty() {
+            let all = self.configured_subjects().map(ChosenSubject::whole);
+            choice.subjects.extend(all);
+        }
+
+        for argument in arguments.into_iter().unique() {
+            let matches = self.subjects_for(argument)?;
+            let lies_in_subject = matches
+                .iter()
+                .any(|found| found.selected != Selected::Enclosed);
+            if !lies_in_subject {
+                choice.other_schemas.push(argument.clone());
+            }
+            for found in &matches {
+                choice.add(found, argument);
+            }
+        }
+        Ok(choice)
+    }
+
     /// Returns the subjects of the file that an argument means: the one with this name, or else all
     /// that overlap with this path. There are none if the argument is some other schema.
     ///
@@ -207,7 +221,10 @@ impl Selection {
 
         // With `--against`, a missing path may be a schema that was deleted.
         if self.command_line.against.is_empty() && is_missing_path(argument) {
-            let names = wording::list(self.configured_subjects().filter_map(name_of));
+            let names = wording::list(
+                self.configured_subjects()
+                    .filter_map(Settings::subject_name),
+            );
             return Err(format!(
                 "`{argument}` is neither a subject nor a file: the subjects are {names}"
             ));
@@ -231,7 +248,10 @@ impl Selection {
         }
 
         // The whole subject is in the work tree, so it cannot stand for a path in a commit.
-        argument.path()?;
+        let is_in_work_tree = argument.path().is_some();
+        if !is_in_work_tree {
+            return None;
+        }
         if is_inside {
             return Some(Selected::Whole);
         }
@@ -264,9 +284,15 @@ impl Selection {
             return true;
         }
 
-        // A root message may be in another file, and only commits have a version of each path.
-        let needs_root = !subject.root.is_empty() && self.command_line.root.is_empty();
-        !needs_root && (!against.is_empty() || Source::are_bare_revisions(&subject.against))
+        // The root message of the subject may be in another file.
+        let uses_own_root = !subject.root.is_empty() && self.command_line.root.is_empty();
+        if uses_own_root {
+            return false;
+        }
+
+        // Only a history of whole commits has a version of each path.
+        let has_commits_on_command_line = !against.is_empty();
+        has_commits_on_command_line || Source::are_bare_revisions(&subject.against)
     }
 
     /// Whether `source` is one of the schemas that a subject proposes. A subject without `proposed`
@@ -315,7 +341,7 @@ impl Selection {
         };
         layers
             .combine(revision)
-            .map_err(|error| match name_of(settings) {
+            .map_err(|error| match settings.subject_name() {
                 Some(name) => format!("{error} (subject `{name}`)"),
                 None => error.to_owned(),
             })
@@ -323,11 +349,6 @@ impl Selection {
 }
 
 impl Settings {
-    /// Returns the `[[subject]]` tables in the top level of a file.
-    pub fn subjects(&self) -> impl Iterator<Item = &Self> {
-        self.subject.iter().map(toml::Spanned::get_ref)
-    }
-
     /// Returns the `[[subject]]` whose name is this argument. On the command line, a name looks
     /// like a path.
     pub fn subject_named(&self, argument: &Source) -> Option<&Self> {
@@ -335,7 +356,7 @@ impl Settings {
             return None;
         };
         self.subjects()
-            .find(|subject| name_of(subject).is_some_and(|name| path == Path::new(name)))
+            .find(|subject| subject.subject_name().map(Path::new) == Some(path))
     }
 
     /// Whether `proposed` names this path, or a directory above it.
@@ -354,239 +375,32 @@ impl<'a> ChosenSubject<'a> {
     }
 }
 
-impl<'a> SubjectMatch<'a> {
-    /// Adds what an argument selects. Several arguments can mean the same subject, which is still
-    /// checked once.
-    fn add_to(self, chosen: &mut Vec<ChosenSubject<'a>>, argument: &Source) {
-        let name = &self.subject.name;
-        let known = chosen.iter().position(|other| other.settings.name == *name);
-        let index = known.unwrap_or_else(|| {
-            chosen.push(ChosenSubject {
-                settings: self.subject,
-                parts: Some(Vec::new()),
-            });
-            chosen.len() - 1
-        });
+impl<'a> SubjectChoice<'a> {
+    /// Adds a subject that an argument selects. Several arguments can mean the same subject, which
+    /// is still checked once: as a whole if any of them asks for that.
+    fn add(&mut self, found: &SubjectMatch<'a>, argument: &Source) {
+        let settings = found.subject;
+        let earlier = self
+            .subjects
+            .iter_mut()
+            .find(|chosen| chosen.settings.name == settings.name);
 
-        let parts = &mut chosen[index].parts;
-        if self.selected != Selected::Part {
-            *parts = None;
-        } else if let Some(parts) = parts {
-            parts.push(argument.clone());
-        }
-    }
-}
-
-/// All that decides the settings of one subject.
-struct SubjectLayers<'a> {
-    /// The first layer, which takes precedence.
-    command_line: &'a Settings,
-    /// The second layer: a `[[subject]]` table.
-    subject: &'a Settings,
-    /// The last layer: the top level of the settings file.
-    top_level: &'a Settings,
-    /// The arguments that have no key in the settings file.
-    template: &'a Subject,
-    /// The history of the subject. A live registry in it changes some defaults.
-    against: &'a [Source],
-}
-
-/// What one layer says that matters for the choice of the profile.
-struct ProfileRequest {
-    profile: Option<Profile>,
-    /// Whether the layer asks what Pulsar's broker would do with the schema.
-    asks_broker: bool,
-}
-
-impl SubjectLayers<'_> {
-    /// Returns the subject with all settings that apply to it, checked at a `revision` if there is
-    /// one. Fails if the settings contradict each other.
-    fn combine(&self, revision: Option<&Source>) -> Result<Subject, &'static str> {
-        let profile = self.profile()?;
-        let broker = self.broker(profile);
-
-        let operation = broker.and_then(|broker| broker.operation);
-        if self.command_line.auto_update.is_some() && operation != Some(Operation::Register) {
-            return Err("--no-auto-update requires `--as register`");
-        }
-
-        let proto_paths = self.first_set(|layer| layer.proto_path.clone());
-        let inputs = Inputs {
-            proposed: self.proposed(revision),
-            against: self.against.to_vec(),
-            exclude: self.exclude(),
-            proto_paths: proto_paths.unwrap_or_default(),
-            ..self.template.inputs.clone()
-        };
-        Ok(Subject {
-            name: name_of(self.subject).map(str::to_owned),
-            inputs,
-            roots: self.roots(),
-            strategy: self.strategy(),
-            profile,
-            levels: self.levels(),
-            broker,
-            exceptions: self.exceptions(),
-            ..*self.template
-        })
-    }
-
-    /// Chooses the profile, or returns `None` if no layer has a preference.
-    ///
-    /// A layer has a preference if it names a profile, or if it asks what Pulsar's broker would do.
-    /// The first such layer decides. Asking the broker implies the profile `pulsar`, so it is an
-    /// error together with any other profile.
-    fn profile(&self) -> Result<Option<Profile>, &'static str> {
-        for request in self.profile_requests() {
-            if request.asks_broker {
-                return match request.profile {
-                    None | Some(Profile::Pulsar) => Ok(Some(Profile::Pulsar)),
-                    Some(_) => Err(NEEDS_PULSAR),
-                };
+        match (earlier, found.selected) {
+            (None, Selected::Whole | Selected::Enclosed) => {
+                self.subjects.push(ChosenSubject::whole(settings));
             }
-            if request.profile.is_some() {
-                return Ok(request.profile);
+            (None, Selected::Part) => {
+                let parts = Some(vec![argument.clone()]);
+                self.subjects.push(ChosenSubject { settings, parts });
+            }
+            (Some(earlier), Selected::Whole | Selected::Enclosed) => earlier.parts = None,
+            (Some(earlier), Selected::Part) => {
+                if let Some(parts) = &mut earlier.parts {
+                    parts.push(argument.clone());
+                }
             }
         }
-        Ok(None)
     }
-
-    /// Returns what each layer says about the profile, in the order of precedence.
-    fn profile_requests(&self) -> [ProfileRequest; 3] {
-        let mut command_line = ProfileRequest {
-            profile: self.command_line.profile,
-            asks_broker: asks_broker(self.command_line) || self.template.broker.is_some(),
-        };
-        // An option such as `--as` must not silently switch a subject from its own profile to
-        // `pulsar`. Taking over the subject's profile here makes that an error.
-        if command_line.asks_broker && command_line.profile.is_none() {
-            command_line.profile = self.subject.profile;
-        }
-
-        let mut subject = ProfileRequest {
-            profile: self.subject.profile,
-            asks_broker: asks_broker(self.subject),
-        };
-        // A check against a live topic uses `pulsar`, whatever the top of the file says.
-        if self.is_against_topic() && subject.profile.is_none() {
-            subject.profile = Some(Profile::Pulsar);
-        }
-
-        let top_level = ProfileRequest {
-            profile: self.top_level.profile,
-            asks_broker: asks_broker(self.top_level),
-        };
-        [command_line, subject, top_level]
-    }
-
-    /// Returns how Pulsar's broker is imitated, or `None` if it is not.
-    ///
-    /// Imitating it takes the profile `pulsar`, and either a layer that asks what the broker would
-    /// do, or a live topic to check against.
-    fn broker(&self, profile: Option<Profile>) -> Option<Broker> {
-        if profile != Some(Profile::Pulsar) {
-            return None;
-        }
-        let requests = self.profile_requests();
-        let is_requested = requests.iter().any(|request| request.asks_broker);
-        if !is_requested && !self.is_against_topic() {
-            return None;
-        }
-
-        let mut operation = self.first_set(|layer| layer.operation);
-        if operation.is_none() && self.is_against_topic() {
-            operation = Some(Operation::Register);
-        }
-        Some(Broker {
-            operation,
-            checker: self.first_set(|layer| layer.checker).unwrap_or_default(),
-            no_auto_update: self.first_set(|layer| layer.auto_update) == Some(false),
-        })
-    }
-
-    /// Returns the schemas that the subject proposes. With a `commit` such as `git:v2`, they are
-    /// read from that commit: `order.proto` becomes `git:v2:order.proto`.
-    fn proposed(&self, commit: Option<&Source>) -> Vec<Source> {
-        let proposed = &self.subject.proposed;
-        if let Some(commit) = commit
-            && let Some(revision) = commit.bare_revision()
-        {
-            // A subject without paths checks all schemas of the commit.
-            if proposed.is_empty() {
-                return vec![commit.clone()];
-            }
-            let at_revision = proposed.iter().map(|source| source.at_revision(revision));
-            return at_revision.collect();
-        }
-        proposed.clone()
-    }
-
-    /// Returns the patterns to leave out: those on the command line, followed by those of the
-    /// subject or, if it has no `exclude`, those at the top of the file.
-    fn exclude(&self) -> Vec<String> {
-        let mut patterns = self.command_line.exclude.clone().unwrap_or_default();
-        let of_subject = self.subject.exclude.as_ref();
-        if let Some(configured) = of_subject.or(self.top_level.exclude.as_ref()) {
-            patterns.extend_from_slice(configured);
-        }
-        patterns
-    }
-
-    /// Returns the root messages of the command line or else of the subject, each once.
-    fn roots(&self) -> Vec<String> {
-        let roots = if self.command_line.root.is_empty() {
-            &self.subject.root
-        } else {
-            &self.command_line.root
-        };
-        roots.iter().unique().cloned().collect()
-    }
-
-    /// Returns the strategy, if one is set. The top of the file does not apply to a live registry,
-    /// which is asked for its own strategy instead.
-    fn strategy(&self) -> Option<Strategy> {
-        let has_registry = self.against.iter().any(|source| source.locator().is_some());
-        if has_registry {
-            return self.command_line.strategy.or(self.subject.strategy);
-        }
-        self.first_set(|layer| layer.strategy)
-    }
-
-    /// Returns the levels of single rules from all layers. The last entry for a rule counts, so the
-    /// command line comes last.
-    fn levels(&self) -> Vec<(&'static Rule, Level)> {
-        let mut levels = self.top_level.rules.clone();
-        levels.extend_from_slice(&self.subject.rules);
-        levels.extend_from_slice(&self.command_line.rules);
-        levels
-    }
-
-    /// Returns the `[[allow]]` entries of the subject, and then those at the top of the file.
-    fn exceptions(&self) -> Vec<Exception> {
-        let entries = self.subject.allow.iter().chain(&self.top_level.allow);
-        entries
-            .map(|entry| entry.get_ref().to_exception())
-            .collect()
-    }
-
-    /// Returns the value of a key from the first layer that sets it.
-    fn first_set<T>(&self, key: impl Fn(&Settings) -> Option<T>) -> Option<T> {
-        let layers = [self.command_line, self.subject, self.top_level];
-        layers.into_iter().find_map(key)
-    }
-
-    fn is_against_topic(&self) -> bool {
-        self.against.iter().any(Source::is_topic)
-    }
-}
-
-/// Whether a layer asks what Pulsar's broker would do, by setting `as` or `checker`.
-fn asks_broker(layer: &Settings) -> bool {
-    layer.operation.is_some() || layer.checker.is_some()
-}
-
-fn name_of(subject: &Settings) -> Option<&str> {
-    subject.name.as_ref().map(|NonBlank(name)| name.as_str())
 }
 
 /// Whether a source is a plain path that is known not to exist.

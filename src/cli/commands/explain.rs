@@ -1,27 +1,10 @@
 //! `protoward explain`: the list of rules, or a page. A rule of buf leads to the page of its
 //! counterpart.
 
-use crate::model::Rule;
+use crate::cli::args::RuleToExplain;
 use crate::output::{Style, explain};
 use crate::settings::BufRule;
 use crate::wording;
-
-/// A rule of ours, or one of buf.
-#[derive(Clone, Copy, Debug)]
-pub enum RuleToExplain {
-    Ours(&'static Rule),
-    Buf(BufRule),
-}
-
-impl RuleToExplain {
-    /// The rule with this name. The error suggests one of ours.
-    pub fn parse(name: &str) -> Result<Self, String> {
-        match BufRule::named(name) {
-            Some(rule) => Ok(Self::Buf(rule)),
-            None => Rule::named(name).map(Self::Ours),
-        }
-    }
-}
 
 /// Returns the text to print: the page of a rule, or else the list of all rules.
 pub fn run(rule: Option<RuleToExplain>, style: Style) -> String {

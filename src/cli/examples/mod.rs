@@ -18,13 +18,13 @@ pub struct Epilogue {
 /// The epilogue of a command, if it has one.
 pub fn epilogue(command: &str) -> Option<Epilogue> {
     let (examples, exit_codes) = match command {
-        "check" => (include_str!("examples/check.txt"), VERDICT_CODES),
-        "accept" => (include_str!("examples/accept.txt"), VERDICT_CODES),
-        "audit" => (include_str!("examples/audit.txt"), VERDICT_CODES),
-        "inspect" => (include_str!("examples/inspect.txt"), INSPECT_CODES),
-        "init" => (include_str!("examples/init.txt"), PLAIN_CODES),
-        "explain" => (include_str!("examples/explain.txt"), PLAIN_CODES),
-        "man" => (include_str!("examples/man.txt"), PLAIN_CODES),
+        "check" => (include_str!("check.txt"), VERDICT_CODES),
+        "accept" => (include_str!("accept.txt"), VERDICT_CODES),
+        "audit" => (include_str!("audit.txt"), VERDICT_CODES),
+        "inspect" => (include_str!("inspect.txt"), INSPECT_CODES),
+        "init" => (include_str!("init.txt"), PLAIN_CODES),
+        "explain" => (include_str!("explain.txt"), PLAIN_CODES),
+        "man" => (include_str!("man.txt"), PLAIN_CODES),
         _ => return None,
     };
     Some(Epilogue {

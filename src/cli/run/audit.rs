@@ -1,0 +1,105 @@
+//! One run of `audit`: of one history, or of several topics or subjects for an overview.
+
+use anyhow::Error;
+use itertools::Itertools;
+
+use super::Run;
+use super::batch::run_all;
+use super::projects::Project;
+use super::setup::{named_files, with_settings};
+use crate::check;
+use crate::cli::args::AuditArgs;
+use crate::output::{self, AuditFormat, Verbosity};
+use crate::settings::{Selection, Settings};
+use crate::source::{self, Locator, Source};
+
+/// Audits one history, or several topics or subjects of a registry.
+///
+/// # Errors
+///
+/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
+    let command_line = Settings {
+        against: args.history.clone(),
+        ..args.comparison.settings()
+    };
+
+    // No report may overwrite an input, even if the run ends before it reads that input.
+    let input_paths = named_files(&command_line);
+    let mut run = audit_in_project(args, command_line)?;
+    run.report.files.extend(input_paths);
+    Ok(run)
+}
+
+/// Runs the audit with the settings and the accepted breaks of the working directory.
+fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<Run> {
+    let mut template = args.comparison.template();
+    // Only the HTML page shows why each pair of versions is incompatible.
+    if args.writes(AuditFormat::Html) {
+        template.explained_versions = output::MAX_HTML_VERSIONS;
+    }
+
+    let project = match Project::here(&args.comparison, &template.inputs) {
+        Ok(project) => project,
+        Err(error) => return Ok(Run::failed(error)),
+    };
+    match project.decisions(&args.comparison, &template.inputs) {
+        Ok(decisions) => template.inputs.decisions = decisions,
+        Err(error) => return Ok(Run::failed(error)),
+    }
+
+    let path = project.settings.as_deref();
+    with_settings(path, command_line, template, |selection, _| {
+        audit_selection(args, selection)
+    })
+}
+
+/// Audits the histories on the command line, with these settings.
+fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<Run> {
+    if let Some(locators) = separate_histories(&args.history) {
+        return audit_each(&locators, selection, args.output.verbosity());
+    }
+    let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
+    Ok(Run::from(check::audit(&subject)))
+}
+
+/// Returns the topics or subjects to audit one by one, if the sources are several of them or a
+/// pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single history.
+fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
+    let mut locators = Vec::new();
+    for source in sources {
+        locators.push(source.locator()?);
+    }
+
+    match locators.as_slice() {
+        [only] if !only.is_pattern() => None,
+        _ => Some(locators),
+    }
+}
+
+/// Audits every topic or subject that the locators match, for an overview.
+fn audit_each(
+    locators: &[&Locator],
+    selection: &Selection,
+    verbosity: Verbosity,
+) -> anyhow::Result<Run> {
+    // A pattern that cannot be expanded does not keep the others from being audited.
+    let mut histories = Vec::new();
+    let mut errors = Vec::new();
+    for locator in locators {
+        match source::expand(locator, &selection.template.inputs) {
+            Ok(matches) => histories.extend(matches),
+            Err(error) => errors.push(error),
+        }
+    }
+
+    let mut subjects = Vec::new();
+    for history in histories.into_iter().unique() {
+        subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
+    }
+
+    let mut report = run_all(&subjects, |_, subject| check::audit(subject), verbosity);
+    report.is_overview = true;
+    report.errors.extend(errors);
+    Ok(Run::from(report))
+}

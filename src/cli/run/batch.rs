@@ -1,0 +1,44 @@
+//! Runs several subjects at once.
+
+use indicatif::ProgressBar;
+
+use crate::check::Subject;
+use crate::model::Report;
+use crate::output::Verbosity;
+use crate::parallel;
+
+/// Fewer subjects than this are checked without starting threads.
+const MIN_PARALLEL_SUBJECTS: usize = 2;
+
+/// Checks or audits subjects in parallel, and joins their reports. A terminal shows the progress if
+/// there are several. `run` also gets the index of the subject.
+pub(super) fn run_all(
+    subjects: &[Subject],
+    run: impl Fn(usize, &Subject) -> Report + Sync,
+    verbosity: Verbosity,
+) -> Report {
+    let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
+        ProgressBar::new(subjects.len() as u64)
+    } else {
+        ProgressBar::hidden()
+    };
+    let run_and_count = |(index, subject)| {
+        let report = run(index, subject);
+        progress.inc(1);
+        report
+    };
+
+    // Waiting for a registry needs no processor, so more subjects can do that at once.
+    let asks_registry = subjects
+        .iter()
+        .any(|subject| subject.inputs.live().is_some());
+    let subjects = subjects.iter().enumerate().collect();
+    let reports = if asks_registry {
+        parallel::map_requests(subjects, run_and_count)
+    } else {
+        parallel::map(subjects, MIN_PARALLEL_SUBJECTS, run_and_count)
+    };
+
+    progress.finish_and_clear();
+    reports.into_iter().collect()
+}

@@ -1,0 +1,76 @@
+//! Finds what the current branch has changed outside of the subjects: settings files, and schemas
+//! that belong to no subject. Either could make a break pass unnoticed.
+
+use super::setup::named_inputs;
+use crate::check::Subject;
+use crate::model::{InputError, Level};
+use crate::settings::{FILE_NAME, Selection};
+use crate::source::rules::settings_changed;
+use crate::source::{
+    Branch, BranchChanges, BranchSearch, Inputs, SettingsFile, SettingsScope, Source,
+};
+
+/// Returns the changes outside of the `subjects`, or else the reason why the clone hides them.
+pub(super) fn changes_outside_subjects(
+    selection: &Selection,
+    settings_file: Option<&SettingsFile>,
+    subjects: &[Subject],
+) -> Result<BranchChanges, InputError> {
+    let inputs = named_inputs(&selection.command_line, &selection.template);
+    let mut changes = BranchChanges::default();
+
+    // Where no settings file was found, the branch may have deleted it, or added one elsewhere.
+    // Unless the user asks for it, that is only looked into if the check runs git anyway.
+    let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
+    let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
+    if !settings_matter && !runs_git_anyway {
+        return Ok(changes);
+    }
+
+    match Branch::find(&inputs, settings_file)? {
+        BranchSearch::Found(branch) => {
+            let scope = settings_scope(selection, subjects);
+            changes.claims = branch.changed_settings(FILE_NAME, scope)?;
+
+            if may_miss_schemas(selection, subjects) {
+                let checked: Vec<&Inputs> =
+                    subjects.iter().map(|subject| &subject.inputs).collect();
+                changes.claims.extend(branch.uncovered(&checked)?);
+            }
+        }
+        BranchSearch::Hidden(unseen) if settings_matter => changes.unseen.push(unseen),
+        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
+    }
+    Ok(changes)
+}
+
+/// Whether the command line has `--deny SETTINGS_CHANGED`.
+fn denies_changed_settings(selection: &Selection) -> bool {
+    let levels = &selection.command_line.rules;
+    levels.contains(&(&settings_changed::RULE, Level::Error))
+}
+
+/// Decides whether only the settings of this project are compared, or all in the repository.
+fn settings_scope(selection: &Selection, subjects: &[Subject]) -> SettingsScope {
+    // A comparison of files or with a registry is not about the other projects of a branch.
+    let is_about_branch = subjects
+        .iter()
+        .any(|subject| Source::are_bare_revisions(&subject.inputs.against));
+    if is_about_branch || denies_changed_settings(selection) {
+        SettingsScope::Repository
+    } else {
+        SettingsScope::Project
+    }
+}
+
+/// Whether a changed schema could lie outside of all subjects without the user meaning it to.
+fn may_miss_schemas(selection: &Selection, subjects: &[Subject]) -> bool {
+    // A user who selects only some subjects leaves out the rest on purpose.
+    if !selection.selects_all_subjects() {
+        return false;
+    }
+    // A subject without paths covers the whole repository.
+    subjects
+        .iter()
+        .all(|subject| !subject.inputs.proposed.is_empty())
+}

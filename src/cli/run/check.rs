@@ -1,0 +1,188 @@
+//! One run of `check`: the arguments are sorted into projects, and each is checked with its own
+//! settings.
+
+use std::path::Path;
+
+use anyhow::{Error, bail};
+use foldhash::HashSet;
+
+use super::Run;
+use super::batch::run_all;
+use super::branch::changes_outside_subjects;
+use super::projects::{self, Project};
+use super::setup::{named_files, named_inputs, with_settings};
+use crate::check::{self, Subject};
+use crate::cli::args::CheckArgs;
+use crate::model::{Broker, InputError};
+use crate::output::{Format, Verbosity};
+use crate::settings::{Selection, Settings};
+use crate::source::{BranchChanges, Inputs, SettingsFile, Source};
+
+/// What a check is run for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    /// Its findings are only reported.
+    Report,
+    /// Files may be edited afterwards, and then the inputs are read and checked again.
+    Edit,
+}
+
+/// Checks the subjects that the arguments select. Each path is checked with its own settings.
+///
+/// # Errors
+///
+/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
+    let mut checker = ProjectChecker {
+        args,
+        purpose,
+        template: template(args),
+        reported_files: HashSet::default(),
+    };
+
+    let mut run = match projects::split(&args.proposed, &args.comparison, &checker.template.inputs)
+    {
+        Ok(projects) => checker.check_all(projects)?,
+        Err(error) => Run::failed(error),
+    };
+
+    // No report may overwrite an input, even if the run ends before it reads that input.
+    run.report.files.extend(named_files(&args.settings()));
+    Ok(run)
+}
+
+/// Returns what every subject starts from: the arguments that have no key in the settings file.
+fn template(args: &CheckArgs) -> Subject {
+    let mut template = args.comparison.template();
+    template.is_brief = !lists_harmless_changes(args);
+    template.inputs.staged = args.staged;
+    if args.format == Format::Broker {
+        template.broker = Some(Broker::default());
+    }
+    template
+}
+
+/// Whether any of the reports shows additions one by one, instead of only counting them.
+fn lists_harmless_changes(args: &CheckArgs) -> bool {
+    args.output.verbosity() == Verbosity::Verbose
+        || args.writes(Format::Json)
+        || args.writes(Format::Markdown)
+}
+
+/// Checks the projects of a run, one after the other.
+struct ProjectChecker<'a> {
+    args: &'a CheckArgs,
+    purpose: Purpose,
+    template: Subject,
+    /// The changed files outside of all subjects that an earlier project has reported.
+    reported_files: HashSet<String>,
+}
+
+impl ProjectChecker<'_> {
+    /// Checks each project, and joins the runs.
+    fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
+        let mut runs = Vec::new();
+        for project in projects {
+            let mut run = self.check_project(&project)?;
+            run.decision_folders.push(project.decision_folder);
+            runs.push(run);
+        }
+        Ok(runs.into_iter().collect())
+    }
+
+    /// Checks the arguments of a project, with its settings and its accepted breaks.
+    fn check_project(&mut self, project: &Project) -> anyhow::Result<Run> {
+        let command_line = Settings {
+            proposed: project.arguments.clone(),
+            ..self.args.settings()
+        };
+
+        let inputs = named_inputs(&command_line, &self.template);
+        let mut template = self.template.clone();
+        match project.decisions(&self.args.comparison, &inputs) {
+            Ok(decisions) => template.inputs.decisions = decisions,
+            Err(error) => return Ok(Run::failed(error)),
+        }
+
+        let path = project.settings.as_deref();
+        with_settings(path, command_line, template, |selection, file| {
+            self.check_selection(selection, file)
+        })
+    }
+
+    /// Checks the selected subjects, and what else the branch has changed.
+    fn check_selection(
+        &mut self,
+        selection: &Selection,
+        settings_file: Option<&SettingsFile>,
+    ) -> anyhow::Result<Run> {
+        let subjects = selection.to_check().map_err(Error::msg)?;
+        if self.purpose == Purpose::Edit {
+            for subject in &subjects {
+                if self.args.fix {
+                    ensure_fixable(&subject.inputs)?;
+                }
+                ensure_readable_twice(&subject.inputs)?;
+            }
+        }
+
+        // If the branch cannot be examined, the subjects are still checked.
+        let (changes, branch_error) =
+            match self.take_branch_changes(selection, settings_file, &subjects) {
+                Ok(changes) => (changes, None),
+                Err(error) => (BranchChanges::default(), Some(error)),
+            };
+
+        // These changes have no subject of their own, so they are reported with the first one.
+        let check_subject = |index, subject: &Subject| match index {
+            0 => check::check_on_branch(subject, &changes),
+            _ => check::check(subject),
+        };
+        let mut report = run_all(&subjects, check_subject, self.args.output.verbosity());
+        report.errors.extend(branch_error);
+        Ok(Run::from(report))
+    }
+
+    /// Returns what the branch has changed outside of the `subjects`, and marks those files as
+    /// reported. Files that were reported before are left out.
+    fn take_branch_changes(
+        &mut self,
+        selection: &Selection,
+        settings_file: Option<&SettingsFile>,
+        subjects: &[Subject],
+    ) -> Result<BranchChanges, InputError> {
+        if self.args.comparison.no_config {
+            return Ok(BranchChanges::default());
+        }
+
+        let mut changes = changes_outside_subjects(selection, settings_file, subjects)?;
+        changes
+            .claims
+            .retain(|claim| self.reported_files.insert(claim.element.clone()));
+        Ok(changes)
+    }
+}
+
+/// Fails unless all proposed schemas are on disk.
+fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
+    for source in &inputs.proposed {
+        if source.path().is_none() {
+            bail!("`--fix` cannot edit `{source}`, which is not a file on disk");
+        }
+    }
+    Ok(())
+}
+
+/// Fails if an input is used up by reading it.
+fn ensure_readable_twice(inputs: &Inputs) -> anyhow::Result<()> {
+    for source in inputs.proposed.iter().chain(&inputs.against) {
+        if *source == Source::Stdin || source.path().is_some_and(is_pipe) {
+            bail!("`{source}` cannot be read twice: save it to a file");
+        }
+    }
+    Ok(())
+}
+
+fn is_pipe(path: &Path) -> bool {
+    path.exists() && !path.is_file() && !path.is_dir()
+}

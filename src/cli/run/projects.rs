@@ -1,0 +1,180 @@
+//! Sorts the arguments of `check` by the settings that apply to them.
+//!
+//! Settings go with the files, so the result of checking a path does not depend on the working
+//! directory, nor on the other arguments.
+
+use std::cell::OnceCell;
+use std::path::{Path, PathBuf};
+
+use crate::cli::args::{ComparisonArgs, Denial};
+use crate::model::{Decision, ErrorKind, InputError, Result, Unseen, UnseenPart};
+use crate::settings::{self, FILE_NAME, Settings};
+use crate::source::{
+    Branch, BranchSearch, Inputs, SettingsFile, Source, place_of, relative_to_here, repository_top,
+};
+
+/// The arguments that have the same settings.
+pub struct Project {
+    /// The settings file, if there is one.
+    pub settings: Option<PathBuf>,
+    /// The folder for its accepted breaks, which need not exist.
+    pub decision_folder: PathBuf,
+    /// Schemas and names of subjects. Without any, all subjects are meant.
+    pub arguments: Vec<Source>,
+}
+
+impl Project {
+    /// Returns the project of the working directory, without any arguments.
+    pub fn here(args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
+        Self::for_all(&[], args, inputs)
+    }
+
+    /// Returns one project for all arguments, with the settings that the options name, or else
+    /// with those of the first path in a repository.
+    fn for_all(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
+        let mut places = arguments.iter().filter_map(place_of);
+        let in_repository = places.find(|place| repository_top(place).is_some());
+        let place = in_repository.unwrap_or_else(|| PathBuf::from("."));
+
+        // `--config` does not move the folder, so that a job can bring its own settings.
+        let nearest = if args.no_config {
+            None
+        } else {
+            SettingsFile::nearest(FILE_NAME, &place, inputs)?
+        };
+        Ok(Self {
+            decision_folder: decision_folder(nearest.as_deref(), &place),
+            settings: args.config.clone().or(nearest),
+            arguments: arguments.to_vec(),
+        })
+    }
+
+    /// Returns where the accepted breaks that count are read from, or `None` if none count.
+    /// `inputs` are those of the command line.
+    ///
+    /// Fails if only those of the target branch count, but the clone does not have that branch.
+    pub fn decisions(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Option<Source>> {
+        if args.no_config {
+            return Ok(None);
+        }
+        let folder = self.decision_folder.as_path();
+        let on_disk = Source::Path(folder.to_owned());
+        if !args.deny.contains(&Denial::Accepted) {
+            return Ok(Some(on_disk));
+        }
+
+        // Only the files that the target branch has count. This branch may have edited them, so
+        // they are read from the target.
+        match Branch::find(inputs, None)? {
+            BranchSearch::Found(branch) => Ok(Some(branch.on_target(&on_disk))),
+            BranchSearch::Hidden(Unseen { why, .. }) if folder.exists() => {
+                let what = UnseenPart::Decisions;
+                let unseen = Unseen { what, why };
+                let message = format!("`accepted` is denied, but {}", unseen.message());
+                let error = InputError::new(ErrorKind::NoRevision, &folder.into(), message);
+                Err(error.help(unseen.help()))
+            }
+            BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(None),
+        }
+    }
+}
+
+/// Returns the projects in the order of their first arguments. There is at least one.
+pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Vec<Project>> {
+    // With `--config` or `--no-config`, the place of an argument does not matter.
+    if arguments.is_empty() || args.config.is_some() || args.no_config {
+        return Ok(vec![Project::for_all(arguments, args, inputs)?]);
+    }
+
+    let local = LocalSettings {
+        path: Project::here(args, inputs)?.settings,
+        top_level: OnceCell::new(),
+        inputs,
+    };
+
+    let mut projects: Vec<Project> = Vec::new();
+    for argument in arguments {
+        let place = place_of(argument);
+        let settings = match &place {
+            Some(place) => local.settings_for(argument, place)?,
+            None => local.path.clone(),
+        };
+
+        let mut earlier = projects.iter_mut();
+        match earlier.find(|project| project.settings == settings) {
+            Some(project) => project.arguments.push(argument.clone()),
+            None => projects.push(Project {
+                decision_folder: decision_folder(settings.as_deref(), &place.unwrap_or_default()),
+                settings,
+                arguments: vec![argument.clone()],
+            }),
+        }
+    }
+    Ok(projects)
+}
+
+/// Returns where the accepted breaks for a `place` belong: next to its settings, or else at the top
+/// of its repository, or else at that of the working directory.
+fn decision_folder(settings: Option<&Path>, place: &Path) -> PathBuf {
+    if let Some(directory) = settings.and_then(Path::parent) {
+        return directory.join(Decision::FOLDER);
+    }
+    match repository_top(place).or_else(|| repository_top(Path::new("."))) {
+        Some(top) => relative_to_here(&top.join(Decision::FOLDER)),
+        None => PathBuf::from(Decision::FOLDER),
+    }
+}
+
+/// The settings of the working directory.
+struct LocalSettings<'a> {
+    /// The file, if there is one.
+    path: Option<PathBuf>,
+    /// Its contents, which are only parsed if the nearest settings of an argument are others.
+    top_level: OnceCell<Settings>,
+    inputs: &'a Inputs,
+}
+
+impl LocalSettings<'_> {
+    /// Returns the settings file for an argument that is at `place`, or `None` if none applies.
+    ///
+    /// That is the nearest one, unless the argument has a reason to use the local settings.
+    fn settings_for(&self, argument: &Source, place: &Path) -> Result<Option<PathBuf>> {
+        let nearest = SettingsFile::nearest(FILE_NAME, place, self.inputs)?;
+        if nearest == self.path {
+            return Ok(nearest);
+        }
+
+        let is_name_of_subject = self.top_level().subject_named(argument).is_some();
+        if is_name_of_subject || (nearest.is_none() && self.apply_outside(place)) {
+            return Ok(self.path.clone());
+        }
+        Ok(nearest)
+    }
+
+    /// Whether they apply to a place outside of their directory that has no settings of its own.
+    fn apply_outside(&self, place: &Path) -> bool {
+        // A pipe or a temporary file belongs to no other project.
+        if repository_top(place).is_none() {
+            return true;
+        }
+        // A subject can name a path outside of the directory of its settings.
+        let mut subjects = self.top_level().subjects();
+        subjects.any(|subject| subject.proposes_around(place))
+    }
+
+    fn top_level(&self) -> &Settings {
+        self.top_level
+            .get_or_init(|| parse_leniently(self.path.as_deref(), self.inputs))
+    }
+}
+
+/// Parses settings to learn their subjects. A file with errors has none here: the errors are
+/// reported if an argument needs it, and must not stop the check of another project.
+fn parse_leniently(path: Option<&Path>, inputs: &Inputs) -> Settings {
+    let Some(path) = path else {
+        return Settings::default();
+    };
+    let file = SettingsFile::read(path, inputs);
+    let layer = file.and_then(|file| settings::parse(&file.bytes, path));
+    layer.unwrap_or_default()
+}
