@@ -29,7 +29,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 
-    // The errors say why there are no findings.
+    // If invalid inputs are the reason for finding nothing, report them instead of the elements.
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }

@@ -89,12 +89,7 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
 
     let path = entry.annotated_path(paths);
     let range = entry.annotated_range();
-    let mut location = json!({
-        "logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}],
-    });
-    if let Some(path) = &path {
-        location["physicalLocation"] = physical_location(path, range);
-    }
+    let location = result_location(&finding.element, path.as_deref(), range);
 
     let mut result = json!({
         "ruleId": finding.rule.id,
@@ -115,6 +110,17 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
         result["fixes"] = json!([proposed_fix(fix, &path.unwrap_or_default())]);
     }
     result
+}
+
+/// Names the edited declaration, and points at it if a tool can show its file.
+fn result_location(element: &str, path: Option<&str>, range: Option<&Location>) -> Value {
+    let mut location = json!({
+        "logicalLocations": [{"fullyQualifiedName": escape(element)}],
+    });
+    if let Some(path) = path {
+        location["physicalLocation"] = physical_location(path, range);
+    }
+    location
 }
 
 /// Says that the settings accept a finding, and for which reason.

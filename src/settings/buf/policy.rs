@@ -98,7 +98,6 @@ impl Policy {
         let rules: Vec<ConfiguredRule<'_>> = BufRule::in_version(module.version)
             .map(|rule| ConfiguredRule::new(rule, &used, module))
             .collect();
-
         let by_counterpart = group_by_counterpart(&rules);
 
         let mut policy = Self {
@@ -142,10 +141,9 @@ impl Policy {
     /// Turns off each rule that only stands for rules in `except`.
     fn turn_off_excepted_rules(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
         // The map is sorted, so the counterparts with the same rule of ours follow each other.
-        for (rule, group) in &by_counterpart
-            .iter()
-            .chunk_by(|(counterpart, _)| counterpart.rule)
-        {
+        let entries = by_counterpart.iter();
+        let groups = entries.chunk_by(|(counterpart, _)| counterpart.rule);
+        for (rule, group) in &groups {
             let mut states = group.map(|(_, rules)| state_of(rules));
             if states.all(|state| state == RuleState::Excepted) {
                 self.levels.insert(rule, Level::Off);
