@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::pair::Pair;
+use super::super::registry;
 use super::super::timeline::Timeline;
 use crate::model::{
     Cell, Direction, Impact, Levels, Matrix, Obstacle, OldNew, Verdict, WriterReader,
@@ -62,9 +63,10 @@ struct BothWays {
 impl MatrixRow {
     /// Adds the next later version. `pairs` must have compared it in both directions.
     pub fn add(&mut self, timeline: &Timeline<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
+        let refusals = registry::refusals_in_matrix(timeline, indices);
         self.cells.push(BothWays {
-            backward: worst_cell(timeline, pairs, Direction::Backward),
-            forward: worst_cell(timeline, pairs, Direction::Forward),
+            backward: worst_cell(timeline, pairs, &refusals, Direction::Backward),
+            forward: worst_cell(timeline, pairs, &refusals, Direction::Forward),
         });
 
         let is_explained =
@@ -74,8 +76,9 @@ impl MatrixRow {
         }
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
+            let all_pairs = pairs.iter().chain([&refusals]);
             self.obstacles
-                .insert(versions, obstacles(timeline, pairs, direction));
+                .insert(versions, obstacles(timeline, all_pairs, direction));
         }
     }
 
@@ -150,19 +153,38 @@ fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
     })
 }
 
-/// Returns the worst result of all pairs for two versions. A key and a value have one each.
-fn worst_cell(timeline: &Timeline<'_>, pairs: &[Pair], direction: Direction) -> Cell {
-    pairs
+/// Returns the worst result for two versions, of our own `comparisons` and a registry's `refusals`.
+fn worst_cell(
+    timeline: &Timeline<'_>,
+    comparisons: &[Pair],
+    refusals: &Pair,
+    direction: Direction,
+) -> Cell {
+    // A key and a value have one comparison each.
+    let ours = comparisons
         .iter()
         .map(|pair| pair.cell(timeline, direction))
         .max_by_key(|cell| (cell.verdict, cell.impact))
-        .unwrap_or(READABLE)
+        .unwrap_or(READABLE);
+
+    let of_registry = refusals.cell(timeline, direction);
+    if of_registry.verdict <= ours.verdict {
+        return ours;
+    }
+    // A refusal says nothing about values.
+    Cell {
+        impact: ours.impact,
+        ..of_registry
+    }
 }
 
 /// Returns the first reasons why the reader of one direction cannot read the writer.
-fn obstacles(timeline: &Timeline<'_>, pairs: &[Pair], direction: Direction) -> Vec<Obstacle> {
+fn obstacles<'a>(
+    timeline: &Timeline<'_>,
+    pairs: impl Iterator<Item = &'a Pair>,
+    direction: Direction,
+) -> Vec<Obstacle> {
     pairs
-        .iter()
         .flat_map(|pair| pair.obstacles(timeline, direction))
         .unique_by(|claim| (&claim.concern, &claim.element))
         .take(Obstacle::MAX_PER_CELL)

@@ -16,7 +16,7 @@ use super::pair::{AnyClaim, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::confluent::LiveVerdict;
-use crate::model::{Change, InputError, Origin, Profile};
+use crate::model::{Change, InputError, OldNew, Origin, Profile};
 
 /// What a registry does with a proposed schema, from best to worst.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,6 +111,26 @@ fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswe
     (answer, refusals)
 }
 
+/// Returns what Confluent's registry refuses between any two versions of an audit, in both
+/// directions. The pair has no claims in other profiles.
+pub fn refusals_in_matrix(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Pair {
+    let mut pair = Pair {
+        existing: Some(indices.old),
+        proposed: indices.new,
+        ..Pair::default()
+    };
+    if timeline.profile == Profile::Confluent && !is_registered(timeline, indices.new) {
+        pair.claims = rules::refusals_between(timeline, indices, &KnownSubjects::default());
+    }
+    pair
+}
+
+/// Whether a version comes from a live registry. That has taken it, whatever our copy of the rules
+/// says.
+fn is_registered(timeline: &Timeline<'_>, index: usize) -> bool {
+    matches!(timeline.version(index).origin, Origin::Registry(_))
+}
+
 /// Asks about each version of an audit in its turn.
 #[derive(Default)]
 pub struct AuditedRegistry {
@@ -147,12 +167,7 @@ impl AuditedRegistry {
         question: &Question,
         compared: &[Pair],
     ) -> Vec<Pair> {
-        // The versions of a live subject are those that its registry took.
-        let is_live = matches!(
-            timeline.version(question.proposed).origin,
-            Origin::Registry(_)
-        );
-        if is_live && timeline.profile == Profile::Confluent {
+        if timeline.profile == Profile::Confluent && is_registered(timeline, question.proposed) {
             return Vec::new();
         }
 

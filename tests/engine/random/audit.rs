@@ -164,11 +164,9 @@ fn broken_elements(report: &Report) -> BTreeSet<String> {
 #[test]
 fn each_cell_of_an_audit_is_the_check_of_two_versions() {
     repeat(150, |random| {
-        // In these profiles, an edit can fail a check although every reader understands every writer.
+        // In this profile, an edit can fail a check although every reader understands every writer.
         let mut history = random_history(random);
-        history.profile = history
-            .profile
-            .filter(|profile| !matches!(profile, Profile::Api | Profile::Confluent));
+        history.profile = history.profile.filter(|profile| *profile != Profile::Api);
         let report = audit(&history);
         let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
         for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {
