@@ -101,7 +101,8 @@ struct RejectedClaim {
     broker_line: String,
 }
 
-/// Lets each version come back with a consumer, and the latest one with other bytes.
+/// Finds out which clients the broker would refuse on a topic with this history: a consumer with any
+/// of its versions, or a producer that sends the latest schema in other bytes.
 ///
 /// Returns `None` unless the history is that of a topic, and all of it could be read. The `matrix`
 /// only saves work.
@@ -114,7 +115,8 @@ pub fn admission(
         return None;
     }
 
-    // A new topic refuses nobody. But one that does not exist has a finding, and was not checked.
+    // A topic without a schema refuses nobody. If it does not exist at all, there is a claim about
+    // that in `changes`, and nothing is known.
     let history = timeline.history;
     if history.has_no_schema() && history.observations.changes.is_empty() {
         return Some(Admission::default());

@@ -107,6 +107,7 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
 
+    // Claims come from our comparisons, from a registry, and from what could not be compared.
     let mut pairs = compare(timeline, &question, plan.steps);
     let (registry, refusals) = registry::ask(timeline, &question, &pairs);
     pairs.extend(refusals);
@@ -118,6 +119,7 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let findings = describer.findings(question.proposed, &pairs, listed);
     gaps.errors.extend(describer.into_errors());
 
+    // The servers may have more to say than their verdict on this schema.
     let broker = BrokerAnswer::new(timeline, &question, &pairs, plan.reused);
     gaps.notices
         .extend(admission::about_reuse(timeline, &question, plan.reused));

@@ -10,7 +10,7 @@ use super::registry::RegistryAnswer;
 use super::timeline::Timeline;
 use crate::model::{Finding, Level, Operation, Remark, Strategy};
 
-/// Returns the remark for a check whose verdict is compatible.
+/// Returns the remark for a check whose verdict is compatible, or `None` if nothing can be promised.
 pub fn for_check(
     timeline: &Timeline<'_>,
     pairs: &[Pair],
@@ -18,6 +18,7 @@ pub fn for_check(
     broker: &BrokerAnswer,
     registry: &RegistryAnswer,
 ) -> Option<Remark> {
+    // The settings can let a check pass, but they cannot change the answer of a server.
     if matches!(broker, BrokerAnswer::RefusesConsumers(_)) {
         return Some(Remark::ConsumerRefused);
     }
@@ -28,16 +29,19 @@ pub fn for_check(
         return Some(Remark::RegistryRejects);
     }
 
-    let directions = timeline.strategy.directions();
-    if directions.is_empty() {
+    if timeline.strategy.directions().is_empty() {
         return for_registry(timeline);
     }
     if needs_attention(timeline, pairs, findings) {
         return None;
     }
+    for_clean_check(timeline, pairs)
+}
 
-    let asked = timeline.subject.broker.unwrap_or_default();
-    let operation = asked.operation.unwrap_or(Operation::Test);
+/// Returns the remark for a check that has found nothing that needs attention.
+fn for_clean_check(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Remark> {
+    let broker = timeline.subject.broker.unwrap_or_default();
+    let operation = broker.operation.unwrap_or(Operation::Test);
     if pairs.iter().all(|pair| pair.strategy.is_none()) {
         return match operation {
             Operation::Test => Some(Remark::NothingCompared),
@@ -47,23 +51,22 @@ pub fn for_check(
     if pairs.iter().all(Pair::is_unchanged) {
         return Some(Remark::Unchanged);
     }
+
     // A consumer changes nothing on the topic, so nobody else has to upgrade.
     if operation == Operation::Consume {
         return None;
     }
-
+    // What was not seen may contain a break.
     if !timeline.history.observations.unseen.is_empty() {
         return None;
     }
 
-    let only_direction = match directions {
+    let only_direction = match timeline.strategy.directions() {
         [only] => Some(*only),
         _ => None,
     };
-    Some(Remark::Order(
-        only_direction,
-        compare::calls(timeline, pairs),
-    ))
+    let calls = compare::calls(timeline, pairs);
+    Some(Remark::Order(only_direction, calls))
 }
 
 /// Returns a remark if the user has set no strategy, and that of the registry compares nothing.

@@ -7,7 +7,8 @@ use crate::avro::{self, AvroRequest, AvroSite};
 use crate::model::{Claim, OldNew, Profile};
 use crate::pulsar;
 
-/// Compares two versions.
+/// Compares two versions, and sorts the claims into those that the strategy asks about and those
+/// in the opposite direction.
 pub fn compare(job: &ComparisonJob<'_>, versions: OldNew<&AvroVersion<'_>>) -> Pair {
     let schemas = versions.map(|version| version.schema.as_ref());
     let request = AvroRequest {
@@ -15,8 +16,8 @@ pub fn compare(job: &ComparisonJob<'_>, versions: OldNew<&AvroVersion<'_>>) -> P
         encoding: versions.old.encoding,
     };
 
-    // Brokers do not check schemas that describe Protobuf data, and only what Avro knows about
-    // reading says anything about them.
+    // On a legacy PROTOBUF topic, an Avro schema only describes Protobuf data. The broker does not
+    // check it, and of our rules only those about reading mean anything for it.
     let is_legacy = versions.old.describes_protobuf || versions.new.describes_protobuf;
     let asks_broker = job.timeline.profile == Profile::Pulsar && !is_legacy;
 

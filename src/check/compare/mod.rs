@@ -23,6 +23,8 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<PlannedS
         .collect()
 }
 
+/// Returns the result of one step: a comparison, one that is not needed, or the registry's refusal
+/// to compare.
 fn carry_out(timeline: &Timeline<'_>, question: &Question, step: PlannedStep) -> Pair {
     let PlannedStep {
         existing,

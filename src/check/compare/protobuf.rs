@@ -65,7 +65,10 @@ pub fn calls(timeline: &Timeline<'_>, pairs: &[Pair]) -> Calls {
     }
 }
 
-/// Returns what the engine finds, or `None` if there is nothing for it to compare.
+/// Compares the files or the root messages of two versions. In the profile `pulsar`, the broker's
+/// own checker decides who can read whom.
+///
+/// Returns `None` if the files are equal, or if a version has no valid Protobuf schema.
 fn run_engine(job: &ComparisonJob<'_>) -> Option<BrokerComparison> {
     let timeline = job.timeline;
     let counts_additions = counts_additions(timeline);
@@ -81,7 +84,7 @@ fn run_engine(job: &ComparisonJob<'_>) -> Option<BrokerComparison> {
     let asks_broker =
         timeline.profile == Profile::Pulsar && job.question.broker.checker == Checker::Advanced;
 
-    if let Some(files) = files(timeline, job.indices) {
+    if let Some(files) = timeline.files_of_both(job.indices) {
         if files.old.pool() == files.new.pool() {
             return None;
         }
@@ -92,21 +95,12 @@ fn run_engine(job: &ComparisonJob<'_>) -> Option<BrokerComparison> {
         return Some(Compared::new(&matching, request).into());
     }
 
-    let roots = job.indices.map(|index| {
-        let stored = timeline.stored(index, job.component)?;
-        stored.protobuf(timeline.profile).ok()
-    });
-    let roots = roots.both()?;
+    let roots = timeline.root_messages(job.indices, job.component)?;
     let matching = Matching::of_roots(roots.as_ref());
     if asks_broker {
         return Some(native_checker::compare_roots(&matching, request));
     }
     Some(Compared::new(&matching, request).into())
-}
-
-/// Returns two versions, if whole files are compared.
-fn files<'a>(timeline: &Timeline<'a>, indices: OldNew<usize>) -> Option<OldNew<&'a FileSet>> {
-    indices.map(|index| timeline.files(index)).both()
 }
 
 /// Whether additions are only counted, and do not become claims.
@@ -133,13 +127,13 @@ fn find_gap(job: &ComparisonJob<'_>, compared: &Compared) -> Option<Gap> {
     if compared.gap == Some(MatchingGap::TooManyNames) {
         return Some(Gap::TooManyNames);
     }
-    if files(job.timeline, job.indices).is_some_and(has_changed_broken_file) {
+    let files = job.timeline.files_of_both(job.indices);
+    if files.is_some_and(has_changed_broken_file) {
         return Some(Gap::BrokenFile);
     }
 
     // In git, both sides have the same path, so the user cannot have named the wrong file.
     let is_in_git = job.timeline.version(job.indices.old).origin.is_in_git();
-    let files = files(job.timeline, job.indices);
     let shares_files = files.is_some_and(|files| files.new.unread_count() > 0);
     if compared.gap == Some(MatchingGap::NothingInCommon) && !is_in_git && !shares_files {
         return Some(Gap::NothingInCommon);

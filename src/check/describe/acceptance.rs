@@ -89,7 +89,8 @@ impl<'a> Acceptor<'a> {
         Some(location.file)
     }
 
-    /// Decides whether the finding for a group counts.
+    /// Decides whether the finding for a group is accepted: by decisions in `.protoward/`, by an
+    /// exception in the settings, or because only tests use the declaration.
     pub fn rule_on<'g>(
         &mut self,
         group: &ClaimGroup<'g>,
@@ -108,7 +109,8 @@ impl<'a> Acceptor<'a> {
             ruling.status = Status::Undecided;
         }
 
-        // Each version may need a decision of its own. The reason is that for the newest one.
+        // All claims must be accepted, and each existing version may need a decision of its own.
+        // The finding shows the reason of the decision about the newest version.
         if let Some(decision) = self.decision_for(main, group) {
             let mut claims = group.errors_and_warnings();
             ruling.unaccepted = claims.find(|judged| self.decision_for(*judged, group).is_none());

@@ -66,6 +66,7 @@ impl<'a> Describer<'a> {
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
             let usage = usages.find(group.main());
+            // Only an error is worth another way out than the rule's help.
             let alternative = match group.level() {
                 Level::Error => advice.for_error(group, usage.as_ref()),
                 _ => None,
@@ -102,16 +103,17 @@ impl<'a> Describer<'a> {
             .or_else(|| locate::group_in_proposed(timeline, group));
         let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
+        // An example could contradict the words, if they are about another claim or already say
+        // what happens.
         let examples = if unaccepted.is_none() && description.consequence.is_none() {
             Examples::Shown
         } else {
             Examples::Withheld
         };
-        let occurrences: Vec<Occurrence> = group
-            .shown
-            .iter()
-            .map(|shown| self.occurrence(*shown, examples))
-            .collect();
+        let mut occurrences = Vec::with_capacity(group.shown.len());
+        for shown in &group.shown {
+            occurrences.push(self.occurrence(*shown, examples));
+        }
         let fix = self.fix(group, &status);
 
         Finding {
@@ -160,14 +162,14 @@ impl<'a> Describer<'a> {
     /// Says what to do. A rule says how to correct the proposed version, which does not help if the
     /// fault is in the past, or if the branch is only behind.
     fn help(&mut self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
-        let blames_existing = group
-            .shown_claims()
-            .all(|judged| judged.claim.blames_existing);
         let affects_latest = group
             .shown_claims()
             .any(|judged| judged.pair.existing.is_none() || judged.pair.is_latest());
 
-        if blames_existing {
+        let is_fault_of_existing = group
+            .shown_claims()
+            .all(|judged| judged.claim.blames_existing);
+        if is_fault_of_existing {
             let help = if affects_latest {
                 "an existing version cannot be corrected: accept this, or use a new topic"
             } else {
@@ -188,12 +190,13 @@ impl<'a> Describer<'a> {
             );
         }
 
-        // What is stated beside the comparisons comes with help for its own version.
+        // A claim that no comparison made already has a help that fits its version.
         let is_stated = matches!(main.claim.site, AnySite::Stated(_));
         if affects_latest || is_stated {
             return help_of_rule.to_owned();
         }
 
+        // Only older versions are affected, so undoing the change may break the latest one.
         let latest = self.timeline.version(main.pair.proposed - 1).name();
         format!(
             "{help_of_rule}; but if {latest} already has this change, accept it instead of \
@@ -201,6 +204,7 @@ impl<'a> Describer<'a> {
         )
     }
 
+    /// Says where and how a claim affects one existing version.
     fn occurrence(&self, shown: ShownClaim<'_>, examples: Examples) -> Occurrence {
         let timeline = self.timeline;
         let JudgedClaim { pair, claim, .. } = shown.judged;

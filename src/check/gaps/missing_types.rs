@@ -28,19 +28,12 @@ struct UnknownUse<'a> {
 ///
 /// `existing` is the version that has the old files.
 pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<StatedClaim> {
-    let pool = &**files.new.pool();
-    let mut users = first_users(pool);
-    users.retain(|_, user| !files.new.is_excluded(pool.file(*user)));
-
-    // A type that was always missing has not changed.
-    if !users.is_empty() {
-        let old_users = first_users(files.old.pool());
-        users.retain(|unknown, _| !old_users.contains_key(unknown));
-    }
+    let users = users_of_newly_unknown_types(files);
     if users.is_empty() {
         return Vec::new();
     }
 
+    let pool = &**files.new.pool();
     let old_files = declaring_files(files);
     let old_uses = files_with_used_files(files.old.pool());
     let mut claims = Vec::new();
@@ -53,7 +46,8 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<StatedClaim> {
         if files.new.is_broken(old_file) {
             continue;
         }
-        // A file that is still the same is not always read. It only counts if this one used it.
+        // An unchanged file may simply not have been read. Its type only counts as missing if the
+        // old version of the user's file could find it.
         let is_same = files
             .old
             .text(old_file)
@@ -66,6 +60,20 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<StatedClaim> {
         claims.push(claim.located(files.new.locate(user)));
     }
     claims
+}
+
+/// Returns the first user of each type that a new file cannot find, unless the old file could not
+/// find it either, or the file is excluded.
+fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<'_>, ElementId> {
+    let pool = files.new.pool();
+    let mut users = first_users(pool);
+    users.retain(|_, user| !files.new.is_excluded(pool.file(*user)));
+
+    if !users.is_empty() {
+        let old_users = first_users(files.old.pool());
+        users.retain(|unknown, _| !old_users.contains_key(unknown));
+    }
+    users
 }
 
 fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> StatedClaim {

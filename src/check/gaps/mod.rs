@@ -309,6 +309,7 @@ pub fn skippable_files(files: &FileSet) -> HashSet<&str> {
         return skippable;
     }
 
+    // Follow the imports of the files that matter, and keep only what they never reach.
     let pool = files.pool();
     let mut unreached: HashMap<&str, &File> =
         pool.files.iter().map(|file| (&*file.name, file)).collect();

@@ -11,7 +11,8 @@ use super::rules::{self, KnownSubjects, ProtobufSubjects};
 use crate::confluent::{self, LiveReason, LiveRefusal};
 use crate::model::{Level, OldNew};
 
-/// Returns the claims for a refusal. `compared` are the results of our own comparisons.
+/// Returns the claims for a live registry's refusal, by the three steps above. `compared` are the
+/// results of our own comparisons.
 pub(super) fn refusals(
     timeline: &Timeline<'_>,
     question: &Question,
@@ -34,7 +35,8 @@ pub(super) fn refusals(
         ..Pair::default()
     });
 
-    // A reason without a name is too vague to tell it from an error that is reported anyway.
+    // A refusal must never go unreported. But if there is an error anyway, a reason without a name
+    // is probably about the same edit, and is left out.
     let is_explained =
         has_error(timeline, compared) || pairs.iter().any(|pair| !pair.claims.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {

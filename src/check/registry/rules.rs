@@ -129,8 +129,9 @@ fn invalid_parts(timeline: &Timeline<'_>, proposed: usize, known: &KnownSubjects
     claims.into_iter().map(AnyClaim::from).collect()
 }
 
-/// Returns what is refused between two versions, in both directions.
-fn refusals_between(
+/// Returns what is refused between two versions, in both directions. Files that are `known` to the
+/// registry are not compared, because it takes those without a check.
+pub(super) fn refusals_between(
     timeline: &Timeline<'_>,
     indices: OldNew<usize>,
     known: &KnownSubjects,
@@ -169,20 +170,14 @@ pub(super) struct ProtobufSubjects {
 impl ProtobufSubjects {
     /// Returns `None` unless both versions are Protobuf schemas.
     pub(super) fn new(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Option<Self> {
-        if let Some(sets) = indices.map(|index| timeline.files(index)).both() {
+        if let Some(sets) = timeline.files_of_both(indices) {
             let mut files = Matching::of_files(sets, &timeline.packages).files;
             files.retain(|ids| sets.new.is_own(ids.new));
             let pools = sets.map(|set| Arc::clone(set.pool()));
             return Some(Self { pools, files });
         }
 
-        let schemas = indices.map(|index| {
-            timeline
-                .stored(index, None)?
-                .protobuf(timeline.profile)
-                .ok()
-        });
-        let schemas = schemas.both()?;
+        let schemas = timeline.root_messages(indices, None)?;
         Some(Self {
             pools: schemas.as_ref().map(|schema| Arc::clone(schema.pool())),
             files: vec![schemas.map(|schema| schema.pool()[schema.root()].file)],

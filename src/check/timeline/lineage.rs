@@ -11,7 +11,7 @@ use foldhash::HashMap;
 use super::Timeline;
 use crate::model::{Component, OldNew};
 use crate::protobuf::schema::{Pool, Target};
-use crate::protobuf::{Earlier, Matching, Occasion, TypeAddress};
+use crate::protobuf::{Earlier, FileSet, Matching, Occasion, TypeAddress};
 
 /// For the types of a version, their versions in the one before.
 type Predecessors = HashMap<Target, Target>;
@@ -73,7 +73,7 @@ impl Timeline<'_> {
     }
 
     /// Moves all ancestors to the older version of a step, whose declarations are `pool`. Returns
-    /// those that it has.
+    /// those that this version has, each with the address at which its search has started.
     fn step_back(
         &self,
         ancestors: &mut [Ancestor],
@@ -81,28 +81,16 @@ impl Timeline<'_> {
         pool: &Pool,
     ) -> Vec<(TypeAddress, Target)> {
         let predecessors = self.predecessors(step);
-
-        // A type may have been removed, and restored later. Then only its name tells.
-        let is_tree = self
-            .files(step.indices.old)
-            .is_some_and(|files| files.is_tree);
-        let by_address = LazyCell::new(|| pool.types_by_address());
-        let by_name = LazyCell::new(|| types_by_name(pool));
-        let find_restored = |address: &TypeAddress| {
-            if is_tree {
-                by_address.get(address).copied()
-            } else {
-                // A single file may have any name.
-                by_name.get(&*address.name).copied()
-            }
-        };
+        let types = LazyCell::new(|| TypeIndex::new(pool, self.files(step.indices.old)));
 
         let mut found = Vec::new();
         for ancestor in ancestors {
             let matched = ancestor.current.and_then(|later| predecessors.get(&later));
-            ancestor.current = matched
-                .copied()
-                .or_else(|| find_restored(&ancestor.last_seen));
+            ancestor.current = match matched {
+                Some(target) => Some(*target),
+                // A type may have been removed, and restored later. Then only its name tells.
+                None => types.find(&ancestor.last_seen),
+            };
 
             if let Some(target) = ancestor.current
                 && let Some(address) = TypeAddress::of(pool, target)
@@ -133,15 +121,11 @@ impl Timeline<'_> {
 
     /// Matches two versions as a comparison does. Returns `None` if one is not Protobuf.
     fn match_types(&self, step: LineageStep) -> Option<Predecessors> {
-        if let Some(files) = step.indices.map(|index| self.files(index)).both() {
+        if let Some(files) = self.files_of_both(step.indices) {
             return Some(predecessors_in(&Matching::of_files(files, &self.packages)));
         }
 
-        let roots = step.indices.map(|index| {
-            let stored = self.stored(index, step.component)?;
-            stored.protobuf(self.profile).ok()
-        });
-        let roots = roots.both()?;
+        let roots = self.root_messages(step.indices, step.component)?;
         Some(predecessors_in(&Matching::of_roots(roots.as_ref())))
     }
 }
@@ -162,8 +146,30 @@ fn predecessors_in(matching: &Matching<'_>) -> Predecessors {
     pairs.map(|types| (types.new, types.old)).collect()
 }
 
-fn types_by_name(pool: &Pool) -> HashMap<&str, Target> {
-    pool.types()
-        .filter_map(|target| Some((pool.target_name(target)?, target)))
-        .collect()
+/// Finds the types of one version by what they are called.
+enum TypeIndex<'a> {
+    /// In a directory, the place of the file is part of what a type is called.
+    ByAddress(HashMap<TypeAddress, Target>),
+    /// A single file may have any name, so only the full name of the type counts.
+    ByName(HashMap<&'a str, Target>),
+}
+
+impl<'a> TypeIndex<'a> {
+    /// Indexes a pool. `files` are those of its version, if whole files are compared.
+    fn new(pool: &'a Pool, files: Option<&FileSet>) -> Self {
+        if files.is_some_and(|files| files.is_tree) {
+            return Self::ByAddress(pool.types_by_address());
+        }
+        let named = pool
+            .types()
+            .filter_map(|target| Some((pool.target_name(target)?, target)));
+        Self::ByName(named.collect())
+    }
+
+    fn find(&self, address: &TypeAddress) -> Option<Target> {
+        match self {
+            Self::ByAddress(types) => types.get(address).copied(),
+            Self::ByName(types) => types.get(&*address.name).copied(),
+        }
+    }
 }

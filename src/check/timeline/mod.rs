@@ -15,7 +15,7 @@ use crate::avro::{AvroDocument, AvroEncoding, AvroSchema};
 use crate::model::{
     Component, ErrorKind, InputError, Location, OldNew, Profile, Strategy, Version,
 };
-use crate::protobuf::schema::Pool;
+use crate::protobuf::schema::{Pool, Schema};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::StoredSchema;
 use crate::source::{Content, Decisions, History, Input, Locator};
@@ -88,22 +88,16 @@ impl<'a> Timeline<'a> {
         root: Option<&'a str>,
         mode: Mode,
     ) -> Self {
-        let inputs = &history.versions;
         let is_topic = topic::is_implied(subject, history, root);
-        let profile = match (subject.profile, subject.inputs.live()) {
-            (Some(profile), _) => profile,
-            (None, Some(Locator::Subject(_))) => Profile::Confluent,
-            (None, _) if is_topic => Profile::Pulsar,
-            (None, _) => Profile::Standard,
-        };
+        let profile = subject
+            .profile
+            .unwrap_or_else(|| default_profile(subject, history, root));
 
         // Protobuf files only become a topic's schema with a root message. Avro schemas need none,
         // so any mention of Pulsar is enough.
+        let inputs = &history.versions;
         let has_avro = inputs.iter().any(|input| input.avro_document().is_some());
-        let mentions_pulsar = profile == Profile::Pulsar
-            || subject.broker.is_some()
-            || matches!(subject.inputs.live(), Some(Locator::Topic(_)));
-        let schemas = if is_topic || (has_avro && mentions_pulsar) {
+        let schemas = if is_topic || (has_avro && mentions_pulsar(subject)) {
             topic::schemas(inputs, root, profile)
                 .map(|schema| schema.map(TimelineSchema::Root))
                 .collect()
@@ -162,6 +156,11 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Returns [`Self::files`] for two versions, if both have them.
+    pub fn files_of_both(&self, indices: OldNew<usize>) -> Option<OldNew<&'a FileSet>> {
+        indices.map(|index| self.files(index)).both()
+    }
+
     /// Returns [`Self::files`] for all versions that have them, oldest first.
     pub fn all_files(&self) -> impl Iterator<Item = &'a FileSet> {
         (0..self.schemas.len()).filter_map(|index| self.files(index))
@@ -179,12 +178,28 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Returns the root message of a version or a component of it, if a topic stores a valid one.
+    fn root_message(&self, index: usize, component: Option<Component>) -> Option<Schema> {
+        self.stored(index, component)?.protobuf(self.profile).ok()
+    }
+
+    /// Returns the root messages of two versions or their components, if both have one.
+    pub fn root_messages(
+        &self,
+        indices: OldNew<usize>,
+        component: Option<Component>,
+    ) -> Option<OldNew<Schema>> {
+        indices
+            .map(|index| self.root_message(index, component))
+            .both()
+    }
+
     /// Returns the Protobuf declarations of a version or a component of it, if it has any.
     pub fn pool(&self, index: usize, component: Option<Component>) -> Option<Arc<Pool>> {
         if let Some(files) = self.files(index) {
             return Some(Arc::clone(files.pool()));
         }
-        let schema = self.stored(index, component)?.protobuf(self.profile).ok()?;
+        let schema = self.root_message(index, component)?;
         Some(Arc::clone(schema.pool()))
     }
 
@@ -206,6 +221,24 @@ impl<'a> Timeline<'a> {
         };
         name.or_else(|| self.root.map(str::to_owned))
     }
+}
+
+/// Returns the profile for a subject that names none: that of the registry, if there is one.
+fn default_profile(subject: &Subject, history: &History, root: Option<&str>) -> Profile {
+    if matches!(subject.inputs.live(), Some(Locator::Subject(_))) {
+        Profile::Confluent
+    } else if topic::is_implied(subject, history, root) {
+        Profile::Pulsar
+    } else {
+        Profile::Standard
+    }
+}
+
+/// Whether the settings or the inputs name Pulsar, its broker or a topic.
+fn mentions_pulsar(subject: &Subject) -> bool {
+    subject.profile == Some(Profile::Pulsar)
+        || subject.broker.is_some()
+        || matches!(subject.inputs.live(), Some(Locator::Topic(_)))
 }
 
 impl<'a> TimelineSchema<'a> {
