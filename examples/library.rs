@@ -28,6 +28,10 @@ fn main() -> io::Result<()> {
         writeln!(out, "{}: {harm}", finding.element)?;
     }
 
-    // The report also has the inputs that could not be read, which are not findings.
+    // An input that cannot be read is an error, not a finding.
+    for error in report.all_errors() {
+        writeln!(out, "not checked: {}", error.message)?;
+    }
+
     write!(out, "\n{}", report.render(Format::Markdown))
 }

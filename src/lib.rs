@@ -31,8 +31,11 @@
 //! # Ok::<(), protoward::UnknownName>(())
 //! ```
 //!
+//! Avro schemas work in the same way: [`Source::text`] and [`Source::directory`] tell the language
+//! from the names and contents of the files.
+//!
 //! Always look at the [verdict](Report::verdict). An input that cannot be read has no findings,
-//! but an [`InputError`].
+//! but an [error](Report::all_errors).
 //!
 //! # What it touches
 //!

@@ -41,6 +41,35 @@ fn directories_in_memory_are_compared() {
 }
 
 #[test]
+fn a_first_version_is_not_compared_with_git() {
+    let report = check(&Subject::new(shop("new", "string"), []));
+
+    assert_eq!(report.verdict(), Verdict::Compatible);
+    assert!(!report.outcomes.is_empty());
+    for outcome in &report.outcomes {
+        assert_eq!(outcome.compared_with, None);
+    }
+}
+
+#[test]
+fn a_first_version_is_checked_for_errors() {
+    for (name, text) in [("note.proto", "message {"), ("note.avsc", r#"{"type": 1}"#)] {
+        let sources = [
+            Source::text(name, text),
+            Source::directory("new", [(name, text)]),
+        ];
+        for source in sources {
+            let report = check(&Subject::new(source, []));
+
+            assert_eq!(report.verdict(), Verdict::Invalid, "{name}");
+            let error = report.all_errors().next().expect("an error");
+            let location = error.location.as_ref().expect("a position");
+            assert!(location.file.to_string().ends_with(name));
+        }
+    }
+}
+
+#[test]
 fn a_text_imports_nothing_from_disk() {
     // Tests run at the top of the project, where this file exists.
     let import = "tests/fixtures/monorepo/history/users/1.proto";

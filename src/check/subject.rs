@@ -44,6 +44,9 @@ pub struct Subject {
 impl Subject {
     /// Compares a proposed schema with its earlier versions, oldest first, with the default
     /// settings.
+    ///
+    /// Without earlier versions, a schema in memory is only checked for errors. One on disk is
+    /// compared with [its version in git](Inputs::against).
     pub fn new(proposed: Source, against: impl IntoIterator<Item = Source>) -> Self {
         let inputs = Inputs {
             proposed: vec![proposed],

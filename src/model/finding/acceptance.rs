@@ -102,7 +102,8 @@ impl AcceptedChange {
     }
 }
 
-/// An `[[allow]]` entry. It accepts the findings that meet all of its conditions.
+/// Accepts the findings that meet all of its conditions. In `protoward.toml`, it is an `[[allow]]`
+/// entry.
 ///
 /// A list of patterns is no condition if it is empty. Otherwise, one of them has to match, and `*`
 /// in it matches any text.

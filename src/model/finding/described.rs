@@ -70,7 +70,7 @@ impl Finding {
     }
 
     /// Returns what happens to a value in the worst case. `None` if that is not known, or if the
-    /// rule is not about values.
+    /// rule is not about values. Only [`Impact::None`] says that values are known to be safe.
     pub fn impact(&self) -> Option<Impact> {
         self.occurrences
             .iter()
@@ -78,8 +78,8 @@ impl Finding {
             .max()
     }
 
-    /// Whether it is known that no value is affected.
-    pub fn is_harmless(&self) -> bool {
+    /// Whether the rule is about values, and it is known that none is affected.
+    pub fn affects_no_value(&self) -> bool {
         self.occurrences
             .iter()
             .all(|occurrence| occurrence.impact == Some(Impact::None))

@@ -56,7 +56,8 @@ impl Choice for Profile {}
 parse_by_name!(Profile);
 
 impl Profile {
-    /// Returns the strategy that applies if neither the user nor a live registry names one.
+    /// Returns the strategy that applies if neither the user nor a live registry names one:
+    /// `BACKWARD` for [`Self::Confluent`], as in its registry, and otherwise `FULL`.
     pub fn default_strategy(self) -> Strategy {
         match self {
             Self::Confluent => Strategy::Backward,

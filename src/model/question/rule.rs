@@ -2,8 +2,7 @@
 
 use super::profile::{Level, Profile};
 
-/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or
-/// `source`.
+/// A kind of change that can be reported. [`Rule::all`] lists them.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Rule {

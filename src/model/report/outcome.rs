@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::admission::{Admission, Rejection};
 use super::matrix::Matrix;
@@ -24,13 +25,15 @@ pub struct Report {
     pub sources: Vec<String>,
     /// In an audit, all versions, oldest first. The outcome of an Avro type may lack some of them.
     pub versions: Vec<Arc<Version>>,
-    /// Errors that belong to no schema, such as a mistake in the settings.
+    /// Errors that belong to no schema, such as a mistake in the settings. [`Self::all_errors`] also
+    /// has the others.
     pub errors: Vec<InputError>,
     /// Remarks that belong to no schema. Each is a sentence in lower case, without a period.
     pub notices: Vec<String>,
     /// What was read, and what was skipped and why, one line each.
     pub log: Vec<String>,
-    /// The files on disk that were read or tried, including imports.
+    /// The paths of all files that were read or tried, on disk or in memory, including imports.
+    /// They have no order, and may repeat.
     pub files: Vec<PathBuf>,
     /// Whether it is the audit of many topics or subjects, which is shown with one line for each.
     pub is_overview: bool,
@@ -54,6 +57,15 @@ impl Report {
     /// Returns the findings of all schemas.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.outcomes.iter().flat_map(|outcome| &outcome.findings)
+    }
+
+    /// Returns everything that could not be read or checked, each once. Errors that belong to no
+    /// schema come first.
+    ///
+    /// There may be some even if the verdict is [`Verdict::Incompatible`].
+    pub fn all_errors(&self) -> impl Iterator<Item = &InputError> {
+        let of_schemas = self.outcomes.iter().flat_map(|outcome| &outcome.errors);
+        self.errors.iter().chain(of_schemas).unique()
     }
 
     /// Whether there is an error or a warning anywhere, accepted or not, or something was not seen.

@@ -49,7 +49,10 @@ impl Plan {
         if inputs.staged {
             plan.read_from_index(&context.repositories)?;
         }
-        if plan.against.is_empty() {
+
+        // Files in memory have no past in git, so without existing versions they are simply new.
+        let is_in_memory = |source: &Source| matches!(source, Source::Memory { .. });
+        if plan.against.is_empty() && !plan.proposed.iter().all(is_in_memory) {
             plan.choose_base(context)?;
         }
         if plan.follows_paths() {

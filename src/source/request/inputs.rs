@@ -17,7 +17,7 @@ pub struct Inputs {
     /// The schemas to check. Empty for all schemas of the repository.
     pub proposed: Vec<Source>,
     /// The existing versions, oldest first. Empty for the commit that the current branch, push or
-    /// release builds on.
+    /// release builds on, or if the proposed schemas are in memory and have no earlier version.
     pub against: Vec<Source>,
     /// Whether paths are read from the git index instead of the work tree.
     pub staged: bool,

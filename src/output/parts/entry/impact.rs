@@ -11,7 +11,7 @@ use crate::output::parts::words::{self, Detail};
 /// pass it.
 pub fn is_policy(finding: &Finding) -> bool {
     let is_error = finding.fails() && finding.status == Status::Open;
-    is_error && finding.rule.levels == Levels::Break && finding.is_harmless()
+    is_error && finding.rule.levels == Levels::Break && finding.affects_no_value()
 }
 
 /// Says what a finding does to values, usually once for each direction in which they are affected.
@@ -32,7 +32,7 @@ pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
 
     // A rule describes the consequence itself if no example can show it.
     if let Some(consequence) = &finding.description.consequence
-        && !finding.is_harmless()
+        && !finding.affects_no_value()
     {
         let keyword = match finding.impact() {
             None | Some(Impact::None) => "impact",

@@ -277,13 +277,7 @@ pub fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
 
 /// Returns the input errors of a run, each once. Those that belong to no outcome come first.
 pub fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
-    let outcome_errors = report.outcomes.iter().flat_map(|outcome| &outcome.errors);
-    report
-        .errors
-        .iter()
-        .chain(outcome_errors)
-        .unique()
-        .map(Entry::from_error)
+    report.all_errors().map(Entry::from_error)
 }
 
 /// Returns whether a run has any input error.
