@@ -3,7 +3,7 @@
 //! Input errors are not part of it. They go to standard error instead.
 
 use super::short;
-use crate::model::{Comparison, Profile, Report};
+use crate::model::{Comparison, Origin, Profile, Report};
 use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection};
@@ -119,9 +119,12 @@ pub(super) fn hints(report: &Report) -> Vec<String> {
         .flat_map(|outcome| &outcome.findings)
         .any(|finding| Severity::from_finding(finding) == Severity::Error);
     if accepting_helps {
+        // `--fix` only edits files on disk, and not those that are staged or in a commit.
         let has_fix = report
             .findings()
-            .any(|finding| finding.fails() && finding.fix.is_some());
+            .filter(|finding| finding.fails())
+            .filter_map(|finding| finding.fix.as_ref())
+            .any(|fix| matches!(fix.location.file, Origin::Path(_)));
         let fix_option = if has_fix { " --fix" } else { "" };
         hints.push(format!(
             "if a change is intended, run `protoward accept{fix_option} --reason TEXT` \

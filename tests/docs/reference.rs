@@ -32,7 +32,8 @@ fn protoward(args: &[&str]) -> String {
 #[test]
 fn the_page_of_rules_has_what_explain_says() {
     let mut index = String::from(
-        "| rule | `wire` | `standard` | `json` | `api` | `pulsar` |\n|---|---|---|---|---|---|\n",
+        "| rule | `wire` | `standard` | `json` | `api` | `pulsar` | `confluent` |\n\
+         |---|---|---|---|---|---|---|\n",
     );
     let (mut exceptions, mut sections) = (Vec::new(), String::new());
     for line in protoward(&["explain"]).lines() {
@@ -60,6 +61,7 @@ fn the_page_of_rules_has_what_explain_says() {
             let exception = exception.map_or(String::new(), |it| format!(" (but {it})"));
             all.push((format!("{level}{exception}"), profile));
         }
+        assert_eq!(all.len(), 6, "the table needs a column for each profile");
         index.push('\n');
         writeln!(
             sections,

@@ -266,6 +266,22 @@ fn large_unions_of_renamed_records() {
     assert!(compare(&union(3_000, "a."), &union(3_001, "b.")).is_none());
 }
 
+/// Each member of the writer's union is looked for in that of the reader.
+#[test]
+fn large_unions_that_gain_a_member() {
+    let union = |count: usize| {
+        let members: Vec<String> = (0..count)
+            .map(|index| format!(r#"{{"type": "fixed", "name": "F{index}", "size": 1}}"#))
+            .collect();
+        parse(&format!(
+            r#"{{"type": "array", "items": [{}]}}"#,
+            members.join(",")
+        ))
+    };
+    assert!(can_read(&union(1_000), &union(1_001)).is_empty());
+    assert!(compare(&union(40_000), &union(40_001)).is_none());
+}
+
 #[test]
 fn default_values_that_grow_or_never_end() {
     let tree = |last: &str| {

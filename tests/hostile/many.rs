@@ -152,7 +152,7 @@ fn many_files_with_the_same_name() {
     scratch.commit(&[]);
     scratch
         .run_safely(&["check", "repo"])
-        .exits_with(0, &["compatible: no changed files"])
+        .exits_with(0, &["compatible: no changed `.proto` files"])
         .lacks("cannot find");
 }
 

@@ -23,6 +23,9 @@ const MAX_STEPS: usize = 4_000_000;
 /// How many steps a pair of records costs, whatever it contains.
 const STEPS_PER_PAIR: usize = 20;
 
+/// How many members of a union can be looked at for the cost of one step.
+const MEMBERS_PER_STEP: usize = 16;
+
 /// Works out which type of the reader reads each type of the writer. Aliases are not applied here.
 pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Resolution<'a> {
     let schemas = WriterReader { writer, reader };
@@ -159,6 +162,8 @@ impl AvroResolver<'_> {
     fn choose_member(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
         let writer_type = &self.schemas.writer.types[writer];
         let reader_types = &self.schemas.reader.types;
+
+        self.steps += members.len() / MEMBERS_PER_STEP;
 
         let mut fitting_record = None;
         for &reader in members {

@@ -25,8 +25,8 @@ pub(in crate::avro) fn describe(problem: &Problem) -> Description {
         .labels("", "new field"),
         (Direction::Backward, _) => Description::new(
             format!("new field `{element}` has no default"),
-            "add a `default` that fits the type; if the field was renamed, keep its old name: \
-             only new readers of binary data follow `aliases`",
+            "add a `default` that fits the type; but if the field was renamed, keep its old name, \
+             or add that to `aliases`, which only new readers of binary data follow",
         )
         .labels("", "new field without a default"),
         (Direction::Forward, _) => Description::new(

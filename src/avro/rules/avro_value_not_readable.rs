@@ -46,7 +46,7 @@ pub(in crate::avro) fn describe(problem: &Problem) -> Description {
                 "the default of the new field `{element}` does not fit its type, \
                  or the first member of its union"
             ),
-            "correct the `default`, or put its type first: `[\"null\", …]`",
+            "correct the `default` (`null` has no quotes), or put its type first: `[\"null\", …]`",
         ),
         (ProblemKind::UnusableDefault, Direction::Forward) => Description::new(
             format!(

@@ -116,7 +116,8 @@ impl<'a> Gaps<'a> {
         if question.strategy.is_transitive() && has_only_base_commit {
             let name = self.timeline.version(0).name();
             self.notices.push(format!(
-                "`_TRANSITIVE` has no effect: `--against` names only {name}"
+                "`_TRANSITIVE` has no effect, because only {name} is compared: name more versions \
+                 with `--against`"
             ));
         }
     }

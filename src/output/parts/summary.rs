@@ -286,7 +286,7 @@ fn count_fixable(outcome: &Outcome) -> usize {
 /// `None` if there is nothing to count.
 fn describe_size(size: SchemaSize) -> Option<String> {
     match size.changed {
-        Some(0) => Some("no changed files".to_owned()),
+        Some(0) => Some("no changed `.proto` files".to_owned()),
         Some(changed) => Some(words::count(changed, "changed file")),
         None => words::list_counts(&[
             (size.files, "file"),

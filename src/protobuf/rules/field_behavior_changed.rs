@@ -136,8 +136,7 @@ fn describe_added(context: &mut Context<'_, '_>) -> Description {
 fn describe_removed(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("the removed field {} was REQUIRED", context.subject()),
-        "keep it, and mark it as OPTIONAL first; \
-         or upgrade all servers first, and use `--strategy BACKWARD`",
+        "keep it, and mark it as OPTIONAL first",
     )
     .labels("", context.without() + " now")
     .consequence("new clients do not send it, so old servers refuse their requests")

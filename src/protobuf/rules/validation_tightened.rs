@@ -179,16 +179,12 @@ fn claim_tighter(
     edit: Option<&Edit>,
     proof: Proof,
 ) -> ProtobufClaim {
-    let mut changes = match edit {
+    let changes = match edit {
         Some(edit) => option_changes(pools, edit),
         None => Vec::new(),
     };
-
-    // If no option of the declaration changed, the claim names the rules of the proof instead.
     if changes.is_empty() {
-        let rules = proof.rules.as_ref();
-        let rules = rules.map(|rules| wording::join_or_none(rules, ", "));
-        changes.push(Change::new(Property::option(proof.option), rules));
+        return claim_same_rules(pools, site, proof);
     }
     Claim::about(&RULE, pools, site, changes, move |context| {
         describe(context, &proof)
@@ -205,6 +201,28 @@ fn claim_undecided(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufClaim> {
         .into_iter()
         .map(|change| option_changed::claim(pools, edit.site, change))
         .collect()
+}
+
+/// Returns the claim for rules that have not changed, but refuse more because of another edit: an
+/// enum has lost a value, a oneof a field, or a field its presence.
+fn claim_same_rules(pools: OldNew<&Pool>, site: Site, proof: Proof) -> ProtobufClaim {
+    let example = wording::shorten_value(proof.example.clone());
+    let values = OldNew {
+        old: format!("accepts {example}"),
+        new: format!("refuses {example}"),
+    };
+    let change = Change::new(Property::option(proof.option), values);
+
+    let describe = move |context: &mut Context<'_, '_>| {
+        let subject = context.subject();
+        Description::new(
+            format!("the validation of {subject} is tighter, although its rules are the same"),
+            "undo the edit that makes them refuse more; \
+             once no client or stored message needs that any more, accept the change",
+        )
+        .consequence(valid_only_before(context, &proof))
+    };
+    Claim::about(&RULE, pools, site, vec![change], describe)
 }
 
 /// Without presence, the same rules also apply to a field that is not set. Returns the claim for
@@ -273,11 +291,16 @@ fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     if labels.old.is_empty() {
         "without it".clone_into(&mut labels.old);
     }
-    let example = wording::cut(&proof.example);
-    let OldNew { old, new } = context.places;
     description
         .label_values(labels)
-        .consequence(format!("{example} is valid {old}, but refused {new}"))
+        .consequence(valid_only_before(context, proof))
+}
+
+/// Says that only the old version accepts the example of a proof.
+fn valid_only_before(context: &Context<'_, '_>, proof: &Proof) -> String {
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
+    format!("{example} is valid {old}, but refused {new}")
 }
 
 fn help_for_added_field(field: &Field) -> &'static str {
@@ -298,8 +321,7 @@ fn describe_removed_field(context: &Context<'_, '_>, proof: &Proof) -> Descripti
 
     Description::new(
         format!("{subject} was removed from a request, but old servers demand it"),
-        "keep it, and drop its rules first; \
-         or upgrade all servers first, and use `--strategy BACKWARD`",
+        "keep it, and drop its rules first",
     )
     .labels(wording::list(&proof.rules.old), context.without() + " now")
     .consequence(format!("{example} is valid {new}, but refused {old}"))

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::slice;
 
 use super::settings_file::{SettingsFile, place_of};
 use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
@@ -311,7 +312,10 @@ impl Branch<'_> {
                 {
                     paths.push(self.repositories.locate(path)?.path);
                 } else if let Some(path) = source.path() {
-                    paths.extend(repository.path_from_top(path));
+                    if let Some(from_top) = repository.path_from_top(path) {
+                        paths.extend(self.path_before_move(&from_top)?);
+                        paths.push(from_top);
+                    }
 
                     // If the path is a link, git reports the changes where it leads.
                     let real = disk::real(path)?;
@@ -320,6 +324,14 @@ impl Branch<'_> {
             }
         }
         Ok(paths)
+    }
+
+    /// Returns where a file or directory was when the branch started. A subject is compared with
+    /// that.
+    fn path_before_move(&self, path: &Path) -> Result<Option<PathBuf>> {
+        let mut tracked = self.new.clone();
+        path.clone_into(&mut tracked.path);
+        Ok(tracked.old_paths(slice::from_ref(&self.old))?.pop())
     }
 
     /// Whether any subject excludes a file. `directory` is that of the settings.

@@ -235,7 +235,8 @@ impl TrackedPath {
             {
                 return Ok(Some(format!(
                     "`{file}` is new, and `{}` was deleted: \
-                     to compare moved files, check a directory that contains both",
+                     to compare moved files, check a directory that contains both, \
+                     with `--no-config` if they are in different subjects",
                     deleted.display()
                 )));
             }
