@@ -128,6 +128,11 @@ pub fn admission(
         return None;
     }
 
+    // These questions are for the checker of PIP-246. What another one has passed says nothing.
+    let matrix = match timeline.subject.broker.unwrap_or_default().checker {
+        Checker::Advanced => matrix,
+        Checker::RootName => None,
+    };
     let rejection_of = |client, index| {
         let question = returning(timeline, client, index, Checker::Advanced);
         rejection(timeline, &question, matrix, findings)

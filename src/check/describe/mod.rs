@@ -198,9 +198,14 @@ impl<'a> Describer<'a> {
 
         // Only older versions are affected, so undoing the change may break the latest one.
         let latest = self.timeline.version(main.pair.proposed - 1).name();
+        let mut claims = group.claims();
+        let way_out = if claims.any(|judged| judged.claim.is_refused_by_server()) {
+            "give the registry a strategy without `_TRANSITIVE`"
+        } else {
+            "accept it"
+        };
         format!(
-            "{help_of_rule}; but if {latest} already has this change, accept it instead of \
-             undoing it"
+            "{help_of_rule}; but if {latest} already has this change, {way_out} instead of undoing it"
         )
     }
 

@@ -57,7 +57,7 @@ impl RegistryAnswer {
     fn from_claims(pairs: &[Pair]) -> Self {
         let mut answer = Self::Accepts;
         for claim in pairs.iter().flat_map(|pair| &pair.claims) {
-            if claim.confluent_refusal.is_some() || claim.pulsar_rejection.is_some() {
+            if claim.is_refused_by_server() {
                 return Self::Refuses;
             }
             if claim.is_undecided {

@@ -39,15 +39,29 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let run = check::fix(&args, run)?;
     let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(&folder));
     if breaks.is_empty() {
-        print_note(
-            "there is nothing new to accept; warnings and undecided findings count only if named",
-        );
+        print_note(&why_nothing_is_accepted(&run.report));
         return check::finish(&args, run);
     }
 
     write_decision(&folder, &reason.0, &breaks, &args)?;
     let run = run::check(&args, Purpose::Edit)?;
     check::finish(&args, run)
+}
+
+/// Says that no finding was chosen, and how to choose those that are left.
+fn why_nothing_is_accepted(report: &Report) -> String {
+    const NOTHING_NEW: &str = "there is nothing new to accept";
+
+    let is_left =
+        |finding: &&Finding| finding.level >= Level::Warning && finding.accepted().is_none();
+    let Some(Finding { element, .. }) = report.findings().find(is_left) else {
+        return NOTHING_NEW.to_owned();
+    };
+    let argument = shlex::try_quote(element).unwrap_or(element.into());
+    format!(
+        "{NOTHING_NEW}; warnings and undecided findings count only if you name them, as in \
+         `protoward accept {argument}`"
+    )
 }
 
 /// Fails if an option would ignore the new file.

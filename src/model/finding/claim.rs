@@ -103,6 +103,11 @@ impl<S> Claim<S> {
         }
     }
 
+    /// Whether a server refuses the change, whatever is accepted here.
+    pub fn is_refused_by_server(&self) -> bool {
+        self.pulsar_rejection.is_some() || self.confluent_refusal.is_some()
+    }
+
     /// Whether the claim counts for a strategy that asks about this direction.
     pub fn counts_for(&self, direction: Direction) -> bool {
         let counts_in_any_direction = self.is_in_response || self.direction.is_none();
