@@ -3,7 +3,7 @@
 //! Input errors are not part of it. They go to standard error instead.
 
 use super::short;
-use crate::model::{Comparison, Origin, Profile, Report};
+use crate::model::{Comparison, Origin, Outcome, Profile, Report};
 use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection};
@@ -100,39 +100,37 @@ pub(super) fn print_aside(out: &mut Printer, keyword: &str, text: &str) {
 /// Returns the ways to make the check pass without changing the schema, a sentence for each.
 pub(super) fn hints(report: &Report) -> Vec<String> {
     let mut hints = Vec::new();
-
-    let wire_profile_helps = report
-        .outcomes
-        .iter()
-        .filter(|outcome| outcome.profile == Profile::Standard)
-        .flat_map(|outcome| &outcome.findings)
-        .any(entry::is_policy);
-    if wire_profile_helps {
+    if report.outcomes.iter().any(has_error_that_wire_passes) {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }
 
-    // `protoward accept` is no way out for a Pulsar topic, whose broker still rejects the change.
-    let accepting_helps = report
-        .outcomes
-        .iter()
-        .filter(|outcome| outcome.broker.is_none())
-        .flat_map(|outcome| &outcome.findings)
-        .any(|finding| Severity::from_finding(finding) == Severity::Error);
-    if accepting_helps {
-        // `--fix` only edits files on disk, and not those that are staged or in a commit.
-        let has_fix = report
-            .findings()
-            .filter(|finding| finding.fails())
-            .filter_map(|finding| finding.fix.as_ref())
-            .any(|fix| matches!(fix.location.file, Origin::Path(_)));
+    if report.outcomes.iter().any(has_acceptable_error) {
+        let has_fix = report.outcomes.iter().any(has_error_with_fix);
         let fix_option = if has_fix { " --fix" } else { "" };
         hints.push(format!(
             "if a change is intended, run `protoward accept{fix_option} --reason TEXT` \
              with the same arguments"
         ));
     }
-
     hints
+}
+
+fn has_error_that_wire_passes(outcome: &Outcome) -> bool {
+    outcome.profile == Profile::Standard && outcome.findings.iter().any(entry::is_policy)
+}
+
+/// Whether `protoward accept` is a way out. It is none for a Pulsar topic, whose broker still
+/// rejects the change.
+fn has_acceptable_error(outcome: &Outcome) -> bool {
+    let mut severities = outcome.findings.iter().map(Severity::from_finding);
+    outcome.broker.is_none() && severities.any(|severity| severity == Severity::Error)
+}
+
+/// Whether `--fix` has something to add. It only edits files on disk, and no staged ones.
+fn has_error_with_fix(outcome: &Outcome) -> bool {
+    let is_on_disk = matches!(outcome.proposed.origin, Origin::Path(_));
+    let mut errors = outcome.findings.iter().filter(|finding| finding.fails());
+    is_on_disk && errors.any(|finding| finding.fix.is_some())
 }
 
 /// Prints what was read, and the result of each comparison.

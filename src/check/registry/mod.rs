@@ -111,8 +111,8 @@ fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswe
     (answer, refusals)
 }
 
-/// Returns what Confluent's registry refuses between any two versions of an audit, in both
-/// directions. The pair has no claims in other profiles.
+/// Takes any two versions of an audit, and returns what Confluent's registry refuses in the later
+/// one, in both directions. The pair has no claims in other profiles.
 pub fn refusals_in_matrix(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Pair {
     let mut pair = Pair {
         existing: Some(indices.old),
@@ -120,7 +120,10 @@ pub fn refusals_in_matrix(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Pa
         ..Pair::default()
     };
     if timeline.profile == Profile::Confluent && !is_registered(timeline, indices.new) {
-        pair.claims = rules::refusals_between(timeline, indices, &KnownSubjects::default());
+        let known = KnownSubjects::default();
+        pair.claims = rules::invalid_parts(timeline, indices.new, &known);
+        pair.claims
+            .extend(rules::refusals_between(timeline, indices, &known));
     }
     pair
 }

@@ -109,7 +109,11 @@ pub(super) fn refusals(
 }
 
 /// Returns what keeps the registry from parsing the version with the index `proposed`.
-fn invalid_parts(timeline: &Timeline<'_>, proposed: usize, known: &KnownSubjects) -> Vec<AnyClaim> {
+pub(super) fn invalid_parts(
+    timeline: &Timeline<'_>,
+    proposed: usize,
+    known: &KnownSubjects,
+) -> Vec<AnyClaim> {
     if let Some(version) = timeline.avro(proposed, None) {
         return with_site(
             confluent::avro::invalid_parts(&version.schema),

@@ -63,7 +63,7 @@ pub enum Command {
     Inspect(InspectArgs),
     /// Create a protoward.toml, from buf.yaml if there is one.
     ///
-    /// buf.yaml and buf.work.yaml are looked for in this directory, or else up to three levels
+    /// buf.yaml and buf.work.yaml are looked for in this directory, or else up to five levels
     /// below it. Without them, the file has the default settings, and comments that describe
     /// others. Existing files are never changed.
     #[command(after_long_help = examples::help("init"))]
