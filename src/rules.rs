@@ -3,7 +3,7 @@
 //! Each rule is a file and a page in the `rules` folder of `protobuf`, `avro`, `pulsar` or
 //! `source`. This is the first module that may use all four.
 
-use crate::model::Rule;
+use crate::model::{Rule, UnknownName};
 use crate::{avro, protobuf, pulsar, source, wording};
 
 /// Returns all rules, starting with those for Protobuf.
@@ -27,7 +27,7 @@ impl Rule {
     /// # Errors
     ///
     /// Fails if there is no such rule. The message suggests one with a similar id, if there is any.
-    pub fn named(name: &str) -> Result<&'static Self, String> {
+    pub fn named(name: &str) -> Result<&'static Self, UnknownName> {
         if let Some(rule) = all().find(|rule| wording::is_same_name(rule.id, name)) {
             return Ok(rule);
         }
@@ -36,6 +36,7 @@ impl Rule {
             Some(nearest) => format!("did you mean `{nearest}`?"),
             None => "`protoward explain` lists all rules".to_owned(),
         };
-        Err(format!("unknown rule `{}`; {help}", wording::cut(name)))
+        let name = wording::cut(name);
+        Err(UnknownName(format!("unknown rule `{name}`; {help}")))
     }
 }

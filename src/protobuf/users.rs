@@ -77,7 +77,11 @@ impl<'p> Users<'p> {
     /// Indexes the fields of all messages, and all methods.
     pub fn new(files: &'p FileSet) -> Self {
         let pool = &**files.pool();
-        let is_production_file: Vec<bool> = pool.files.iter().map(|file| !file.is_test()).collect();
+        let is_production_file: Vec<bool> = pool
+            .files
+            .iter()
+            .map(|file| !file.is_test_or_third_party())
+            .collect();
         let has_production = files
             .own_files()
             .iter()
@@ -249,7 +253,7 @@ fn messages_in_production(pool: &Pool, is_production_file: &[bool]) -> Vec<bool>
 
 /// Whether an element is declared in a test or in third-party code.
 fn is_in_test_file(pool: &Pool, element: ElementId) -> bool {
-    pool[pool.file(element)].is_test()
+    pool[pool.file(element)].is_test_or_third_party()
 }
 
 /// Counts messages or methods, and names the first few.

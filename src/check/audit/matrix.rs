@@ -7,7 +7,7 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::pair::Pair;
-use super::super::registry;
+use super::super::registry::MatrixRegistry;
 use super::super::timeline::Timeline;
 use crate::model::{
     Cell, Direction, Impact, Levels, Matrix, Obstacle, OldNew, Verdict, WriterReader,
@@ -45,8 +45,8 @@ pub fn is_affordable(timeline: &Timeline<'_>) -> bool {
 }
 
 /// Who can read whom, of one version and each later one.
-#[derive(Default)]
-pub struct MatrixRow {
+pub struct MatrixRow<'a> {
+    registry: &'a MatrixRegistry,
     /// The cells for each later version, in their order.
     cells: Vec<BothWays>,
     /// The reasons for the verdicts, by the indices of the writer and the reader.
@@ -60,13 +60,22 @@ struct BothWays {
     forward: Cell,
 }
 
-impl MatrixRow {
+impl<'a> MatrixRow<'a> {
+    /// Starts a row without any later version.
+    pub fn new(registry: &'a MatrixRegistry) -> Self {
+        Self {
+            registry,
+            cells: Vec::new(),
+            obstacles: HashMap::default(),
+        }
+    }
+
     /// Adds the next later version. `pairs` must have compared it in both directions.
     pub fn add(&mut self, timeline: &Timeline<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
-        let refusals = registry::refusals_in_matrix(timeline, indices);
+        let refusals = self.registry.refusals(timeline, indices);
         self.cells.push(BothWays {
-            backward: worst_cell(timeline, pairs, &refusals, Direction::Backward),
-            forward: worst_cell(timeline, pairs, &refusals, Direction::Forward),
+            backward: combined_cell(timeline, pairs, &refusals, Direction::Backward),
+            forward: combined_cell(timeline, pairs, &refusals, Direction::Forward),
         });
 
         let is_explained =
@@ -76,7 +85,7 @@ impl MatrixRow {
         }
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
-            let all_pairs = pairs.iter().chain([&refusals]);
+            let all_pairs = pairs.iter().chain(&refusals);
             self.obstacles
                 .insert(versions, obstacles(timeline, all_pairs, direction));
         }
@@ -92,7 +101,7 @@ impl MatrixRow {
 }
 
 /// Joins the rows of all versions.
-pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow>) -> Matrix {
+pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow<'_>>) -> Matrix {
     let indices = 0..rows.len();
     let gaps: Vec<Option<Cell>> = indices
         .clone()
@@ -119,7 +128,7 @@ pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow>) -> Matrix {
 /// Returns whether one version can read another. `gaps` has the [`gap_after`] each version.
 fn cell(
     timeline: &Timeline<'_>,
-    rows: &[MatrixRow],
+    rows: &[MatrixRow<'_>],
     gaps: &[Option<Cell>],
     WriterReader { writer, reader }: WriterReader<usize>,
 ) -> Cell {
@@ -153,29 +162,33 @@ fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
     })
 }
 
-/// Returns the worst result for two versions, of our own `comparisons` and a registry's `refusals`.
-fn worst_cell(
+/// Returns the result for two versions, from our own `comparisons` and a registry's `refusals`.
+fn combined_cell(
     timeline: &Timeline<'_>,
     comparisons: &[Pair],
-    refusals: &Pair,
+    refusals: &[Pair],
     direction: Direction,
 ) -> Cell {
-    // A key and a value have one comparison each.
-    let ours = comparisons
-        .iter()
-        .map(|pair| pair.cell(timeline, direction))
-        .max_by_key(|cell| (cell.verdict, cell.impact))
-        .unwrap_or(READABLE);
-
-    let of_registry = refusals.cell(timeline, direction);
+    let ours = worst_cell(timeline, comparisons, direction);
+    let of_registry = worst_cell(timeline, refusals, direction);
     if of_registry.verdict <= ours.verdict {
         return ours;
     }
+
     // A refusal says nothing about values.
     Cell {
         impact: ours.impact,
         ..of_registry
     }
+}
+
+/// Returns the worst result of all pairs for two versions. A key and a value have one each.
+fn worst_cell(timeline: &Timeline<'_>, pairs: &[Pair], direction: Direction) -> Cell {
+    pairs
+        .iter()
+        .map(|pair| pair.cell(timeline, direction))
+        .max_by_key(|cell| (cell.verdict, cell.impact))
+        .unwrap_or(READABLE)
 }
 
 /// Returns the first reasons why the reader of one direction cannot read the writer.

@@ -12,6 +12,7 @@ use matrix::MatrixRow;
 use row::AuditRow;
 
 use super::pair::Pair;
+use super::registry::MatrixRegistry;
 use super::timeline::Timeline;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
@@ -35,8 +36,9 @@ impl Audit {
     pub fn new(timeline: &Timeline<'_>) -> Self {
         let count = timeline.schemas.len();
         let has_matrix = matrix::is_affordable(timeline);
+        let registry = has_matrix.then(|| MatrixRegistry::new(timeline));
         let rows = parallel::map((0..count).collect(), MANY_VERSIONS, |existing| {
-            let matrix_row = has_matrix.then(MatrixRow::default);
+            let matrix_row = registry.as_ref().map(MatrixRow::new);
             AuditRow::new(timeline, existing, matrix_row)
         });
 

@@ -13,19 +13,23 @@ use super::matrix::MatrixRow;
 use crate::model::{Change, Comparison, Component, Concern, Direction, Level, OldNew, Strategy};
 
 /// The comparisons of one version with the later ones.
-pub struct AuditRow {
+pub struct AuditRow<'a> {
     /// The pairs that the strategy asks for, each with only what its later version changed.
     pub pairs: Vec<Pair>,
     /// The results of these pairs, with all their claims.
     pub comparisons: Vec<Comparison>,
     /// Who can read whom, if the audit has a matrix.
-    pub matrix_row: Option<MatrixRow>,
+    pub matrix_row: Option<MatrixRow<'a>>,
 }
 
-impl AuditRow {
+impl<'a> AuditRow<'a> {
     /// Compares the version with the index `existing` with the later ones, and fills `matrix_row`
     /// if there is one.
-    pub fn new(timeline: &Timeline<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
+    pub fn new(
+        timeline: &Timeline<'_>,
+        existing: usize,
+        matrix_row: Option<MatrixRow<'a>>,
+    ) -> Self {
         let mut row = Self {
             pairs: Vec::new(),
             comparisons: Vec::new(),
@@ -107,7 +111,7 @@ fn signatures(timeline: &Timeline<'_>, pairs: &[Pair]) -> HashSet<Signature> {
 
 /// Adds who can read whom of two versions. `selected` is what the strategy asks about them.
 fn add_to_matrix(
-    row: &mut MatrixRow,
+    row: &mut MatrixRow<'_>,
     timeline: &Timeline<'_>,
     indices: OldNew<usize>,
     selected: &[Pair],

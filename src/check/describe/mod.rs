@@ -200,7 +200,7 @@ impl<'a> Describer<'a> {
         let latest = self.timeline.version(main.pair.proposed - 1).name();
         let mut claims = group.claims();
         let way_out = if claims.any(|judged| judged.claim.is_refused_by_server()) {
-            "give the registry a strategy without `_TRANSITIVE`"
+            "use a strategy without `_TRANSITIVE`"
         } else {
             "accept it"
         };

@@ -174,7 +174,7 @@ fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
     let mut declarations = Vec::new();
     for (type_name, id) in messages.chain(enums) {
         let file = &pool[id];
-        if !file.is_broken && !file.is_test() && !files.old.is_excluded(id) {
+        if !file.is_broken && !file.is_test_or_third_party() && !files.old.is_excluded(id) {
             declarations.push((type_name, &*file.name));
         }
     }

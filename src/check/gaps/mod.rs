@@ -315,7 +315,9 @@ pub fn skippable_files(files: &FileSet) -> HashSet<&str> {
     let mut unreached: HashMap<&str, &File> =
         pool.files.iter().map(|file| (&*file.name, file)).collect();
     let own_files = files.own_files().iter().map(|&id| &pool[id]);
-    let mut pending: Vec<&File> = own_files.filter(|file| !file.is_test()).collect();
+    let mut pending: Vec<&File> = own_files
+        .filter(|file| !file.is_test_or_third_party())
+        .collect();
 
     while let Some(file) = pending.pop() {
         for import in &file.imports {

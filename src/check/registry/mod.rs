@@ -16,7 +16,7 @@ use super::pair::{AnyClaim, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::confluent::LiveVerdict;
-use crate::model::{Change, InputError, OldNew, Origin, Profile};
+use crate::model::{Change, InputError, OldNew, Origin, Profile, Strategy};
 
 /// What a registry does with a proposed schema, from best to worst.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,21 +111,38 @@ fn ask_confluent(timeline: &Timeline<'_>, question: &Question) -> (RegistryAnswe
     (answer, refusals)
 }
 
-/// Takes any two versions of an audit, and returns what Confluent's registry refuses in the later
-/// one, in both directions. The pair has no claims in other profiles.
-pub fn refusals_in_matrix(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Pair {
-    let mut pair = Pair {
-        existing: Some(indices.old),
-        proposed: indices.new,
-        ..Pair::default()
-    };
-    if timeline.profile == Profile::Confluent && !is_registered(timeline, indices.new) {
-        let known = KnownSubjects::default();
-        pair.claims = rules::invalid_parts(timeline, indices.new, &known);
-        pair.claims
-            .extend(rules::refusals_between(timeline, indices, &known));
+/// Asks Confluent's registry about any two versions of an audit, for the matrix.
+pub struct MatrixRegistry {
+    /// What the registry already has of each version. `None` if its rules do not apply to that.
+    known: Vec<Option<KnownSubjects>>,
+}
+
+impl MatrixRegistry {
+    /// Finds out for each version what the registry would take without a check.
+    pub fn new(timeline: &Timeline<'_>) -> Self {
+        let mut known = Vec::new();
+        for index in 0..timeline.schemas.len() {
+            if timeline.profile == Profile::Confluent && !is_registered(timeline, index) {
+                let question = Question::new(timeline, index);
+                known.push(Some(KnownSubjects::find(timeline, &question)));
+            } else {
+                known.push(None);
+            }
+        }
+        Self { known }
     }
-    pair
+
+    /// Returns what is refused in the later of two versions, in both directions.
+    pub fn refusals(&self, timeline: &Timeline<'_>, indices: OldNew<usize>) -> Vec<Pair> {
+        let Some(known) = &self.known[indices.new] else {
+            return Vec::new();
+        };
+        let question = Question {
+            strategy: Strategy::Full,
+            ..Question::between(timeline, indices.old, indices.new)
+        };
+        rules::refusals(timeline, &question, known)
+    }
 }
 
 /// Whether a version comes from a live registry. That has taken it, whatever our copy of the rules

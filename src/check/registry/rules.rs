@@ -109,11 +109,7 @@ pub(super) fn refusals(
 }
 
 /// Returns what keeps the registry from parsing the version with the index `proposed`.
-pub(super) fn invalid_parts(
-    timeline: &Timeline<'_>,
-    proposed: usize,
-    known: &KnownSubjects,
-) -> Vec<AnyClaim> {
+fn invalid_parts(timeline: &Timeline<'_>, proposed: usize, known: &KnownSubjects) -> Vec<AnyClaim> {
     if let Some(version) = timeline.avro(proposed, None) {
         return with_site(
             confluent::avro::invalid_parts(&version.schema),
@@ -135,7 +131,7 @@ pub(super) fn invalid_parts(
 
 /// Returns what is refused between two versions, in both directions. Files that are `known` to the
 /// registry are not compared, because it takes those without a check.
-pub(super) fn refusals_between(
+fn refusals_between(
     timeline: &Timeline<'_>,
     indices: OldNew<usize>,
     known: &KnownSubjects,

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use strum::EnumMessage;
 
-use crate::model::{Choice, Rule};
+use crate::model::{Choice, Rule, UnknownName};
 use crate::settings::{BufRule, NonBlank};
 
 pub(super) fn parse_reason(text: &str) -> Result<NonBlank, String> {
@@ -45,7 +45,7 @@ pub enum Denial {
 }
 
 impl Denial {
-    pub(super) fn parse(name: &str) -> Result<Self, String> {
+    pub(super) fn parse(name: &str) -> Result<Self, UnknownName> {
         if name.eq_ignore_ascii_case("warnings") {
             return Ok(Self::Warnings);
         }
@@ -85,7 +85,7 @@ pub enum RuleToExplain {
 
 impl RuleToExplain {
     /// The rule with this name. The error suggests one of ours.
-    pub(super) fn parse(name: &str) -> Result<Self, String> {
+    pub(super) fn parse(name: &str) -> Result<Self, UnknownName> {
         match BufRule::named(name) {
             Some(rule) => Ok(Self::Buf(rule)),
             None => Rule::named(name).map(Self::Ours),

@@ -60,7 +60,7 @@ fn why_nothing_is_accepted(report: &Report) -> String {
     let argument = shlex::try_quote(element).unwrap_or(element.into());
     format!(
         "{NOTHING_NEW}; warnings and undecided findings count only if you name them, as in \
-         `protoward accept {argument}`"
+         `protoward accept {argument}` with the same arguments"
     )
 }
 

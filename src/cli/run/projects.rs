@@ -81,7 +81,7 @@ impl Project {
 
 /// Returns the projects in the order of their first arguments. There is at least one.
 pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Vec<Project>> {
-    // With `--config` or `--no-config`, the place of an argument does not matter.
+    // With `--config` or `--no-config`, all arguments have the same settings.
     if arguments.is_empty() || args.config.is_some() || args.no_config {
         return Ok(vec![Project::for_all(arguments, args, inputs)?]);
     }

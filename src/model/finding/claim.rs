@@ -103,7 +103,7 @@ impl<S> Claim<S> {
         }
     }
 
-    /// Whether a server refuses the change, whatever is accepted here.
+    /// Whether the rules of Pulsar's broker or of Confluent's registry object to the change.
     pub fn is_refused_by_server(&self) -> bool {
         self.pulsar_rejection.is_some() || self.confluent_refusal.is_some()
     }

@@ -42,10 +42,10 @@ pub trait Choice: Copy + fmt::Display + VariantArray {
     }
 }
 
-/// The error for a text that names no profile, strategy or the like. It lists those that exist.
+/// The error for a text that names no profile, strategy, rule or the like. It says which exist.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct UnknownName(String);
+pub struct UnknownName(pub(crate) String);
 
 /// Implements `FromStr` for a [`Choice`].
 macro_rules! parse_by_name {

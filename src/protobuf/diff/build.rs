@@ -81,13 +81,13 @@ fn type_diff<'a>(
 ) -> Option<TypeDiff<'a>> {
     let members = Members::of_both(matching.pools, ids)?;
     let mut edits = comparer.edits(&members, identity);
-
-    // A third party's type that differs is returned without edits, because only the rules about
-    // reading look at it.
     edits.retain(|edit| matching.coverage(edit.site.declarations) > Coverage::Nothing);
     if edits.is_empty() {
         return None;
     }
+
+    // A third party's type that differs is returned without edits, because only the rules about
+    // reading look at it.
     edits.retain(|edit| is_reported(matching, edit));
     Some(TypeDiff {
         ids,

@@ -37,7 +37,7 @@ pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
 
 impl File {
     /// Whether the file is in a directory for tests or third-party code.
-    pub fn is_test(&self) -> bool {
+    pub fn is_test_or_third_party(&self) -> bool {
         is_test_or_third_party(&self.name, &self.package)
     }
 }

@@ -22,7 +22,7 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
         return None;
     }
     // No client depends on a service that is deleted together with its test or third-party file.
-    if edit.site.positions().new.is_none() && old[old[id].file].is_test() {
+    if edit.site.positions().new.is_none() && old[old[id].file].is_test_or_third_party() {
         return None;
     }
 

@@ -203,8 +203,8 @@ fn claim_undecided(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufClaim> {
         .collect()
 }
 
-/// Returns the claim for rules that have not changed, but refuse more because of another edit: an
-/// enum has lost a value, a oneof a field, or a field its presence.
+/// Returns the claim for a declaration that refuses more because of another edit than one of its own
+/// options, for example because its enum has lost a value.
 fn claim_same_rules(pools: OldNew<&Pool>, site: Site, proof: Proof) -> ProtobufClaim {
     let example = wording::shorten_value(proof.example.clone());
     let values = OldNew {

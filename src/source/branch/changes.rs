@@ -5,7 +5,6 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::slice;
 
 use super::settings_file::{SettingsFile, place_of};
 use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
@@ -281,7 +280,10 @@ impl Branch<'_> {
         let mut directory = self.new.clone();
         directory.path = path;
 
-        let covered = self.covered_paths(subjects)?;
+        let mut covered = self.covered_paths(subjects)?;
+        for inputs in subjects {
+            covered.extend(self.files_moved_with(inputs)?);
+        }
         let is_uncovered = |file: &Path| {
             is_schema(file)
                 && file.starts_with(&directory.path)
@@ -312,10 +314,7 @@ impl Branch<'_> {
                 {
                     paths.push(self.repositories.locate(path)?.path);
                 } else if let Some(path) = source.path() {
-                    if let Some(from_top) = repository.path_from_top(path) {
-                        paths.extend(self.path_before_move(&from_top)?);
-                        paths.push(from_top);
-                    }
+                    paths.extend(repository.path_from_top(path));
 
                     // If the path is a link, git reports the changes where it leads.
                     let real = disk::real(path)?;
@@ -326,12 +325,22 @@ impl Branch<'_> {
         Ok(paths)
     }
 
-    /// Returns where a file or directory was when the branch started. A subject is compared with
-    /// that.
-    fn path_before_move(&self, path: &Path) -> Result<Option<PathBuf>> {
-        let mut tracked = self.new.clone();
-        path.clone_into(&mut tracked.path);
-        Ok(tracked.old_paths(slice::from_ref(&self.old))?.pop())
+    /// Returns the old paths of the files that the branch has moved together with a subject. They
+    /// are compared if the subject follows its paths in git.
+    fn files_moved_with(&self, subject: &Inputs) -> Result<Vec<PathBuf>> {
+        let mut files = Vec::new();
+        if !Source::are_bare_revisions(&subject.against) {
+            return Ok(files);
+        }
+
+        for path in subject.proposed.iter().filter_map(Source::path) {
+            if let Some(from_top) = self.new.repository.path_from_top(path) {
+                let mut proposed = self.new.clone();
+                proposed.path = from_top;
+                files.extend(proposed.files_moved_along(&self.old)?);
+            }
+        }
+        Ok(files)
     }
 
     /// Whether any subject excludes a file. `directory` is that of the settings.

@@ -61,7 +61,7 @@ pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<Decisio
     for entry in keys.breaks {
         let rule = find_rule(entry.rule.get_ref());
         breaks.push(AcceptedBreak {
-            rule: rule.map_err(|message| mistake(Some(entry.rule.span()), &message))?,
+            rule: rule.map_err(|error| mistake(Some(entry.rule.span()), &error.to_string()))?,
             element: entry.element,
             file: entry.file,
             changes: entry.changes,

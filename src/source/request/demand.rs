@@ -1,7 +1,7 @@
 //! What a check or an audit needs from its inputs. That decides how much of them is read, and what
 //! counts as one schema.
 
-use crate::model::{Rule, Strategy};
+use crate::model::{Rule, Strategy, UnknownName};
 
 /// The part of a question that loading depends on.
 #[derive(Clone, Copy)]
@@ -18,8 +18,8 @@ pub struct Demand<'a> {
     pub find_rule: RuleLookup,
 }
 
-/// Returns the rule with an id, or a message that says that there is none.
-pub type RuleLookup = fn(&str) -> Result<&'static Rule, String>;
+/// Returns the rule with an id, or an error if there is none.
+pub type RuleLookup = fn(&str) -> Result<&'static Rule, UnknownName>;
 
 /// What a check compares. That decides which files have to be read.
 #[derive(Clone, Copy, PartialEq, Eq)]

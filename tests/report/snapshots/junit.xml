@@ -56,7 +56,7 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, give the registry a strategy without `_TRANSITIVE` instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, use a strategy without `_TRANSITIVE` instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string

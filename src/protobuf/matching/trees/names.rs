@@ -123,7 +123,7 @@ impl<'p> NameMatches<'p> {
         // If a file was moved and also copied, nobody knows which of the two will be used. So both
         // are compared with the original.
         for OldNew { old, new } in &best_first {
-            if !new.file.is_test() && !paired.new.contains(&new.id) {
+            if !new.file.is_test_or_third_party() && !paired.new.contains(&new.id) {
                 paired.new.insert(new.id);
                 self.add(old, new);
             }
@@ -171,7 +171,8 @@ fn rank_by_path<'c, 'p>(
 
     pairs.retain(|pair| pair.old.is_own || pair.new.is_own);
     pairs.sort_by_cached_key(|OldNew { old, new }| {
-        let enters_or_leaves_tests = old.file.is_test() != new.file.is_test();
+        let enters_or_leaves_tests =
+            old.file.is_test_or_third_party() != new.file.is_test_or_third_party();
         let similarity = shared_parts(Path::new(old.path()), Path::new(new.path()));
         (enters_or_leaves_tests, Reverse(similarity))
     });

@@ -14,7 +14,10 @@ use crate::protobuf::schema::{ElementId, Pool, ServiceId};
 /// Clients would lose the service all the same.
 pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> {
     let OldNew { old, mut new } = files.map(Candidate::services);
-    if new.iter().any(|service| service.file.is_test()) {
+    if new
+        .iter()
+        .any(|service| service.file.is_test_or_third_party())
+    {
         let copies = TestCopies::new(&old, files.new.pool());
         new.retain(|service| !copies.contains(service));
     }
@@ -36,7 +39,7 @@ impl<'p> TestCopies<'p> {
 
         let mut copies = Self::default();
         for service in old_services {
-            if !service.file.is_test() && new_paths.contains(service.path()) {
+            if !service.file.is_test_or_third_party() && new_paths.contains(service.path()) {
                 copies.in_production.insert(service.name);
             }
             copies.existing.insert((service.path(), service.name));
@@ -45,7 +48,7 @@ impl<'p> TestCopies<'p> {
     }
 
     fn contains(&self, service: &Candidate<'p>) -> bool {
-        service.file.is_test()
+        service.file.is_test_or_third_party()
             && self.in_production.contains(service.name)
             && !self.existing.contains(&(service.path(), service.name))
     }

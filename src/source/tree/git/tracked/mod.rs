@@ -187,6 +187,25 @@ impl TrackedPath {
         Ok(paths)
     }
 
+    /// If this path had another name in `old`, returns the old paths of the files that came along.
+    pub fn files_moved_along(&self, old: &Snapshot) -> Result<Vec<PathBuf>> {
+        if old.exists(&self.path)? {
+            return Ok(Vec::new());
+        }
+        let renames = old.renames(self.snapshot.as_ref())?;
+        let Some(old_path) = path_before_renames(&renames, &self.path) else {
+            return Ok(Vec::new());
+        };
+
+        let mut files = Vec::new();
+        for RenamedFile { from, to } in renames {
+            if from.starts_with(&old_path) && to.starts_with(&self.path) {
+                files.push(from);
+            }
+        }
+        Ok(files)
+    }
+
     /// If a `.proto` file was moved away from this path since `revision`, returns a help text that
     /// names its new path.
     ///
