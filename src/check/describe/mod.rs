@@ -166,9 +166,8 @@ impl<'a> Describer<'a> {
             .shown_claims()
             .any(|judged| judged.pair.existing.is_none() || judged.pair.is_latest());
 
-        let is_fault_of_existing = group
-            .shown_claims()
-            .all(|judged| judged.claim.blames_existing);
+        // If both versions have the fault, it stays when the proposed one is corrected.
+        let is_fault_of_existing = group.claims().any(|judged| judged.claim.blames_existing);
         if is_fault_of_existing {
             let help = if affects_latest {
                 "an existing version cannot be corrected: accept this, or use a new topic"
