@@ -155,7 +155,7 @@ pub struct CheckArgs {
     ///
     /// Adds `reserved` statements to the `.proto` files that are checked, and changes nothing else
     /// in them.
-    #[arg(long, conflicts_with = "staged")]
+    #[arg(long)]
     pub fix: bool,
 
     #[command(flatten)]

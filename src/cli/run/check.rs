@@ -165,6 +165,9 @@ impl ProjectChecker<'_> {
 
 /// Fails unless all proposed schemas are on disk.
 fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
+    if inputs.staged {
+        bail!("`--fix` cannot edit staged files: run it without `--staged`, and stage its edits");
+    }
     for source in &inputs.proposed {
         if source.path().is_none() {
             bail!("`--fix` cannot edit `{source}`, which is not a file on disk");
