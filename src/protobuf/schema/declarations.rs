@@ -192,6 +192,15 @@ pub struct Message {
 impl Message {
     /// The index in `fields` of the field with this number.
     pub fn position(&self, number: i32) -> Option<usize> {
+        // Rules ask this for every field of every pair of versions. Most messages number their
+        // fields 1, 2, 3 and so on, which needs no search.
+        let index_without_gaps = usize::try_from(number).ok()?.checked_sub(1)?;
+        if let Some(field) = self.fields.get(index_without_gaps)
+            && field.number == number
+        {
+            return Some(index_without_gaps);
+        }
+
         self.fields
             .binary_search_by_key(&number, |field| field.number)
             .ok()
