@@ -27,7 +27,7 @@
 //!
 //! // That does not matter if readers are upgraded first.
 //! subject.strategy = Some(Strategy::Backward);
-//! assert_eq!(check(&subject).verdict(), Verdict::Compatible);
+//! assert_eq!(check(&subject).verdict().to_string(), "compatible");
 //! # Ok::<(), protoward::UnknownName>(())
 //! ```
 //!

@@ -1,5 +1,7 @@
 //! The answer to a check, and its exit code.
 
+use std::fmt;
+
 use crate::model::{Finding, InputError, Status};
 
 /// The result of a comparison, a subject or a run, from best to worst.
@@ -58,5 +60,12 @@ impl Verdict {
             Self::Undecided | Self::Invalid => "undecided",
             Self::Incompatible => "incompatible",
         }
+    }
+}
+
+/// Writes the [name](Verdict::name).
+impl fmt::Display for Verdict {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.pad(self.name())
     }
 }
