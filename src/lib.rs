@@ -20,6 +20,7 @@
 //! // Old readers cut off large numbers.
 //! let report = check(&subject);
 //! assert_eq!(report.verdict(), Verdict::Incompatible);
+//! assert_eq!(report.verdict().to_string(), "incompatible");
 //! let finding = report.findings().next().unwrap();
 //! assert_eq!((finding.rule.id, &*finding.element), ("TYPE_CHANGED", "Money.cents"));
 //! assert_eq!(finding.impact(), Some(Impact::Misread));
@@ -27,7 +28,7 @@
 //!
 //! // That does not matter if readers are upgraded first.
 //! subject.strategy = Some(Strategy::Backward);
-//! assert_eq!(check(&subject).verdict().to_string(), "compatible");
+//! assert_eq!(check(&subject).verdict(), Verdict::Compatible);
 //! # Ok::<(), protoward::UnknownName>(())
 //! ```
 //!
