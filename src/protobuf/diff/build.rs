@@ -254,19 +254,31 @@ fn file_substitutes<'e>(
 
 /// Returns the messages with a field whose enum differs.
 fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<MessageId>> {
-    let enums = types.iter().filter(|types| types.members.new.is_enum());
-    let edited_enums: HashSet<Target> = enums.map(|types| types.ids.new).collect();
+    let mut edited_enums = HashSet::default();
+    for type_diff in types {
+        if type_diff.members.new.is_enum() {
+            edited_enums.insert(type_diff.ids.new);
+        }
+    }
     if edited_enums.is_empty() {
         return Vec::new();
     }
 
-    let pool = matching.pools.new;
-    let uses_edited_enum = |ids: &OldNew<MessageId>| {
-        let fields = pool[pool.with_extensions(ids.new)].fields.iter();
-        let mut field_types = fields.map(|field| pool.used_type(field));
-        field_types.any(|used| matches!(used, Target::Enum(_)) && edited_enums.contains(&used))
-    };
-    let pairs = matching.compared_types();
-    let messages = pairs.filter_map(|ids| ids.map(Target::message).both());
-    messages.filter(uses_edited_enum).collect()
+    let mut users = Vec::new();
+    for ids in matching.compared_types() {
+        if let Some(messages) = ids.map(Target::message).both()
+            && uses_any(matching.pools.new, messages.new, &edited_enums)
+        {
+            users.push(messages);
+        }
+    }
+    users
+}
+
+/// Whether a field of a message, or one of its extension fields, uses one of these `types`.
+fn uses_any(pool: &Pool, message: MessageId, types: &HashSet<Target>) -> bool {
+    let fields = &pool[pool.with_extensions(message)].fields;
+    fields
+        .iter()
+        .any(|field| types.contains(&pool.used_type(field)))
 }

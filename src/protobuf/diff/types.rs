@@ -358,20 +358,34 @@ pub fn oneof_membership(
     messages: OldNew<&Message>,
     oneofs: OldNew<Option<&Oneof>>,
 ) -> Option<Change> {
-    let is_kept = |number: &i32| {
-        messages.old.field(*number).is_some() && messages.new.field(*number).is_some()
+    let numbers = OldNew {
+        old: shared_numbers(oneofs.old, messages.old, messages.new),
+        new: shared_numbers(oneofs.new, messages.new, messages.old),
     };
-    let numbers: OldNew<Vec<i32>> = messages.zip(oneofs).map(|(message, oneof)| {
-        let numbers = oneof.iter().flat_map(|oneof| message.numbers_in(oneof));
-        numbers.filter(is_kept).collect()
-    });
     if numbers.old == numbers.new {
         return None;
     }
 
-    let names = messages.zip(numbers).map(|(message, numbers)| {
-        let fields = numbers.iter().filter_map(|number| message.field(*number));
-        values::list(fields.map(|field| &field.name))
-    });
+    let names = OldNew {
+        old: field_names(messages.old, &numbers.old),
+        new: field_names(messages.new, &numbers.new),
+    };
     Some(Change::optional(Property::Oneof, names))
+}
+
+/// Returns the numbers in a `oneof` of a `message` that its `other_version` has, too.
+fn shared_numbers(oneof: Option<&Oneof>, message: &Message, other_version: &Message) -> Vec<i32> {
+    let Some(oneof) = oneof else {
+        return Vec::new();
+    };
+    message
+        .numbers_in(oneof)
+        .filter(|number| other_version.field(*number).is_some())
+        .collect()
+}
+
+/// Lists the names of the fields with these numbers. Returns `None` if there are none.
+fn field_names(message: &Message, numbers: &[i32]) -> Option<String> {
+    let fields = numbers.iter().filter_map(|number| message.field(*number));
+    values::list(fields.map(|field| &field.name))
 }

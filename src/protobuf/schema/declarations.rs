@@ -194,11 +194,11 @@ impl Message {
     pub fn position(&self, number: i32) -> Option<usize> {
         // Rules ask this for every field of every pair of versions. Most messages number their
         // fields 1, 2, 3 and so on, which needs no search.
-        let index_without_gaps = usize::try_from(number).ok()?.checked_sub(1)?;
-        if let Some(field) = self.fields.get(index_without_gaps)
+        if let Ok(index) = usize::try_from(number.saturating_sub(1))
+            && let Some(field) = self.fields.get(index)
             && field.number == number
         {
-            return Some(index_without_gaps);
+            return Some(index);
         }
 
         self.fields
