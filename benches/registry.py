@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import measure
 
-sys.path.append(str(measure.HERE.parent / "tests" / "servers"))
+sys.path.append(str(measure.HERE.parent / "tests" / "e2e" / "servers"))
 import servers
 
 # What an operator would write: the strategy and the versions of each topic, and one audit for each.

@@ -90,8 +90,8 @@ mod cli;
 
 // The tests that need private items. `fuzz/` runs some of them.
 #[cfg(all(feature = "cli", any(test, fuzzing)))]
-#[path = "../tests/engine/mod.rs"]
-pub mod engine;
+#[path = "../tests/unit/mod.rs"]
+pub mod tests;
 
 pub use check::{Subject, audit, check};
 #[cfg(feature = "cli")]

@@ -1,3 +1,3 @@
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| protoward::engine::fuzz("fix", bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| protoward::tests::fuzz("fix", bytes));

@@ -1,3 +1,3 @@
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| protoward::engine::fuzz("routes", bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| protoward::tests::fuzz("routes", bytes));

@@ -243,5 +243,5 @@ fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error>
 
 /// Generates `docs/protoward.schema.json`.
 #[cfg(test)]
-#[path = "../../tests/engine/settings_schema.rs"]
+#[path = "../../tests/unit/settings_schema.rs"]
 mod schema;

@@ -1,4 +1,4 @@
-//! Random numbers, and the loop of random tests. `engine/` compiles this file, too.
+//! Random numbers, and the loop of random tests. `tests/unit/` compiles this file, too.
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -34,6 +34,18 @@ impl Random {
     }
 }
 
+/// `cargo test` runs one in this many cases of a slow property test.
+const SAMPLE_RATIO: usize = 5;
+
+/// Scales a number of cases, or a threshold that depends on it, down to the default sample.
+/// Returns `full` unchanged if `PROTOWARD_TEST_FULL` is set.
+pub(crate) fn sample(full: usize) -> usize {
+    if std::env::var_os("PROTOWARD_TEST_FULL").is_some() {
+        return full;
+    }
+    full.div_ceil(SAMPLE_RATIO)
+}
+
 /// The time at which random tests end in a long run (`.ci/long-tests`).
 static DEADLINE: LazyLock<Option<Instant>> = LazyLock::new(|| {
     let seconds = std::env::var("PROTOWARD_TEST_SECONDS").ok()?;
@@ -43,9 +55,9 @@ static DEADLINE: LazyLock<Option<Instant>> = LazyLock::new(|| {
 
 /// Runs a check on random cases: `count` of them, or more in a long run. The first cases are the
 /// same in every run.
-pub(crate) fn repeat(count: u64, mut check: impl FnMut(&mut Random)) {
+pub(crate) fn repeat(count: usize, mut check: impl FnMut(&mut Random)) {
     let mut seed = 0;
-    while seed < count || is_time_left() {
+    while seed < count as u64 || is_time_left() {
         let _guard = SeedOfFailure(seed);
         check(&mut Random::new(seed));
         seed += 1;

@@ -9,6 +9,7 @@ use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
 /// What a client sent.
 #[derive(Clone, Debug, Default)]
+#[expect(dead_code, reason = "each test binary reads different fields")]
 pub(crate) struct Request {
     /// The method and the path: `GET /subjects`.
     pub(crate) line: String,

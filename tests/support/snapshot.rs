@@ -1,14 +1,13 @@
-//! Snapshots of output. `UPDATE=1 cargo test` updates them. `engine/` compiles this file, too.
+//! Snapshots of output. `UPDATE=1 cargo test` updates them. `tests/unit/` compiles this file, too.
 
 use std::fs;
 use std::path::Path;
 
-/// Compares a text with a file in `tests/`. Escape characters are shown as `␛`.
+/// Compares a text with the file `name`, relative to the package root. Escape
+/// characters are shown as `␛`.
 #[track_caller]
 pub(crate) fn snapshot(name: &str, text: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("tests")
-        .join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
     let text = text.replace('\u{1b}', "␛");
     let committed = fs::read_to_string(&path).ok();
 
@@ -27,6 +26,6 @@ pub(crate) fn snapshot(name: &str, text: &str) {
         .find(|(actual, expected)| actual != expected);
     assert!(
         committed == text,
-        "tests/{name} is out of date: {first_difference:?}; run `UPDATE=1 cargo test`"
+        "{name} is out of date: {first_difference:?}; run `UPDATE=1 cargo test`"
     );
 }

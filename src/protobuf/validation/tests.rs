@@ -1,4 +1,4 @@
-//! Runs the cases in `cases.txt`. `tests/validation/` asks protovalidate itself about random ones.
+//! Runs the cases in `cases.txt`. `tests/e2e/validation/` asks protovalidate itself about random ones.
 
 use itertools::Itertools;
 

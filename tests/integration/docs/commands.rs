@@ -1,0 +1,167 @@
+//! Follows each page as a reader would, from top to bottom, in a new clone that has `examples/`.
+//!
+//! In a `console` block, a line that starts with `$ ` is run, and the lines after it are its output. A block with `file=NAME` is
+//! written to that file or, if it is a `diff`, applied to it.
+
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use super::{Block, Page, files, pages, root};
+use crate::support::scratch::Scratch;
+use crate::support::snapshot::snapshot;
+
+/// A reader's shell.
+struct Shell {
+    scratch: Scratch,
+    directory: PathBuf,
+    /// The exit code of the last command, for `echo $?`.
+    exit: i32,
+}
+
+impl Shell {
+    fn new() -> Self {
+        let scratch = Scratch::with_repository();
+        let directory = scratch.path.join("repo");
+        for file in files(&root().join("examples")) {
+            let copy = directory.join(file.strip_prefix(root()).expect("a file of ours"));
+            fs::create_dir_all(copy.parent().expect("a parent")).expect("a directory");
+            fs::copy(file, copy).expect("a copy");
+        }
+        scratch.commit(&[(".gitignore", "/target\n")]);
+        Self {
+            scratch,
+            directory,
+            exit: 0,
+        }
+    }
+
+    /// Runs a command, and returns both of its streams as a terminal shows them.
+    fn run(&mut self, line: &str) -> String {
+        if let Some(directory) = line.strip_prefix("cd ") {
+            self.directory.push(directory);
+            assert!(self.directory.is_dir(), "{line}");
+            return String::new();
+        }
+        let programs = Path::new(env!("CARGO_BIN_EXE_protoward"))
+            .parent()
+            .expect("its directory");
+        let path = env::var_os("PATH").unwrap_or_default();
+        let path = env::join_paths(
+            [programs.to_owned()]
+                .into_iter()
+                .chain(env::split_paths(&path)),
+        );
+        let mut shell = self.scratch.command("sh", ".");
+        shell
+            .current_dir(&self.directory)
+            .env("PATH", path.expect("a path"));
+        // The ids of commits depend on their dates.
+        for who in ["AUTHOR", "COMMITTER"] {
+            shell.env(format!("GIT_{who}_DATE"), "2026-01-01T00:00:00Z");
+        }
+        let script = format!("exec 2>&1; (exit {}); {line}", self.exit);
+        let output = shell.args(["-c", &script]).output().expect("a shell");
+        let text = String::from_utf8(output.stdout).expect("text");
+        self.exit = output.status.code().expect("an exit code");
+        // A check may find something. Any other failure is a mistake, which an update must not write into the page.
+        assert!(
+            self.exit == 0 || (self.exit == 1 && line.starts_with("protoward ")),
+            "{line}\n{text}"
+        );
+        text
+    }
+
+    fn write(&self, name: &str, block: &Block) {
+        let file = self.directory.join(name);
+        let text = if block.language == "diff" {
+            patched(
+                &fs::read_to_string(&file).expect("a file to edit"),
+                &block.text,
+            )
+        } else {
+            block.text.clone()
+        };
+        fs::write(file, text).expect("a file");
+    }
+}
+
+/// Applies one hunk that has no header.
+fn patched(text: &str, diff: &str) -> String {
+    let without = |sign: char| -> String {
+        let lines = diff
+            .split_inclusive('\n')
+            .filter(|line| !line.starts_with(sign));
+        lines.map(|line| &line[1..]).collect()
+    };
+    let (old, new) = (without('+'), without('-'));
+    assert_eq!(
+        text.matches(&old).count(),
+        1,
+        "this diff:\n{diff}does not apply to:\n{text}"
+    );
+    text.replace(&old, &new)
+}
+
+/// The page with the output that its commands have now.
+fn followed(page: &Page) -> String {
+    let mut shell = Shell::new();
+    let (mut out, mut copied) = (String::new(), 0);
+    for block in page.blocks() {
+        if let Some(name) = &block.file {
+            shell.write(name, &block);
+        } else if block.language == "console" {
+            assert!(
+                block.text.starts_with("$ "),
+                "{}: no command in {}",
+                page.path.display(),
+                block.text
+            );
+            out.extend([&page.text[copied..block.range.start], "```console\n"]);
+            for command in block
+                .text
+                .lines()
+                .filter_map(|line| line.strip_prefix("$ "))
+            {
+                out.extend(["$ ", command, "\n", &shell.run(command)]);
+            }
+            out.push_str("```");
+            copied = block.range.end;
+        }
+    }
+    out + &page.text[copied..]
+}
+
+#[test]
+fn commands_have_the_documented_output() {
+    for page in pages() {
+        if page
+            .blocks()
+            .iter()
+            .any(|block| block.language == "console")
+        {
+            snapshot(&format!("{}", page.path.display()), &followed(&page));
+        } else {
+            let is_guide =
+                page.path.starts_with("docs/guides") || page.path.ends_with("tutorial.md");
+            assert!(!is_guide, "{}: no command", page.path.display());
+        }
+    }
+}
+
+#[test]
+fn each_guide_uses_its_example() {
+    for page in pages()
+        .iter()
+        .filter(|page| page.path.starts_with("docs/guides"))
+    {
+        let example = format!(
+            "examples/{}",
+            page.path.file_stem().expect("a name").display()
+        );
+        let uses_it = |block: &Block| block.language == "console" && block.text.contains(&example);
+        assert!(
+            page.blocks().iter().any(uses_it),
+            "no command uses {example}"
+        );
+    }
+}

@@ -1,0 +1,29 @@
+//! Tests that run the program or use the public API. They share one binary, to link only once.
+
+#![expect(clippy::panic, reason = "tests fail by panicking")]
+
+mod cli;
+mod config;
+mod confluent;
+mod dependencies;
+mod descriptor_sets;
+mod determinism;
+mod docs;
+mod explain;
+mod fixes;
+#[cfg(unix)]
+mod git;
+mod histories;
+mod hostile;
+mod limits;
+mod man;
+mod memory;
+mod modules;
+mod properties;
+mod registries;
+mod report;
+mod rule_pages;
+mod settings_schema;
+#[path = "../support/mod.rs"]
+mod support;
+mod text;

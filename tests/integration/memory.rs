@@ -1,0 +1,84 @@
+//! Schemas that a program passes from memory, through the public API.
+
+use protoward::{Report, Source, Subject, Verdict, check};
+
+fn shop(name: &str, amount_type: &str) -> Source {
+    let money =
+        format!("syntax = 'proto3'; package base; message Money {{ {amount_type} n = 1; }}");
+    let order = "syntax = 'proto3'; package shop; import 'base/money.proto';
+                 message Order { base.Money total = 1; }";
+    let unrelated = "syntax = 'proto3'; package other; message Note {}";
+    let item = r#"{"type": "record", "name": "Item", "fields": [{"name": "id", "type": "Id"}]}"#;
+    let size = amount_type.len();
+    let id = format!(r#"{{"type": "fixed", "name": "Id", "size": {size}}}"#);
+
+    Source::directory(
+        name,
+        [
+            ("base/money.proto", &*money),
+            ("shop/order.proto", order),
+            ("other/note.proto", unrelated),
+            ("avro/item.avsc", item),
+            ("avro/common/id.avsc", &id),
+        ],
+    )
+}
+
+fn files_with_findings(report: &Report) -> Vec<String> {
+    let locations = report.findings().flat_map(|finding| &finding.location);
+    locations.map(|place| place.file.to_string()).collect()
+}
+
+#[test]
+fn directories_in_memory_are_compared() {
+    let report = check(&Subject::new(shop("new", "string"), [shop("old", "int32")]));
+
+    assert_eq!(report.verdict(), Verdict::Incompatible);
+    assert_eq!(
+        files_with_findings(&report),
+        ["new/base/money.proto", "new/avro/common/id.avsc"]
+    );
+}
+
+#[test]
+fn a_first_version_is_not_compared_with_git() {
+    let report = check(&Subject::new(shop("new", "string"), []));
+
+    assert_eq!(report.verdict(), Verdict::Compatible);
+    assert!(!report.outcomes.is_empty());
+    for outcome in &report.outcomes {
+        assert_eq!(outcome.compared_with, None);
+    }
+}
+
+#[test]
+fn a_first_version_is_checked_for_errors() {
+    for (name, text) in [("note.proto", "message {"), ("note.avsc", r#"{"type": 1}"#)] {
+        let sources = [
+            Source::text(name, text),
+            Source::directory("new", [(name, text)]),
+        ];
+        for source in sources {
+            let report = check(&Subject::new(source, []));
+
+            assert_eq!(report.verdict(), Verdict::Invalid, "{name}");
+            let error = report.all_errors().next().expect("an error");
+            let location = error.location.as_ref().expect("a position");
+            assert!(location.file.to_string().ends_with(name));
+        }
+    }
+}
+
+#[test]
+fn a_text_imports_nothing_from_disk() {
+    // Tests run at the top of the project, where this file exists.
+    let import = "tests/data/monorepo/history/users/1.proto";
+    assert!(std::path::Path::new(import).is_file());
+    let text = format!("syntax = 'proto3'; import '{import}'; message Note {{}}");
+
+    let source = Source::text("note.proto", text);
+    let report = check(&Subject::new(source.clone(), [source]));
+
+    assert_eq!(report.verdict(), Verdict::Compatible);
+    assert!(!report.files.iter().any(|file| file.ends_with(import)));
+}

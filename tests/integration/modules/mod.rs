@@ -1,0 +1,150 @@
+//! The module structure: each module uses only the ones above it, and few modules read files or
+//! start processes.
+
+mod order;
+mod tree;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+/// The modules that may use certain crates or parts of the standard library.
+const LIMITED: [(&str, &[&str]); 19] = [
+    ("ureq", &["source/http"]),
+    ("rustls", &["source/http"]),
+    ("std::net", &[]),
+    ("anyhow", &["cli"]),
+    ("clap_complete", &["cli"]),
+    ("clap_mangen", &["cli"]),
+    ("indicatif", &["cli"]),
+    ("tempfile", &["cli"]),
+    ("ExitCode", &["cli", "main.rs"]),
+    ("toml::from_str", &["settings"]),
+    ("toml_edit", &["settings", "source/read/decision.rs"]),
+    ("yaml_serde", &["settings/buf/workspace.rs"]),
+    ("protox", &["protobuf/fix/verify.rs"]),
+    ("askama", &["output/html"]),
+    ("annotate_snippets", &["output"]),
+    ("std::fs", &["source", "cli"]),
+    ("std::env", &["source", "cli"]),
+    ("std::process", &["source", "cli/mod.rs", "main.rs"]),
+    ("process::Command", &["source"]),
+];
+
+/// What reads environment variables or writes files.
+const ONLY_IN_CLI: [&str; 12] = [
+    "env::var",
+    "env::args",
+    "env::{",
+    "fs::write",
+    "fs::create_dir",
+    "fs::remove_",
+    "fs::rename",
+    "fs::copy",
+    "fs::set_permissions",
+    "File::create",
+    "File::options",
+    "OpenOptions",
+];
+
+#[test]
+fn files_processes_and_some_crates_are_used_in_few_modules() {
+    for (file, code) in code_by_file() {
+        for (path, modules) in LIMITED {
+            let is_allowed = modules
+                .iter()
+                .any(|module| Path::new(&file).starts_with(module));
+            assert!(
+                is_allowed || !names(&code, path),
+                "src/{file} uses `{path}`"
+            );
+        }
+    }
+}
+
+#[test]
+fn only_the_command_line_reads_variables_and_writes_files() {
+    for (file, code) in code_by_file() {
+        if file.starts_with("cli/") {
+            continue;
+        }
+        for name in ONLY_IN_CLI {
+            assert!(!code.contains(name), "src/{file} uses `{name}`");
+        }
+    }
+}
+
+#[test]
+fn one_file_parses_the_syntax_of_sources() {
+    let mut files = Vec::new();
+    for (file, code) in code_by_file() {
+        if code.contains(r#""git:""#) || code.contains(r#""tree:""#) {
+            files.push(file);
+        }
+    }
+    assert_eq!(files, ["source/request/argument.rs"]);
+}
+
+/// The text of all source files, by their paths in `src/`.
+fn source_files() -> BTreeMap<String, String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+
+    let mut files = BTreeMap::new();
+    let mut folders = vec![root.clone()];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(folder).expect("a folder") {
+            let path = entry.expect("an entry").path();
+            if path.is_dir() {
+                folders.push(path);
+            } else if path.extension() == Some("rs".as_ref()) {
+                let relative = path.strip_prefix(&root).expect("a path in src/");
+                let name = relative.to_string_lossy().replace('\\', "/");
+                files.insert(name, fs::read_to_string(&path).expect("text"));
+            }
+        }
+    }
+    files
+}
+
+/// Like [`source_files`], without tests and comments.
+fn code_by_file() -> BTreeMap<String, String> {
+    let mut files = source_files();
+    for text in files.values_mut() {
+        let code_lines: Vec<&str> = before(text, "#[cfg(test)]\nmod tests")
+            .lines()
+            .map(|line| before(line, "//"))
+            .collect();
+        *text = code_lines.join("\n");
+    }
+    files
+}
+
+/// Whether a path such as `std::fs` occurs, also as `std::{fs, io}`.
+fn names(code: &str, path: &str) -> bool {
+    if contains_whole(code, path) {
+        return true;
+    }
+    let Some((root, leaf)) = path.split_once("::") else {
+        return false;
+    };
+    code.split(&format!("{root}::{{"))
+        .skip(1)
+        .any(|rest| contains_whole(before(rest, ";"), leaf))
+}
+
+/// Whether a name occurs, and not just as a part of a longer one.
+fn contains_whole(code: &str, name: &str) -> bool {
+    code.match_indices(name).any(|(start, _)| {
+        let end = start + name.len();
+        !code[..start].ends_with(is_word) && !code[end..].starts_with(is_word)
+    })
+}
+
+/// The text up to the first `end`, or all of it.
+fn before<'a>(text: &'a str, end: &str) -> &'a str {
+    text.split_once(end).map_or(text, |(start, _)| start)
+}
+
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}

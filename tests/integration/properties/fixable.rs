@@ -1,0 +1,121 @@
+//! Applying `--fix` removes what was called fixable, and nothing takes its place.
+
+use std::collections::BTreeMap;
+
+use protoward::{Finding, Level, Profile};
+use strum::VariantArray as _;
+
+use super::schema::{Schema, Syntax};
+use super::version::{InputForm, Version, list_findings};
+use crate::support::random::{Random, repeat, sample};
+
+const MAX_REMOVALS: usize = 3;
+const MAX_OTHER_EDITS: usize = 2;
+
+#[test]
+fn random_fixes_remove_what_was_called_fixable() {
+    let mut promises: BTreeMap<String, usize> = BTreeMap::new();
+    let mut unpromised_count = 0;
+    repeat(sample(140), |random| {
+        let syntaxes = [(); 2].map(|()| *random.pick(Syntax::VARIANTS));
+        let schema = Schema::generate(&syntaxes, random);
+        let edited = with_removals(&schema, random);
+        let (Ok(old), Ok(new)) = (Version::new(&schema, random), Version::new(&edited, random))
+        else {
+            return;
+        };
+
+        let profile = *random.pick(Profile::VARIANTS);
+        let before = new.check_against(&old, InputForm::Sources, profile);
+        let context = format!(
+            "\nOLD\n{old}NEW\n{new}{profile}:\n{}",
+            list_findings(&before)
+        );
+
+        let fixable_count = before
+            .findings()
+            .filter(|finding| is_fixable(finding))
+            .count();
+        let text = new.run_check(&old, profile, &[]);
+        assert_eq!(promised_count(&text), fixable_count, "{context}\n{text}");
+
+        new.run_check(&old, profile, &["--fix"]);
+        let after = new.check_against(&old, InputForm::Sources, profile);
+
+        // Others may go, too: the broker does not look at a schema that is as it was.
+        let mut may_remain = problems(before.findings().filter(|finding| !is_fixable(finding)));
+        for problem in problems(after.findings()) {
+            let Some(index) = may_remain.iter().position(|known| *known == problem) else {
+                panic!("{context}\nafter `--fix`:\n{}", list_findings(&after));
+            };
+            may_remain.swap_remove(index);
+        }
+
+        if fixable_count > 0 {
+            *promises.entry(profile.to_string()).or_default() += 1;
+        }
+        if before
+            .findings()
+            .any(|finding| finding.fix.is_some() && !is_fixable(finding))
+        {
+            unpromised_count += 1;
+        }
+    });
+
+    let promising_count: usize = promises.values().sum();
+    assert!(
+        promising_count > sample(30) && promises.len() == Profile::VARIANTS.len(),
+        "too few cases had something fixable: {promises:?}"
+    );
+    assert!(
+        unpromised_count > sample(10),
+        "only {unpromised_count} cases had a fix that leaves its finding"
+    );
+}
+
+/// Returns a version of a schema that lacks some members or reservations, and may have other edits.
+fn with_removals(schema: &Schema, random: &mut Random) -> Schema {
+    let mut edited = schema.clone();
+    for _ in 0..random.below(MAX_OTHER_EDITS + 1) {
+        edited.edit(random);
+    }
+
+    for _ in 0..=random.below(MAX_REMOVALS) {
+        match random.below(3) {
+            0 if !edited.values.is_empty() => {
+                edited.values.remove(random.below(edited.values.len()));
+            }
+            1 if !edited.fields.is_empty() => {
+                edited.fields.remove(random.below(edited.fields.len()));
+            }
+            _ => {
+                for declared in &mut edited.types {
+                    declared.reserved.pop();
+                }
+            }
+        }
+    }
+    edited
+}
+
+fn is_fixable(finding: &Finding) -> bool {
+    finding.fix.as_ref().is_some_and(|fix| fix.is_complete)
+}
+
+/// Returns how many findings the summary of a report calls fixable.
+fn promised_count(text: &str) -> usize {
+    let Some((before, _)) = text.split_once(" fixable with `--fix`") else {
+        return 0;
+    };
+    let number = before.rsplit(' ').next().expect("a word");
+    number.parse().expect("a number")
+}
+
+/// Lists the levels and elements of the errors and warnings. Their rules may change: in `api`, a
+/// field that is not reserved becomes one that is only removed.
+fn problems<'r>(findings: impl Iterator<Item = &'r Finding>) -> Vec<String> {
+    findings
+        .filter(|finding| finding.level >= Level::Warning)
+        .map(|finding| format!("{:?} {}", finding.level, finding.element))
+        .collect()
+}

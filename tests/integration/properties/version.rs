@@ -1,0 +1,275 @@
+//! A version of a schema on disk, what `protoc` makes of it, and the findings between two of them.
+
+use std::fmt::{self, Write as _};
+use std::fs;
+use std::process::Command;
+use std::sync::LazyLock;
+
+use itertools::Itertools;
+use prost_reflect::prost::Message as _;
+use prost_reflect::{DescriptorPool, DynamicMessage, ReflectMessage as _, Value};
+use protoward::{Finding, Profile, Report, Source, Subject, check};
+
+use super::schema::Schema;
+use super::spell::spell_file;
+use crate::support::random::Random;
+use crate::support::scratch::Scratch;
+
+/// The profiles that report every difference. `pulsar` only asks what the broker rejects.
+pub(super) const PROFILES: [Profile; 4] = [
+    Profile::Wire,
+    Profile::Standard,
+    Profile::Json,
+    Profile::Api,
+];
+
+/// The files that define options. All versions have them.
+const DEFINITIONS: [(&str, &str); 2] = [
+    (
+        "custom.proto",
+        include_str!("../../data/options/custom.proto"),
+    ),
+    (
+        "google_api.proto",
+        include_str!("../../data/options/google_api.proto"),
+    ),
+];
+
+/// The lists in descriptors whose order is only that of declarations.
+const UNORDERED_LISTS: [&str; 11] = [
+    "file",
+    "message_type",
+    "nested_type",
+    "enum_type",
+    "field",
+    "extension",
+    "oneof_decl",
+    "service",
+    "method",
+    "reserved_range",
+    "reserved_name",
+];
+
+/// `descriptor.proto` as `protoc` has it, and all options that schemas use.
+static DESCRIPTOR_TYPES: LazyLock<DescriptorPool> = LazyLock::new(|| {
+    let files = [
+        "google/protobuf/cpp_features.proto",
+        "google/protobuf/go_features.proto",
+    ];
+    let set = compile(&Scratch::new(), &files).expect("valid definitions");
+    DescriptorPool::decode(&*set).expect("descriptors")
+});
+
+/// A schema that `protoc` accepts.
+pub(super) struct Version {
+    folder: Scratch,
+    /// The names and texts of its files.
+    listing: String,
+    /// Its descriptor set, without what is no change.
+    pub meaning: DynamicMessage,
+}
+
+/// What the program gets to read.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum InputForm {
+    Sources,
+    DescriptorSets,
+}
+
+impl Version {
+    /// Writes a schema down in some way, and compiles it. Returns `protoc`'s errors if it is
+    /// invalid.
+    pub fn new(schema: &Schema, random: &mut Random) -> Result<Self, String> {
+        let folder = Scratch::new();
+        let mut names = Vec::new();
+        let mut listing = String::new();
+        for (index, file) in schema.files.iter().enumerate() {
+            let name = format!("{}.proto", file.name);
+            let text = spell_file(schema, index, random);
+            folder.write(&format!("sources/{name}"), &text);
+            write!(listing, "// {name}\n{text}\n").expect("memory");
+            names.push(name);
+        }
+
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        let set = compile(&folder, &names)?;
+        let set_type = DESCRIPTOR_TYPES
+            .get_message_by_name("google.protobuf.FileDescriptorSet")
+            .expect("a type");
+        let mut meaning = DynamicMessage::decode(set_type, &*set).expect("a descriptor set");
+        normalize(&mut meaning);
+        Ok(Self {
+            folder,
+            listing,
+            meaning,
+        })
+    }
+
+    /// Checks it against an old version.
+    pub fn check_against(&self, old: &Self, form: InputForm, profile: Profile) -> Report {
+        let mut subject = Subject::new(self.source(form), [old.source(form)]);
+        subject.profile = Some(profile);
+        let report = check(&subject);
+        let errors = report.outcomes.iter().flat_map(|outcome| &outcome.errors);
+        let errors: Vec<_> = errors.chain(&report.errors).collect();
+        assert!(errors.is_empty(), "{errors:?}\n\nOLD\n{old}NEW\n{self}");
+        report
+    }
+
+    /// Runs the program on its sources, which `--fix` edits, and returns what it prints.
+    pub fn run_check(&self, old: &Self, profile: Profile, options: &[&str]) -> String {
+        let against = old.folder.path.join("sources");
+        let against = against.to_string_lossy();
+        let profile = profile.to_string();
+        let args = [
+            "sources",
+            "--against",
+            &against,
+            "--no-config",
+            "--profile",
+            &profile,
+        ];
+        self.folder.check(".", &[&args, options].concat()).text
+    }
+
+    /// Replaces a directory with its sources.
+    pub fn copy_sources(&self, target: &Scratch, directory: &str) {
+        let _ = fs::remove_dir_all(target.path.join(directory));
+        for entry in fs::read_dir(self.folder.path.join("sources")).expect("a folder") {
+            let entry = entry.expect("an entry");
+            let text = fs::read_to_string(entry.path()).expect("a source");
+            target.write(
+                &format!("{directory}/{}", entry.file_name().display()),
+                &text,
+            );
+        }
+    }
+
+    fn source(&self, form: InputForm) -> Source {
+        let path = match form {
+            InputForm::Sources => self.folder.path.join("sources"),
+            InputForm::DescriptorSets => self.folder.path.join("set.binpb"),
+        };
+        path.to_string_lossy().parse().expect("a source")
+    }
+}
+
+impl fmt::Display for Version {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.listing)
+    }
+}
+
+/// Shows the findings of a report, one on each line.
+pub(super) fn list_findings(report: &Report) -> String {
+    let describe = |finding: &Finding| {
+        let Finding {
+            level,
+            rule,
+            element,
+            description,
+            ..
+        } = finding;
+        format!("{level:?} {} {element}: {}", rule.id, description.message)
+    };
+    report.findings().map(describe).join("\n")
+}
+
+/// Compiles some files in `sources`, and the definitions of options, to `set.binpb`.
+fn compile(folder: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
+    let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
+    for (name, text) in DEFINITIONS {
+        folder.write(&format!("sources/{name}"), text);
+        protoc.arg(name);
+    }
+    let output = protoc
+        .current_dir(folder.path.join("sources"))
+        .args(["--include_imports", "--retain_options"])
+        .args(["-o", "../set.binpb", "-I", ".", "-I"])
+        .arg(protoc_bin_vendored::include_path().expect("a folder"))
+        .args(files)
+        .output()
+        .expect("protoc runs");
+
+    if !output.status.success() {
+        return Err(String::from_utf8_lossy(&output.stderr).into_owned());
+    }
+    Ok(fs::read(folder.path.join("set.binpb")).expect("a descriptor set"))
+}
+
+/// Removes from a descriptor what is no change: plain imports, and the order of declarations.
+/// Decoding has already made all spellings of an option the same.
+fn normalize(descriptor: &mut DynamicMessage) {
+    match descriptor.descriptor().name() {
+        "FileDescriptorSet" => list(descriptor, "file").retain(|file| !is_well_known(file)),
+        "FileDescriptorProto" => keep_only_public_imports(descriptor),
+        "DescriptorProto" => rank_oneofs_by_name(descriptor),
+        // The first value is the default.
+        "EnumDescriptorProto" => list(descriptor, "value")[1..].sort_by_cached_key(sort_key),
+        // Braces after a method are options, even if they are empty.
+        "MethodDescriptorProto" => drop(descriptor.get_field_by_name_mut("options")),
+        _ => {}
+    }
+
+    for name in UNORDERED_LISTS {
+        if descriptor.has_field_by_name(name) {
+            let items = list(descriptor, name);
+            items
+                .iter_mut()
+                .filter_map(Value::as_message_mut)
+                .for_each(normalize);
+            items.sort_by_cached_key(sort_key);
+        }
+    }
+}
+
+/// Whether a file comes with `protoc`. It is only in a set because of a plain import.
+fn is_well_known(file: &Value) -> bool {
+    let file = file.as_message().expect("a file");
+    let package = file.get_field_by_name("package").expect("a field");
+    matches!(package.as_str(), Some("google.protobuf" | "pb"))
+}
+
+fn keep_only_public_imports(file: &mut DynamicMessage) {
+    let imports = std::mem::take(list(file, "dependency"));
+    for index in std::mem::take(list(file, "public_dependency")) {
+        list(file, "dependency").push(imports[as_index(&index)].clone());
+    }
+}
+
+/// Makes the `oneof_index` of each field independent of the order in which oneofs are declared.
+fn rank_oneofs_by_name(message: &mut DynamicMessage) {
+    let keys: Vec<_> = list(message, "oneof_decl").iter().map(sort_key).collect();
+    for field in list(message, "field")
+        .iter_mut()
+        .filter_map(Value::as_message_mut)
+    {
+        if !field.has_field_by_name("oneof_index") {
+            continue;
+        }
+        let index = field
+            .get_field_by_name_mut("oneof_index")
+            .expect("an index");
+        let key = &keys[as_index(index)];
+        let rank = keys.iter().filter(|other| *other < key).count();
+        *index = Value::I32(rank.try_into().expect("a small number"));
+    }
+}
+
+fn list<'d>(descriptor: &'d mut DynamicMessage, name: &str) -> &'d mut Vec<Value> {
+    let field = descriptor.get_field_by_name_mut(name);
+    field.and_then(Value::as_list_mut).expect("a list")
+}
+
+fn as_index(value: &Value) -> usize {
+    let number = value.as_i32().expect("a number");
+    number.try_into().expect("an index")
+}
+
+/// The bytes of a descriptor, which start with its name, or those of a name.
+fn sort_key(value: &Value) -> Vec<u8> {
+    match value.as_message() {
+        Some(descriptor) => descriptor.encode_to_vec(),
+        None => value.as_str().expect("a name").into(),
+    }
+}

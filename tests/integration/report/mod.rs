@@ -1,0 +1,136 @@
+//! The output formats of `check`.
+//!
+//! Most of these tests run the program once with a `--report` for each format, and then examine
+//! one format, or compare several.
+
+mod github;
+mod json;
+mod junit;
+mod random;
+mod same;
+mod sarif;
+mod snapshots;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::support::scratch::Scratch;
+
+/// The names of all formats.
+pub(crate) const FORMATS: [&str; 9] = [
+    "text", "short", "json", "markdown", "github", "gitlab", "sarif", "junit", "broker",
+];
+
+/// The files in `tests/data/report/`.
+const EXAMPLE_FILES: [&str; 5] = [
+    "protoward.toml",
+    "order, next.proto",
+    "broken.proto",
+    "history/v1.proto",
+    "history/v2.proto",
+];
+
+/// The results of one run in all formats but `broker`, which would change the profile.
+struct Reports {
+    exit: i32,
+    /// Each report, by the name of its format.
+    texts: BTreeMap<&'static str, String>,
+}
+
+impl Reports {
+    /// Runs `protoward check` in a folder. The arguments are separated by spaces.
+    fn from_check(folder: &Scratch, args: &str) -> Self {
+        let formats: Vec<&str> = FORMATS
+            .into_iter()
+            .filter(|format| *format != "broker")
+            .collect();
+        let report_options: Vec<String> = formats
+            .iter()
+            .map(|format| format!("--report={format}={format}.out"))
+            .collect();
+
+        let mut args: Vec<&str> = args.split_whitespace().collect();
+        args.extend(report_options.iter().map(String::as_str));
+        let output = folder.check(".", &args);
+
+        let mut texts = BTreeMap::new();
+        for format in formats {
+            let path = folder.path.join(format!("{format}.out"));
+            texts.insert(format, fs::read_to_string(&path).expect(&output.text));
+            // A later run in this folder must not pass with the reports of this one.
+            fs::remove_file(path).expect("a file");
+        }
+
+        Self {
+            exit: output.exit.expect("an exit code"),
+            texts,
+        }
+    }
+
+    fn text(&self, format: &str) -> &str {
+        &self.texts[format]
+    }
+
+    /// Parses the report in a format that is based on JSON.
+    fn json(&self, format: &str) -> Value {
+        serde_json::from_str(self.text(format)).expect("JSON")
+    }
+
+    /// All `findings`, `errors` or `notices` in the JSON report: first those of each subject, and
+    /// then those that belong to none.
+    fn all(&self, key: &str) -> Vec<Value> {
+        let report = self.json("json");
+
+        let mut items = Vec::new();
+        for subject in list(&report["subjects"]) {
+            items.extend_from_slice(list(&subject[key]));
+        }
+        items.extend_from_slice(list(&report[key]));
+        items
+    }
+}
+
+/// The items of a JSON array. Any other value has none.
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Creates a repository with a copy of `tests/data/report/`.
+///
+/// Its subjects have breaking changes, an accepted one, an undecided comparison, a warning, a
+/// notice, an unreadable input, and texts with markup.
+fn example_folder() -> Scratch {
+    let folder = Scratch::new();
+    folder.git(".", &["init", "-q"]);
+
+    let original = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/report");
+    for file in EXAMPLE_FILES {
+        let text = fs::read_to_string(original.join(file)).expect("a file");
+        folder.write(file, &text);
+    }
+    folder
+}
+
+/// The reports on all subjects of the example.
+fn example() -> Reports {
+    Reports::from_check(&example_folder(), "")
+}
+
+/// The reports on the example, and on runs with denied warnings, refusals, no findings, and no
+/// subject.
+fn cases() -> [Reports; 6] {
+    let command_lines = [
+        "",
+        "files --deny warnings",
+        "topic --strategy ALWAYS_INCOMPATIBLE --as consume",
+        "topic --strategy UNDEFINED",
+        "history/v2.proto --against history/v2.proto --no-config",
+        "--config missing.toml",
+    ];
+
+    let folder = example_folder();
+    command_lines.map(|args| Reports::from_check(&folder, args))
+}

@@ -1,0 +1,91 @@
+//! SARIF output fits the schema of the OASIS standard, and its fingerprints are stable.
+//!
+//! `sarif-2.1.0.schema.json` is published by Microsoft. Its license is next to it.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::{Reports, cases, example, example_folder, list};
+use crate::rule_pages;
+use crate::support::json_schema::mistakes;
+
+fn run(reports: &Reports) -> Value {
+    reports.json("sarif")["runs"][0].take()
+}
+
+#[test]
+fn it_fits_the_schema_of_the_standard() {
+    let schema = serde_json::from_str(include_str!("../../data/sarif/sarif-2.1.0.schema.json"))
+        .expect("JSON");
+    for reports in cases() {
+        assert_eq!(mistakes(&reports.json("sarif"), &schema), [""; 0]);
+    }
+}
+
+#[test]
+fn results_refer_to_their_rule_and_every_rule_is_listed() {
+    let run = run(&example());
+    let rules = run["tool"]["driver"]["rules"].as_array().expect("rules");
+    for result in run["results"].as_array().expect("results") {
+        let at =
+            usize::try_from(result["ruleIndex"].as_u64().expect("an index")).expect("an index");
+        assert_eq!(rules[at]["id"], result["ruleId"]);
+    }
+    let ids: BTreeSet<_> = rules
+        .iter()
+        .filter_map(|rule| rule["id"].as_str())
+        .collect();
+    assert_eq!(
+        ids,
+        rule_pages::rules().iter().map(|rule| rule.id).collect()
+    );
+}
+
+#[test]
+fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
+    let run = run(&example());
+    let results = run["results"].as_array().expect("results").iter();
+    let suppressed: Vec<_> = results
+        .filter(|result| result["suppressions"].is_array())
+        .collect();
+    assert_eq!(suppressed.len(), 1);
+    let reason = &suppressed[0]["suppressions"][0]["justification"];
+    assert_eq!(reason, "no client reads note, 100% \"sure\" <yes>");
+    assert_eq!(run["invocations"][0]["executionSuccessful"], false);
+    let readable = Reports::from_check(&example_folder(), "files topic");
+    assert_eq!(
+        self::run(&readable)["invocations"][0]["executionSuccessful"],
+        true
+    );
+}
+
+#[test]
+fn fingerprints_do_not_depend_on_lines_values_or_other_findings() {
+    let folder = example_folder();
+    let fingerprints = || -> Vec<String> {
+        let run = run(&Reports::from_check(&folder, "files topic"));
+        list(&run["results"])
+            .iter()
+            .map(|it| it["partialFingerprints"]["protoward/v1"].to_string())
+            .collect()
+    };
+    let all = fingerprints();
+    assert_eq!(
+        all.iter().collect::<BTreeSet<_>>().len(),
+        all.len(),
+        "they are unique"
+    );
+
+    let text =
+        include_str!("../../data/report/order, next.proto").replace("string id", "\n\nbool id");
+    folder.write(
+        "order, next.proto",
+        &text.replace("string card", "int32 card"),
+    );
+    let edited = fingerprints();
+    assert!(
+        edited.len() > all.len() && all.iter().all(|it| edited.contains(it)),
+        "{all:?}, then {edited:?}"
+    );
+}

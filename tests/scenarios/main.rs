@@ -1,0 +1,661 @@
+//! Runs the scenarios in `tests/data/scenarios/` through the built program.
+//!
+//! A scenario is a test that is written as data: some files, command lines, and what must come out.
+//! `tests/data/scenarios/README.md` describes the format.
+
+#[path = "../support"]
+mod support {
+    pub(crate) mod process;
+
+    pub(crate) mod server;
+}
+
+use std::collections::BTreeMap;
+use std::error::Error;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode, Output, Stdio};
+
+use libtest_mimic::{Arguments, Trial};
+use regex_lite::Regex;
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::support::process::{self, PROGRAM};
+use crate::support::server::{self, Server};
+
+type Result<T = ()> = std::result::Result<T, Box<dyn Error>>;
+
+/// Returns from the function with an error, whose message is formatted as by `format!`.
+macro_rules! fail {
+    ($($message:tt)*) => {
+        return Err(format!($($message)*).into())
+    };
+}
+
+/// The contents of one file in `tests/data/scenarios/`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Scenario {
+    /// What happens, and why the result is right.
+    about: String,
+    #[serde(default, rename = "commit")]
+    commits: Vec<Commit>,
+    /// The text of each file that is written after the commits, by its path.
+    #[serde(default)]
+    files: BTreeMap<String, String>,
+    /// A script that runs after the commits and files are made.
+    setup: Option<String>,
+    /// The answers of a registry, by request.
+    #[serde(default)]
+    server: BTreeMap<String, String>,
+    #[serde(rename = "run")]
+    runs: Vec<Run>,
+}
+
+/// A commit in the repository of a scenario.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Commit {
+    /// The branch to create or switch to first.
+    branch: Option<String>,
+    /// The paths to delete.
+    #[serde(default)]
+    remove: Vec<String>,
+    /// The text of each file to write, by its path.
+    #[serde(default)]
+    files: BTreeMap<String, String>,
+    tag: Option<String>,
+}
+
+/// One run of the program, and what is expected of it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Run {
+    /// A script that runs before the program.
+    before: Option<String>,
+    /// The arguments, quoted as in a shell.
+    args: String,
+    /// The working directory of the program. It does not apply to scripts or to `stdin`.
+    #[serde(default)]
+    cwd: PathBuf,
+    /// Additional environment variables. `$PWD` and `$PATH` are expanded in their values.
+    #[serde(default)]
+    env: BTreeMap<String, String>,
+    stdin: Option<PathBuf>,
+    exit: i32,
+    /// The expected findings, in the form that [`Finding::matches`] describes.
+    reports: Option<Vec<String>>,
+    /// Whether `reports` must list all warnings, too.
+    #[serde(default)]
+    exactly: bool,
+    /// The expected values in the report, by JSON pointer.
+    #[serde(default)]
+    json: BTreeMap<String, Value>,
+    #[serde(default)]
+    says: Vec<String>,
+    #[serde(default)]
+    never_says: Vec<String>,
+    /// Patterns for all requests that the registry gets, in any order.
+    requests: Option<Vec<String>>,
+    /// A script that runs after the program, and must succeed.
+    after: Option<String>,
+}
+
+impl Run {
+    fn needs_report(&self) -> bool {
+        self.reports.is_some() || !self.json.is_empty()
+    }
+
+    /// Whether any error would do. All have the exit code 2, and most repeat an argument.
+    fn accepts_any_error(&self) -> bool {
+        self.exit == 2 && self.says.iter().all(|words| self.args.contains(words))
+    }
+}
+
+fn main() -> ExitCode {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/scenarios");
+    let mut files = scenario_files(&root);
+    files.sort();
+    assert!(!files.is_empty(), "no scenarios in {}", root.display());
+
+    let mut trials = Vec::new();
+    for file in files {
+        let trial = Trial::test(test_name(&root, &file), move || Ok(play(&file)?));
+        trials.push(trial.with_ignored_flag(cfg!(windows)));
+    }
+    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+}
+
+/// Names a test after its file, such as `fix/reserved.toml`.
+fn test_name(root: &Path, file: &Path) -> String {
+    let relative = file.strip_prefix(root).unwrap_or(file);
+    relative.to_string_lossy().replace('\\', "/")
+}
+
+/// All TOML files in a directory and below it.
+fn scenario_files(directory: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory).expect("a directory") {
+        let path = entry.expect("an entry").path();
+        if path.is_dir() {
+            files.extend(scenario_files(&path));
+        } else if path.extension() == Some("toml".as_ref()) {
+            files.push(path);
+        }
+    }
+    files
+}
+
+/// Plays one scenario. Stops at the first run that fails, because later runs may depend on it.
+fn play(file: &Path) -> Result {
+    let scenario: Scenario = toml::from_str(&fs::read_to_string(file)?)?;
+
+    // This must not be in `target/`, where the program would find this repository.
+    let home = tempfile::tempdir()?;
+    let registry = start_registry(scenario.server.clone());
+    let sandbox = Sandbox::new(home.path(), registry)?;
+    if let Err(error) = sandbox.prepare(&scenario) {
+        fail!("setup: {error}");
+    }
+
+    for (number, run) in (1..).zip(&scenario.runs) {
+        if let Err(error) = sandbox.play_run(run) {
+            fail!("{}\nrun {number}, `{}`: {error}", scenario.about, run.args);
+        }
+    }
+    Ok(())
+}
+
+/// Starts a registry that gives these answers, and a 404 for any other request. `None` if there
+/// are no answers.
+fn start_registry(answers: BTreeMap<String, String>) -> Option<Server> {
+    if answers.is_empty() {
+        return None;
+    }
+
+    Some(Server::start(None, move |request, out| {
+        let (status, body) = match answers.get(&request.line) {
+            Some(answer) => split_status(answer),
+            None => (404, ""),
+        };
+        server::answer(out, status, "", body)
+    }))
+}
+
+/// Splits an answer such as `403 {"message": "no"}` into its status and its body. The status is 200
+/// if the answer does not start with one.
+fn split_status(answer: &str) -> (u16, &str) {
+    if let Some((first_word, body)) = answer.split_once(' ')
+        && let Ok(status) = first_word.parse()
+    {
+        return (status, body);
+    }
+    (200, answer)
+}
+
+/// The directories and the environment of one scenario.
+struct Sandbox {
+    /// The value of `HOME`. It also holds files that the scenario must not see.
+    home: PathBuf,
+    /// The directory with the files of the scenario.
+    work: PathBuf,
+    /// The value of `PATH`, in which scripts find the program.
+    search_path: String,
+    registry: Option<Server>,
+}
+
+/// What came out of one run of the program.
+struct Outcome {
+    /// The result of the command line as the scenario has it.
+    output: Output,
+    /// The JSON report, or null if there is none.
+    report: Value,
+}
+
+impl Sandbox {
+    /// Creates a sandbox in the empty directory `home`.
+    fn new(home: &Path, registry: Option<Server>) -> Result<Self> {
+        let home = home.canonicalize()?;
+        let work = home.join("work");
+        fs::create_dir(&work)?;
+
+        let program_directory = Path::new(PROGRAM)
+            .parent()
+            .ok_or("the program has no directory")?;
+        let search_path = format!("{}:{}", program_directory.display(), std::env::var("PATH")?);
+
+        Ok(Self {
+            home,
+            work,
+            search_path,
+            registry,
+        })
+    }
+
+    /// Makes the commits and files of a scenario, and runs its `setup` script.
+    fn prepare(&self, scenario: &Scenario) -> Result {
+        if !scenario.commits.is_empty() {
+            self.git(&["init", "-b", "main"])?;
+        }
+        for (number, commit) in (1..).zip(&scenario.commits) {
+            self.commit(commit, &format!("Commit {number}"))?;
+        }
+
+        self.write_files(&scenario.files)?;
+        if let Some(script) = &scenario.setup {
+            self.shell(script)?;
+        }
+        Ok(())
+    }
+
+    fn commit(&self, commit: &Commit, message: &str) -> Result {
+        if let Some(branch) = &commit.branch {
+            let switched = self.git(&["checkout", branch, "--"]);
+            if switched.is_err() {
+                self.git(&["checkout", "-b", branch])?;
+            }
+        }
+
+        for path in &commit.remove {
+            self.git(&["rm", "-r", path])?;
+        }
+        self.write_files(&commit.files)?;
+        self.git(&["add", "-A"])?;
+        self.git(&["commit", "--allow-empty", "-m", message])?;
+
+        if let Some(tag) = &commit.tag {
+            self.git(&["tag", tag])?;
+        }
+        Ok(())
+    }
+
+    /// Runs the program between the two scripts of a run, and checks all that the run expects.
+    fn play_run(&self, run: &Run) -> Result {
+        if run.accepts_any_error() {
+            fail!("`exit = 2` needs `says`, with words of the error that are not in `args`");
+        }
+        if let Some(script) = &run.before {
+            self.shell(script)?;
+        }
+
+        let args = shlex::split(&run.args).ok_or("`args` has an open quote")?;
+        let outcome = self.run_program(run, &args)?;
+        if let Err(error) = compare_outcome(run, &outcome) {
+            fail!("{error}\n{}", printed_text(&outcome.output));
+        }
+
+        // They are taken in any case, so that they do not count for the next run.
+        let requests = self.take_requests();
+        if let Some(patterns) = &run.requests {
+            compare_requests(patterns, &requests)?;
+        }
+
+        if let Some(script) = &run.after {
+            self.shell(script)?;
+        }
+        Ok(())
+    }
+
+    /// Runs the command line as it is written, and gets the JSON report if the run needs it.
+    fn run_program(&self, run: &Run, args: &[String]) -> Result<Outcome> {
+        let has_report = matches!(subcommand(args), Some("check" | "accept" | "audit"));
+        if !has_report || !run.needs_report() {
+            let output = self.program(run)?.args(args).output()?;
+            let report = parse_report(&output.stdout);
+            return Ok(Outcome { output, report });
+        }
+
+        // Asking for JSON changes what the program computes, so that is a run of its own. It comes
+        // first, and leaves no traces.
+        let with_report = if writes_files(args) {
+            self.on_copy_of_files(|| self.run_with_report(run, args))?
+        } else {
+            self.run_with_report(run, args)?
+        };
+        self.take_requests();
+
+        let output = self.program(run)?.args(args).output()?;
+        let status_with_report = with_report.output.status;
+        if output.status != status_with_report {
+            fail!("{}, but with a report {status_with_report}", output.status);
+        }
+        compare_verdict(output.status.code(), &with_report.report)?;
+
+        Ok(Outcome {
+            output,
+            report: with_report.report,
+        })
+    }
+
+    /// Runs a subcommand with an additional `--report`, which writes the JSON report to a file.
+    fn run_with_report(&self, run: &Run, args: &[String]) -> Result<Outcome> {
+        // If the program writes no report, that of the previous run must not be read.
+        let file = self.home.join("report.json");
+        fs::write(&file, "")?;
+
+        let (subcommand, rest) = args.split_first().ok_or("there is no subcommand")?;
+        let output = self
+            .program(run)?
+            .args([subcommand, "--report", &format!("json={}", file.display())])
+            .args(rest)
+            .output()?;
+        let report = parse_report(&fs::read(file)?);
+        Ok(Outcome { output, report })
+    }
+
+    /// Does something while a copy stands in for the files of the scenario, and then puts the
+    /// originals back. The copy has the same path, because links and git may name it.
+    fn on_copy_of_files(&self, action: impl FnOnce() -> Result<Outcome>) -> Result<Outcome> {
+        let aside = tempfile::tempdir_in(&self.home)?;
+        let original = aside.path().join("original");
+        fs::rename(&self.work, &original)?;
+
+        let mut copy = process::command("cp");
+        let copied = copy.arg("-pPR").args([&original, &self.work]).output()?;
+        if !copied.status.success() {
+            fail!("cannot copy the files:\n{}", printed_text(&copied));
+        }
+        let outcome = action();
+
+        fs::rename(&self.work, aside.path().join("copy"))?;
+        fs::rename(&original, &self.work)?;
+        outcome
+    }
+
+    /// The requests that the registry got since the last call, as `POST /path body`.
+    fn take_requests(&self) -> Vec<String> {
+        let Some(registry) = &self.registry else {
+            return Vec::new();
+        };
+
+        let mut lines = Vec::new();
+        for request in registry.requests() {
+            let line = format!("{} {}", request.line, request.body);
+            lines.push(line.trim_end().to_owned());
+        }
+        lines
+    }
+
+    /// A command for the program, with the directory, the variables and the input of a run.
+    fn program(&self, run: &Run) -> Result<Command> {
+        let mut command = self.command(PROGRAM);
+        command.current_dir(self.work.join(&run.cwd));
+
+        let work = self.work.to_string_lossy();
+        for (name, value) in &run.env {
+            let expanded = value
+                .replace("$PWD", &work)
+                .replace("$PATH", &self.search_path);
+            command.env(name, expanded);
+        }
+
+        if let Some(file) = &run.stdin {
+            command.stdin(File::open(self.work.join(file))?);
+        }
+        Ok(command)
+    }
+
+    /// Runs a script, in which each command must succeed.
+    fn shell(&self, script: &str) -> Result {
+        let output = self.command("bash").args(["-ec", script]).output()?;
+        if !output.status.success() {
+            fail!("this script failed:\n{script}\n{}", printed_text(&output));
+        }
+        Ok(())
+    }
+
+    fn git(&self, args: &[&str]) -> Result {
+        let output = self.command("git").args(args).output()?;
+        if !output.status.success() {
+            fail!("git {args:?} failed:\n{}", printed_text(&output));
+        }
+        Ok(())
+    }
+
+    /// A command that runs in the sandbox, and knows nothing of the user's settings.
+    fn command(&self, program: &str) -> Command {
+        let mut command = process::command(program);
+        command
+            .current_dir(&self.work)
+            .stdin(Stdio::null())
+            .env("PATH", &self.search_path)
+            .env("HOME", &self.home)
+            .env("GIT_CONFIG_NOSYSTEM", "1");
+
+        for role in ["GIT_AUTHOR", "GIT_COMMITTER"] {
+            command
+                .env(format!("{role}_NAME"), "a")
+                .env(format!("{role}_EMAIL"), "a@example.com");
+        }
+
+        if let Some(registry) = &self.registry {
+            command
+                .env("PULSAR_ADMIN_URL", &registry.url)
+                .env("SCHEMA_REGISTRY_URL", &registry.url);
+        }
+        command
+    }
+
+    /// Writes each text to its path, and creates the directories.
+    fn write_files(&self, files: &BTreeMap<String, String>) -> Result {
+        for (name, text) in files {
+            let path = self.work.join(name);
+            fs::create_dir_all(path.parent().unwrap_or(&self.work))?;
+            fs::write(path, text)?;
+        }
+        Ok(())
+    }
+}
+
+fn subcommand(args: &[String]) -> Option<&str> {
+    args.first().map(String::as_str)
+}
+
+/// Whether a command line may create or change files.
+fn writes_files(args: &[String]) -> bool {
+    let is_writing_option = |arg: &String| {
+        ["--fix", "--output", "-o", "--report"]
+            .iter()
+            .any(|option| arg.starts_with(option))
+    };
+    subcommand(args) == Some("accept") || args.iter().any(is_writing_option)
+}
+
+/// Parses a JSON report. Anything that is not JSON becomes null.
+fn parse_report(bytes: &[u8]) -> Value {
+    serde_json::from_slice(bytes).unwrap_or(Value::Null)
+}
+
+/// Standard output, and then standard error.
+fn printed_text(output: &Output) -> String {
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    format!("{stdout}{stderr}")
+}
+
+/// Fails unless the exit code, the report and the printed text are as the run expects.
+fn compare_outcome(run: &Run, outcome: &Outcome) -> Result {
+    // Where lines are wrapped does not matter.
+    let printed = printed_text(&outcome.output);
+    let text = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+
+    // The usage that follows a mistyped option could satisfy `says`.
+    if text.contains("unexpected argument") || text.contains("unrecognized subcommand") {
+        fail!("unknown option or command");
+    }
+    if outcome.output.status.code() != Some(run.exit) {
+        fail!("{}, not {}", outcome.output.status, run.exit);
+    }
+
+    compare_findings(run, &outcome.report)?;
+    for (pointer, expected) in &run.json {
+        compare_json_value(&outcome.report, pointer, expected)?;
+    }
+
+    for words in &run.says {
+        if !text.contains(words) {
+            fail!("does not say {words:?}");
+        }
+    }
+    for words in &run.never_says {
+        if text.contains(words) {
+            fail!("says {words:?}");
+        }
+    }
+    Ok(())
+}
+
+/// If the run lists findings, fails unless the report has all of them, and no other errors or
+/// undecided findings. With `exactly`, it must have no other warnings either.
+fn compare_findings(run: &Run, report: &Value) -> Result {
+    let Some(expected_lines) = &run.reports else {
+        return Ok(());
+    };
+    let findings = all_findings(report)?;
+
+    for line in expected_lines {
+        if !findings.iter().any(|finding| finding.matches(line)) {
+            fail!("`{line}` is not among {findings:?}");
+        }
+    }
+
+    for finding in &findings {
+        let must_be_listed = match finding.kind {
+            "error" | "undecided" => true,
+            "warning" => run.exactly,
+            _ => false,
+        };
+        if must_be_listed && !expected_lines.iter().any(|line| finding.matches(line)) {
+            fail!("{finding:?} is not expected");
+        }
+    }
+    Ok(())
+}
+
+/// Fails unless the report has the expected value at a JSON pointer. The string `absent` stands
+/// for a value that does not exist.
+fn compare_json_value(report: &Value, pointer: &str, expected: &Value) -> Result {
+    if report.is_null() {
+        fail!("there is no JSON");
+    }
+
+    let actual = match report.pointer(pointer) {
+        Some(value) => spell_null(value),
+        None => Value::from("absent"),
+    };
+    if actual != *expected {
+        fail!("{pointer} is {actual}, not {expected}");
+    }
+    Ok(())
+}
+
+/// Replaces each null in a value by the string `null`. Scenarios write it so, since TOML has none.
+fn spell_null(value: &Value) -> Value {
+    match value {
+        Value::Null => "null".into(),
+        Value::Array(items) => items.iter().map(spell_null).collect(),
+        Value::Object(entries) => entries
+            .iter()
+            .map(|(key, item)| (key.clone(), spell_null(item)))
+            .collect(),
+        other => other.clone(),
+    }
+}
+
+/// Fails unless the verdict in the report agrees with the exit code.
+fn compare_verdict(exit: Option<i32>, report: &Value) -> Result {
+    let verdict = &report["verdict"];
+    let agrees = match exit {
+        Some(0) => verdict == "compatible",
+        Some(1) => verdict == "incompatible",
+        Some(3) => verdict == "undecided",
+        // There may be no report at all.
+        _ => verdict != "compatible" && verdict != "incompatible",
+    };
+
+    if !agrees {
+        fail!("the exit code is {exit:?}, but the verdict is {verdict}");
+    }
+    Ok(())
+}
+
+/// Fails unless there are as many requests as patterns, and each pattern matches one of them.
+fn compare_requests(patterns: &[String], requests: &[String]) -> Result {
+    let all_were_sent = patterns.iter().all(|pattern| {
+        requests
+            .iter()
+            .any(|request| matches_pattern(pattern, request))
+    });
+
+    if patterns.len() != requests.len() || !all_were_sent {
+        fail!("it sent {requests:#?}");
+    }
+    Ok(())
+}
+
+/// The findings of all subjects in a JSON report.
+fn all_findings(report: &Value) -> Result<Vec<Finding<'_>>> {
+    let subjects = report["subjects"]
+        .as_array()
+        .ok_or("there is no JSON report")?;
+
+    let mut all = Vec::new();
+    for subject in subjects {
+        if let Some(findings) = subject["findings"].as_array() {
+            all.extend(findings.iter().map(Finding::from_json));
+        }
+    }
+    Ok(all)
+}
+
+/// A finding, in the terms of [`Run::reports`].
+#[derive(Debug)]
+struct Finding<'a> {
+    /// `accepted`, `undecided`, or else the level.
+    kind: &'a str,
+    rule: &'a str,
+    element: &'a str,
+}
+
+impl<'a> Finding<'a> {
+    fn from_json(json: &'a Value) -> Self {
+        let kind = if json["allowed"].is_string() {
+            "accepted"
+        } else if json["undecided"] == true {
+            "undecided"
+        } else {
+            json["level"].as_str().unwrap_or_default()
+        };
+
+        Self {
+            kind,
+            rule: json["rule"].as_str().unwrap_or_default(),
+            element: json["element"].as_str().unwrap_or_default(),
+        }
+    }
+
+    /// Whether a line such as `error TYPE_CHANGED shop.Order.id` describes this finding.
+    ///
+    /// The rule can be `A|B` if either is right. The element can be left out, or contain `*`.
+    fn matches(&self, line: &str) -> bool {
+        let Some((kind, rest)) = line.split_once(' ') else {
+            return false;
+        };
+        let (rules, element) = match rest.split_once(' ') {
+            Some((rules, element)) => (rules, Some(element)),
+            None => (rest, None),
+        };
+
+        kind == self.kind
+            && rules.split('|').any(|rule| rule == self.rule)
+            && element.is_none_or(|pattern| matches_pattern(pattern, self.element))
+    }
+}
+
+/// Whether the whole text matches a pattern, in which `*` stands for any text.
+fn matches_pattern(pattern: &str, text: &str) -> bool {
+    let literals: Vec<String> = pattern.split('*').map(regex_lite::escape).collect();
+    let regex = Regex::new(&format!("^{}$", literals.join(".*")));
+    regex.is_ok_and(|regex| regex.is_match(text))
+}

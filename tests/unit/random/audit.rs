@@ -1,0 +1,186 @@
+//! `audit` agrees with `check`.
+
+use std::collections::BTreeSet;
+
+use strum::VariantArray as _;
+
+use super::edits::edited;
+use super::file::{ROOT, random_file, schema_of};
+use super::{Random, repeat, sample};
+use crate::model::Matrix;
+use crate::tests::encode::encode_set;
+use crate::{
+    Broker, Finding, Level, Operation, Profile, Report, Source, Strategy, Subject, Verdict, audit,
+    check,
+};
+
+/// Two to four valid versions, with random settings.
+fn random_history(random: &mut Random) -> Subject {
+    let mut files = vec![random_file(random)];
+    let count = 2 + random.below(3);
+    while files.len() < count {
+        let next = edited(&files[files.len() - 1], random.below(3), random);
+        files.extend(schema_of(&next).is_some().then_some(next));
+    }
+    let mut subject = Subject {
+        strategy: Some(*random.pick(&Matrix::strategies().collect::<Vec<_>>())),
+        profile: Some(*random.pick(Profile::VARIANTS)),
+        roots: (random.below(2) == 0)
+            .then(|| ROOT.to_owned())
+            .into_iter()
+            .collect(),
+        ..Subject::default()
+    };
+    let source = |(index, file)| Source::text(format!("v{index}"), encode_set([file]));
+    subject.inputs.against = files.iter().enumerate().map(source).collect();
+    subject
+}
+
+/// The check of one version against others, with the settings of a history.
+fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> Subject {
+    let versions = &history.inputs.against;
+    let Subject { inputs, .. } =
+        Subject::new(versions[proposed].clone(), versions[against].to_vec());
+    Subject {
+        inputs,
+        ..history.clone()
+    }
+}
+
+/// The name and the broker's line for each version of a topic that a check refuses as a consumer.
+fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
+    let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
+    let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
+    let refusal = |index| {
+        let broker = Some(Broker {
+            operation,
+            ..Broker::default()
+        });
+        let line = check(&Subject {
+            broker,
+            ..step(history, all.clone(), index)
+        })
+        .outcomes
+        .remove(0)
+        .broker_line;
+        Some((format!("v{index}"), line?))
+    };
+    all.clone()
+        .filter(|_| is_topic)
+        .filter_map(refusal)
+        .collect()
+}
+
+#[test]
+fn an_audit_finds_what_the_checks_of_its_versions_find() {
+    let mut verdicts = BTreeSet::new();
+    repeat(600, |random| {
+        let history = Subject {
+            denies_warnings: random.below(4) == 0,
+            ..random_history(random)
+        };
+        let audited = audit(&history);
+        let checked: Vec<_> = (1..history.inputs.against.len())
+            .map(|index| check(&step(&history, 0..index, index)))
+            .collect();
+        let outcome = &audited.outcomes[0];
+        let of_steps = checked.iter().map(Report::verdict).max();
+        assert_eq!(
+            Some(Verdict::of(&outcome.findings, &outcome.errors)),
+            of_steps
+        );
+        // A consumer can be refused although every step is compatible.
+        let refused = outcome
+            .admission
+            .iter()
+            .flat_map(|admission| &admission.refused_consumers);
+        let refused: Vec<_> = refused
+            .map(|consumer| (consumer.version.name(), consumer.broker_line.clone()))
+            .collect();
+        assert_eq!(refused, refused_consumers(&history));
+        assert!(
+            outcome
+                .rejections()
+                .all(|rejection| rejection.verdict != Verdict::Compatible)
+        );
+        assert_eq!(
+            Some(audited.verdict()),
+            outcome
+                .rejections()
+                .map(|rejection| rejection.verdict)
+                .chain(of_steps)
+                .max()
+        );
+        verdicts.insert(audited.verdict());
+
+        for (index, report) in (1..).zip(&checked) {
+            assert_same_findings(&history, &audited, index, report);
+        }
+    });
+    assert!(verdicts.len() >= 3, "{verdicts:?}");
+}
+
+/// Asserts that the audit of a history agrees with the check of its version with this index.
+fn assert_same_findings(history: &Subject, audited: &Report, index: usize, checked: &Report) {
+    let name = format!("v{index}");
+    let key = |finding: &Finding| (finding.rule.id, finding.element.clone(), finding.level);
+    let is_of_version = |finding: &&Finding| {
+        let proposed = finding.newest().proposed.as_ref();
+        proposed.is_some_and(|version| version.name() == name)
+    };
+    // A file in Editions is refused in each version, but an audit only says so for the first one.
+    let is_about_edit = |finding: &&Finding| finding.registry_reasons != ["INVALID_SCHEMA"];
+    let of_version = audited.findings().filter(is_of_version);
+    let ours: BTreeSet<_> = of_version.filter(is_about_edit).map(key).collect();
+    let theirs: BTreeSet<_> = checked.findings().filter(is_about_edit).map(key).collect();
+    if index == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
+        assert_eq!(ours, theirs, "{name}");
+        return;
+    }
+
+    // A check repeats the breaks of earlier versions, and an audit does not.
+    let in_audit = broken_elements(audited);
+    let in_check = broken_elements(checked);
+    assert!(
+        in_check.is_subset(&in_audit),
+        "{name}: {in_check:?}, but {in_audit:?}"
+    );
+    assert!(
+        ours.iter()
+            .all(|(_, element, level)| *level != Level::Error || in_check.contains(element)),
+        "{name}: {ours:?}, but {in_check:?}"
+    );
+}
+
+/// The elements for which a report has an error.
+fn broken_elements(report: &Report) -> BTreeSet<String> {
+    report
+        .findings()
+        .filter(|finding| finding.level == Level::Error)
+        .map(|finding| finding.element.clone())
+        .collect()
+}
+
+#[test]
+fn each_cell_of_an_audit_is_the_check_of_two_versions() {
+    repeat(sample(150), |random| {
+        // In this profile, an edit can fail a check although every reader understands every writer.
+        let mut history = random_history(random);
+        history.profile = history.profile.filter(|profile| *profile != Profile::Api);
+        let report = audit(&history);
+        let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
+        for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {
+            for (strategy, cell) in [
+                (Strategy::Backward, cells[old][new]),
+                (Strategy::Forward, cells[new][old]),
+            ] {
+                let verdict: Verdict = check(&Subject {
+                    strategy: Some(strategy),
+                    ..step(&history, old..old + 1, new)
+                })
+                .verdict();
+                assert_eq!(cell.verdict, verdict, "v{new} against v{old}, {strategy}");
+            }
+        }
+    });
+}

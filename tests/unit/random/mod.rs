@@ -1,0 +1,16 @@
+//! Tests with random schemas and inputs. `.ci/long-tests` runs them for longer.
+
+mod audit;
+mod edits;
+mod file;
+mod formats;
+mod fuzz;
+mod properties;
+#[path = "../../support/random.rs"]
+mod numbers;
+mod reference;
+mod relative;
+mod soundness;
+mod sources;
+
+pub(crate) use numbers::{Random, repeat, sample};

@@ -1,0 +1,99 @@
+//! Generates the JSON schema of `protoward.toml` from the types in `src/settings/layer.rs`, which includes this file.
+
+use std::borrow::Cow;
+
+use schemars::generate::SchemaSettings;
+use schemars::transform::RecursiveTransform;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde_json::{Map, Value, json};
+
+use super::{NonBlank, RuleName, SUBJECT_KEYS, Settings};
+use crate::model::{self, Checker, Level, Operation, Profile, Strategy};
+use crate::rules;
+use crate::tests::snapshot::snapshot;
+
+/// The table `[rules]`.
+pub struct Levels;
+
+/// Gives each type a schema that is written out where it is used.
+macro_rules! schemas {
+    ($($name:ty => $schema:expr,)*) => {$(
+        impl JsonSchema for $name {
+            fn inline_schema() -> bool {
+                true
+            }
+
+            fn schema_name() -> Cow<'static, str> {
+                stringify!($name).into()
+            }
+
+            fn json_schema(_: &mut SchemaGenerator) -> Schema {
+                $schema
+            }
+        }
+    )*};
+}
+
+schemas! {
+    Profile => names::<Profile>(),
+    Strategy => names::<Strategy>(),
+    Operation => names::<Operation>(),
+    Checker => names::<Checker>(),
+    NonBlank => json_schema!({"type": "string", "pattern": "\\S"}),
+    RuleName => json_schema!({"enum": rules::all().map(|it| it.id).collect::<Vec<_>>()}),
+    Levels => levels(),
+}
+
+/// The usual spelling of each value. The program also takes other cases, and `-` for `_`.
+fn names<T: model::Choice>() -> Schema {
+    let mut names: Vec<String> = T::listed().map(|value| value.to_string()).collect();
+    names.extend(T::listed().filter_map(T::alias).map(str::to_owned));
+    json_schema!({"enum": names})
+}
+
+fn levels() -> Schema {
+    let key = |rule: &model::Rule| {
+        let is_undecided = rule.levels == model::Levels::Undecided;
+        let mut levels = if is_undecided {
+            json!({"enum": ["error"]})
+        } else {
+            names::<Level>().to_value()
+        };
+        levels["description"] = rule.summary.into();
+        (rule.id.to_owned(), levels)
+    };
+    let keys: Map<_, _> = rules::all().map(key).collect();
+    json_schema!({"type": "object", "properties": keys, "additionalProperties": false})
+}
+
+/// TOML has no null, and the defaults of Rust only mean that a key is missing.
+fn without_null(schema: &mut Schema) {
+    schema.remove("default");
+    if let Some(Value::Array(values)) = schema.get_mut("enum") {
+        values.retain(|it| !it.is_null());
+    }
+    if let Some(types) = schema.get_mut("type").filter(|it| it[1] == "null") {
+        *types = types[0].take();
+    }
+}
+
+#[test]
+fn the_published_schema_is_up_to_date() {
+    // Editors know this draft best.
+    let settings = SchemaSettings::draft07().with_transform(RecursiveTransform(without_null));
+    let mut top = settings
+        .into_generator()
+        .into_root_schema_for::<Settings>()
+        .to_value();
+    // One type stands for the top of the file and for a subject.
+    let mut keys = top["properties"].as_object().expect("keys").clone();
+    keys.remove("subject");
+    top["properties"]["subject"]["items"] = json!({"type": "object", "properties": keys, "required": ["name"], "additionalProperties": false});
+    top["properties"]
+        .as_object_mut()
+        .expect("keys")
+        .retain(|key, _| !SUBJECT_KEYS.contains(&&**key));
+    (top["title"], top["description"]) =
+        ("protoward.toml".into(), "The settings of protoward.".into());
+    snapshot("docs/protoward.schema.json", &format!("{top:#}\n"));
+}
