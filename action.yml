@@ -40,7 +40,8 @@ runs:
         url=$(field repository)/releases/download/v$(field version)/protoward-$target.tar.gz
         bin=$RUNNER_TEMP/protoward/bin
         mkdir -p "$bin"
-        if ! curl -fsSL --retry 3 "$url" | tar -xz -C "$bin"; then
+        # `tar -C` would treat the backslashes of a Windows path as escapes.
+        if ! curl -fsSL --retry 3 "$url" | (cd "$bin" && tar -xz); then
           echo "No release at $url: building from source"
           # Not in the user's directory, whose settings for Rust would apply.
           (cd "$GITHUB_ACTION_PATH" && cargo install --locked --path . --root "$RUNNER_TEMP/protoward")

@@ -43,6 +43,10 @@ jobs:
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
           tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE -C "target/$TARGET/release" "$program"
+      - name: Run the binary in a git repository
+        # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
+        if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}
+        run: .ci/test-binary "target/$TARGET/release/protoward"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: ${{ matrix.target }}

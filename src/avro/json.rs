@@ -162,6 +162,9 @@ pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
         end: start + text.len(),
         value_count: 0,
     };
+    if text.starts_with('\u{feff}') {
+        return Err(parser.error("unexpected byte order mark (BOM); save the file as plain UTF-8"));
+    }
     let node = parser.parse_node(0)?;
 
     parser.skip_space()?;

@@ -1,8 +1,7 @@
 //! Edits the user's schemas for `check --fix`.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use foldhash::HashSet;
@@ -11,10 +10,13 @@ use super::files;
 use super::terminal::print_note;
 use crate::model::{Fix, Report};
 use crate::protobuf;
+use crate::source::{is_in_git_directory, relative_to_here};
 
 /// Applies all fixes, and returns whether any file was edited. A file is left alone if a compiler
 /// objects to the result.
-pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
+///
+/// Only files at or below the canonical paths in `writable` are edited.
+pub fn fix_schemas(report: &Report, writable: &[PathBuf]) -> anyhow::Result<bool> {
     // Subjects may share files, and name them differently.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
     for finding in report.findings() {
@@ -22,19 +24,30 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
             continue;
         };
         let path = fix.location.file.path();
-        let file = fs::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
+        let file = dunce::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
         by_file.entry(file).or_default().push(fix);
     }
 
     let mut has_edited = false;
-    for fixes in by_file.into_values() {
-        has_edited |= fix_file(fixes)?;
+    for (file, fixes) in by_file {
+        let mut inside = writable
+            .iter()
+            .filter_map(|root| file.strip_prefix(root).ok());
+        if inside.any(|path| !is_in_git_directory(path)) {
+            has_edited |= fix_file(&relative_to_here(&file), fixes)?;
+        } else {
+            print_note(&format!(
+                "`{}` was not fixed, because it is outside the repository: \
+                 pass it on the command line to fix it",
+                fixes[0].location.file
+            ));
+        }
     }
     Ok(has_edited)
 }
 
 /// Applies fixes that all belong to one file, and returns whether it was edited.
-fn fix_file(fixes: Vec<&Fix>) -> anyhow::Result<bool> {
+fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let Some(&first) = fixes.first() else {
         return Ok(false);
     };
@@ -48,7 +61,7 @@ fn fix_file(fixes: Vec<&Fix>) -> anyhow::Result<bool> {
         return Ok(false);
     }
 
-    files::update(Path::new(path), &first.original, &edited)?;
+    files::update(file, &first.original, &edited)?;
     print_note(&format!("added `reserved` statements to `{path}`"));
     Ok(true)
 }

@@ -9,13 +9,13 @@ use anyhow::{Context, bail};
 use tempfile::NamedTempFile;
 
 use super::terminal::print;
-use crate::source::{is_schema, refuse_escaping_links};
+use crate::source::{is_schema, reject_tracked_symlinks};
 
 /// Fails if two outputs are the same file, or if one of them is an input or must not be written.
 /// That is checked before the first one is written.
 pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
     for (index, output) in outputs.iter().enumerate() {
-        ensure_confined(output)?;
+        ensure_no_tracked_symlink(output)?;
         let mut earlier_outputs = outputs.iter().take(index);
         if earlier_outputs.any(|earlier| is_same_output(earlier, output)) {
             bail!("two reports would be written to `{}`", output.display());
@@ -45,14 +45,14 @@ fn is_same_output(one: &Path, other: &Path) -> bool {
 /// does not exist.
 fn with_real_directory(path: &Path) -> Option<PathBuf> {
     let absolute_path = absolute(path).ok()?;
-    let directory = absolute_path.parent()?.canonicalize().ok()?;
+    let directory = dunce::canonicalize(absolute_path.parent()?).ok()?;
     Some(directory.join(path.file_name()?))
 }
 
 /// Whether writing to `output` would destroy something that the user may have meant as an input.
 fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
     // Most outputs do not exist yet.
-    let Ok(output) = output.canonicalize() else {
+    let Ok(output) = dunce::canonicalize(output) else {
         return false;
     };
     // A run may have ended before it found all of its inputs, so every schema counts as one.
@@ -61,7 +61,7 @@ fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
     }
     inputs
         .iter()
-        .filter_map(|input| input.canonicalize().ok())
+        .filter_map(|input| dunce::canonicalize(input).ok())
         .any(|input| input == output)
 }
 
@@ -75,7 +75,7 @@ pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
 
 /// Writes a file that does not exist yet, and fails if it does.
 pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
-    ensure_confined(path)?;
+    ensure_no_tracked_symlink(path)?;
     try_to_create(path, text.as_bytes()).with_context(|| format!("cannot write {}", path.display()))
 }
 
@@ -99,13 +99,13 @@ pub fn update(path: &Path, old_text: &[u8], new_text: &[u8]) -> anyhow::Result<(
 }
 
 fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
-    ensure_confined(path)?;
+    ensure_no_tracked_symlink(path)?;
     try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
 }
 
-/// Fails if a pull request could have chosen the file that is written, by committing a link.
-fn ensure_confined(path: &Path) -> anyhow::Result<()> {
-    let Err(error) = refuse_escaping_links(path) else {
+/// Fails if a pull request could have chosen the file that is written, by committing a symlink.
+fn ensure_no_tracked_symlink(path: &Path) -> anyhow::Result<()> {
+    let Err(error) = reject_tracked_symlinks(path) else {
         return Ok(());
     };
     let help = error.help.map(|help| format!(": {help}"));
@@ -137,7 +137,7 @@ fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     }
 
     // If the path is a symbolic link, replace its target, so that the link stays.
-    let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let target = dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let temporary = write_temporary_file(&target, text)?;
 
     // Renaming would replace even a read-only file, and would lose the old permissions.

@@ -25,7 +25,7 @@ pub use finding::impact::Impact;
 pub use finding::stated::{StatedClaim, StatedSite};
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
 pub use old_new::OldNew;
-pub use origin::{Origin, Version};
+pub use origin::{Origin, Version, with_slashes};
 pub use question::broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,
 };

@@ -68,7 +68,7 @@ impl Origin {
 
 impl From<&Path> for Origin {
     fn from(path: &Path) -> Self {
-        Self::Path(path.to_string_lossy().into_owned())
+        Self::Path(with_slashes(path))
     }
 }
 
@@ -160,4 +160,10 @@ fn may_be_named_after_topic(file_name: &str) -> bool {
     let without_prefix = file_name.trim_start_matches('v');
     let starts_with_number = without_prefix.starts_with(|c: char| c.is_ascii_digit());
     is_json && !starts_with_number
+}
+
+/// Formats a path with `/` as the separator on every platform, as git does.
+pub fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy()
+        .replace(std::path::MAIN_SEPARATOR, "/")
 }

@@ -4,9 +4,8 @@
 
 use super::text;
 use crate::model::Report;
-use crate::output::parts::entry;
 use crate::output::parts::printer::Printer;
-use crate::output::parts::summary;
+use crate::output::parts::{entry, summary};
 
 /// Prints the line that the broker would log for each schema that it rejects.
 pub(super) fn print(out: &mut Printer, report: &Report) {

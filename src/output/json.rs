@@ -4,13 +4,12 @@
 //! converts a part of the report, and is named for the object that it makes. Its keys are written
 //! in the order in which the function lists them.
 
-use std::path::Path;
-
 use serde::Serialize;
 
 use crate::model::{
     Admission, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
     Occurrence, Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
+    with_slashes,
 };
 use crate::output::parts::document::{self, array, object};
 use crate::output::parts::entry;
@@ -128,7 +127,7 @@ fn finding(finding: &Finding) -> impl Serialize {
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
         allowed: accepted.map(|accepted| accepted.reason.as_str()),
-        accepted_in: accepted_in.map(Path::to_string_lossy),
+        accepted_in: accepted_in.map(with_slashes),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),

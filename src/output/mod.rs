@@ -26,8 +26,7 @@ pub use parts::printer::{Style, Verbosity, escape};
 pub use parts::words::count;
 use parts::{entry, listing};
 
-use crate::model::Report;
-use crate::model::{Choice, parse_by_name};
+use crate::model::{Choice, Report, parse_by_name};
 use crate::source::RepoPaths;
 
 /// A format of reports.

@@ -4,11 +4,10 @@
 
 use super::short;
 use crate::model::{Comparison, Origin, Outcome, Profile, Report};
-use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection};
 use crate::output::parts::printer::{Color, Printer, Style};
-use crate::output::parts::summary;
+use crate::output::parts::{diagnostic, summary};
 
 /// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
 pub(super) fn print(out: &mut Printer, report: &Report) {

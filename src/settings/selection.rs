@@ -443,5 +443,5 @@ fn is_same_source(one: &Source, other: &Source) -> bool {
 
 /// Returns the absolute path of a source without symbolic links, or `None` if it is not on disk.
 fn real_path(source: &Source) -> Option<PathBuf> {
-    source.path()?.canonicalize().ok()
+    dunce::canonicalize(source.path()?).ok()
 }

@@ -52,7 +52,7 @@ pub use request::{
     Demand, Extent, GitPath, InputType, Inputs, Locator, Revision, Source, Topic, UnionFiles,
 };
 pub use system::{
-    Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
-    path_from_directory, relative_to_here, repository_top, with_slashes,
+    Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_in_git_directory, is_schema,
+    path_below, path_from_directory, relative_to_here, repository_top,
 };
-pub use tree::refuse_escaping_links;
+pub use tree::{reject_secret, reject_tracked_symlinks};

@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use crate::report::FORMATS;
-use crate::support::{self, scratch::Scratch};
+use crate::support::scratch::Scratch;
+use crate::support::{self};
 
 /// Exit code, standard output and standard error.
 type Output = (Option<i32>, String, String);

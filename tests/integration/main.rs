@@ -11,7 +11,6 @@ mod determinism;
 mod docs;
 mod explain;
 mod fixes;
-#[cfg(unix)]
 mod git;
 mod histories;
 mod hostile;

@@ -39,6 +39,9 @@ macro_rules! fail {
 struct Scenario {
     /// What happens, and why the result is right.
     about: String,
+    /// Whether it needs Unix even without scripts, for example because of a file name.
+    #[serde(default)]
+    unix: bool,
     #[serde(default, rename = "commit")]
     commits: Vec<Commit>,
     /// The text of each file that is written after the commits, by its path.
@@ -51,6 +54,18 @@ struct Scenario {
     server: BTreeMap<String, String>,
     #[serde(rename = "run")]
     runs: Vec<Run>,
+}
+
+impl Scenario {
+    fn read(file: &Path) -> Result<Self> {
+        Ok(toml::from_str(&fs::read_to_string(file)?)?)
+    }
+
+    /// Scripts may use symlinks, permissions and devices, so none counts as portable.
+    fn needs_unix(&self) -> bool {
+        let has_script = |run: &Run| run.before.is_some() || run.after.is_some();
+        self.unix || self.setup.is_some() || self.runs.iter().any(has_script)
+    }
 }
 
 /// A commit in the repository of a scenario.
@@ -121,8 +136,10 @@ fn main() -> ExitCode {
 
     let mut trials = Vec::new();
     for file in files {
+        let is_skipped =
+            cfg!(windows) && Scenario::read(&file).is_ok_and(|scenario| scenario.needs_unix());
         let trial = Trial::test(test_name(&root, &file), move || Ok(play(&file)?));
-        trials.push(trial.with_ignored_flag(cfg!(windows)));
+        trials.push(trial.with_ignored_flag(is_skipped));
     }
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }
@@ -149,7 +166,7 @@ fn scenario_files(directory: &Path) -> Vec<PathBuf> {
 
 /// Plays one scenario. Stops at the first run that fails, because later runs may depend on it.
 fn play(file: &Path) -> Result {
-    let scenario: Scenario = toml::from_str(&fs::read_to_string(file)?)?;
+    let scenario = Scenario::read(file)?;
 
     // This must not be in `target/`, where the program would find this repository.
     let home = tempfile::tempdir()?;
@@ -216,14 +233,19 @@ struct Outcome {
 impl Sandbox {
     /// Creates a sandbox in the empty directory `home`.
     fn new(home: &Path, registry: Option<Server>) -> Result<Self> {
-        let home = home.canonicalize()?;
+        let home = dunce::canonicalize(home)?;
         let work = home.join("work");
         fs::create_dir(&work)?;
 
         let program_directory = Path::new(PROGRAM)
             .parent()
             .ok_or("the program has no directory")?;
-        let search_path = format!("{}:{}", program_directory.display(), std::env::var("PATH")?);
+        let separator = if cfg!(windows) { ';' } else { ':' };
+        let search_path = format!(
+            "{}{separator}{}",
+            program_directory.display(),
+            std::env::var("PATH")?
+        );
 
         Ok(Self {
             home,

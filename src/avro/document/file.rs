@@ -18,6 +18,8 @@ pub struct AvroFile {
     pub(super) origin: Origin,
     pub(super) form: AvroForm,
     pub(super) text: Vec<u8>,
+    /// Whether locations must omit the source line, because the file may be a secret.
+    pub is_confidential: bool,
     /// The lines of the text, once a position was needed.
     lines: OnceLock<Lines>,
 }
@@ -34,6 +36,7 @@ impl AvroFile {
             origin,
             form,
             text,
+            is_confidential: false,
             lines: OnceLock::new(),
         }
     }
@@ -53,7 +56,11 @@ impl AvroFile {
         let length = rest.take_while(|byte| !token_ends.contains(byte)).count();
 
         let lines = self.lines.get_or_init(|| Lines::new(&self.text));
-        lines.locate(&self.origin, &self.text, start..start + length)
+        let mut location = lines.locate(&self.origin, &self.text, start..start + length);
+        if self.is_confidential {
+            location.text = None;
+        }
+        location
     }
 
     pub(super) fn has_schema_statement(&self) -> bool {

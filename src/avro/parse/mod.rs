@@ -20,12 +20,11 @@ mod outline;
 
 use std::path::Path;
 
-use itertools::Itertools;
-
 pub(super) use form::AvroText;
 pub use form::{AvroForm, AvroImport};
 pub use header::{AvroHeader, AvroMessage, AvroProtocol};
 pub use idl::starts_like_idl;
+use itertools::Itertools;
 pub use names::AvroNames;
 pub use outline::{AvroOutline, AvroShape};
 

@@ -9,8 +9,7 @@ use itertools::Itertools;
 use super::super::merge::{ClaimGroup, JudgedClaim};
 use super::super::pair::AnySite;
 use super::super::timeline::Timeline;
-use super::locate;
-use super::protobuf;
+use super::{locate, protobuf};
 use crate::model::{
     Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
     Origin, Status,

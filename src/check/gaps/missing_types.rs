@@ -12,8 +12,7 @@ use itertools::Itertools;
 use crate::model::{Concern, OldNew, Property, StatedClaim, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
-use crate::protobuf::schema::Aspect;
-use crate::protobuf::schema::{ElementId, MessageId, Pool};
+use crate::protobuf::schema::{Aspect, ElementId, MessageId, Pool};
 use crate::wording;
 
 /// A file that uses a type which it cannot find.

@@ -13,6 +13,7 @@ use crate::cli::run::{self, Purpose, Run};
 use crate::cli::terminal::print_note;
 use crate::model::{
     AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
+    with_slashes,
 };
 use crate::output::count;
 use crate::source::rules::settings_changed;
@@ -215,7 +216,7 @@ fn write_decision(
     let breaks = count(breaks.len(), "break");
     print_note(&format!(
         "accepted {breaks} in `{}`: commit it with the change",
-        path.display()
+        with_slashes(&path)
     ));
     Ok(())
 }

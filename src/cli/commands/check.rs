@@ -1,14 +1,17 @@
 //! `protoward check`: checks the subjects, applies fixes if the user asks for that, and writes the
 //! reports.
 
+use std::path::{Path, PathBuf};
+
 use anyhow::bail;
 
 use super::reports;
 use crate::cli::args::CheckArgs;
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::{Outcome, Profile, Verdict};
+use crate::model::{Decision, Outcome, Profile, Verdict};
 use crate::output::Format;
+use crate::source::{Source, repository_top};
 
 /// Runs `protoward check`.
 pub fn run(args: &CheckArgs) -> anyhow::Result<Verdict> {
@@ -25,10 +28,26 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<Verdict> {
 /// With `--fix`, edits the schemas and, if that has changed a file, checks again. Returns the last
 /// run.
 pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
-    if args.fix && edit::fix_schemas(&run.report)? {
+    if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
         return run::check(args, Purpose::Edit);
     }
     Ok(run)
+}
+
+/// Returns the canonical paths that `--fix` may edit: the arguments, and the repository or directory
+/// of each project. Paths in the settings do not count, because a pull request can change them.
+fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
+    let mut paths = Vec::new();
+    for argument in args.proposed.iter().filter_map(Source::path) {
+        paths.extend(dunce::canonicalize(argument));
+    }
+    for folder in &run.decision_folders {
+        let project = Path::new(".").join(Decision::directory_around(folder));
+        paths.extend(dunce::canonicalize(
+            repository_top(&project).unwrap_or(project),
+        ));
+    }
+    paths
 }
 
 /// Writes the reports of the last run of a check, and returns its verdict.

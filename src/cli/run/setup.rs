@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 
 use super::Run;
 use crate::check::Subject;
+use crate::model::InputError;
 use crate::settings::{self, Selection, Settings};
-use crate::source::{Inputs, SettingsFile, Source};
+use crate::source::{Inputs, SettingsFile, Source, reject_secret, repository_top};
 
 /// Reads the settings file at `path`, if there is one, and runs a `command` with it.
 ///
@@ -36,7 +37,7 @@ pub(super) fn with_settings(
         template.inputs.base = PathBuf::from(directory);
     }
 
-    let mut run = match settings::parse(&file.bytes, &file.path) {
+    let mut run = match parse_settings(&file) {
         Ok(top_level) => {
             let selection = Selection {
                 command_line,
@@ -54,9 +55,24 @@ pub(super) fn with_settings(
     Ok(run)
 }
 
-/// The files and directories on the command line.
-pub(super) fn named_files(command_line: &Settings) -> Vec<PathBuf> {
-    let sources = command_line.proposed.iter().chain(&command_line.against);
+/// Parses a settings file. One in a repository is untrusted, and must not name a possible secret.
+fn parse_settings(file: &SettingsFile) -> Result<Settings, InputError> {
+    let top_level = settings::parse(&file.bytes, &file.path)?;
+    if repository_top(&file.path).is_some() {
+        for path in top_level
+            .subjects()
+            .chain([&top_level])
+            .flat_map(named_files)
+        {
+            reject_secret(&path)?;
+        }
+    }
+    Ok(top_level)
+}
+
+/// Returns the paths on disk in `proposed` and `against`.
+pub(super) fn named_files(settings: &Settings) -> Vec<PathBuf> {
+    let sources = settings.proposed.iter().chain(&settings.against);
     sources
         .filter_map(Source::path)
         .map(Path::to_owned)

@@ -7,6 +7,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::change::Change;
+use crate::model::origin::with_slashes;
 use crate::model::{Choice, Origin, Rule, parse_by_name};
 
 /// Why a finding does not count.
@@ -25,7 +26,7 @@ impl fmt::Display for Acceptance {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.reason)?;
         match &self.file {
-            Some(file) => write!(formatter, ", says {}", file.display()),
+            Some(file) => write!(formatter, ", says {}", with_slashes(file)),
             None => Ok(()),
         }
     }

@@ -6,22 +6,18 @@
 
 use std::cmp::Reverse;
 
-use super::admission;
 use super::answer::{self, AuditAnswer};
 use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
-use super::grid;
 use super::history::AuditedHistory;
 use super::table::TableLayout;
+use super::{admission, grid};
 use crate::model::{Level, Outcome, Report, Verdict};
-use crate::output::parts::diagnostic;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::listing::SEE_VERBOSE;
 use crate::output::parts::printer::{Color, HANGING_INDENT, Printer};
-use crate::output::parts::summary;
 use crate::output::parts::verdict::{VerdictSentence, verdict_color};
-use crate::output::parts::words;
-use crate::output::short;
-use crate::output::text;
+use crate::output::parts::{diagnostic, summary, words};
+use crate::output::{short, text};
 
 /// What is printed without `--verbose`.
 const ROOM: AuditRoom = AuditRoom {

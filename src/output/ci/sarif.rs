@@ -8,11 +8,9 @@ use serde_json::{Value, json};
 
 use super::tracking::{self, TrackedEntry};
 use crate::model::{Finding, Fix, Level, Location, Profile, Report, Rule};
-use crate::output::parts::document;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
-use crate::output::parts::summary;
-use crate::output::parts::words;
+use crate::output::parts::{document, summary, words};
 use crate::rules;
 use crate::source::RepoPaths;
 

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
-use crate::output::parts::diagnostic;
 use crate::output::parts::entry::Entry;
 use crate::output::parts::printer::{Color, Printer, Style};
-use crate::output::parts::words;
+use crate::output::parts::{diagnostic, words};
 use crate::protobuf::schema::{
     DefaultValue, Enum, Field, File, FileId, ImportKind, Kind, Message, Pool,
 };

@@ -5,10 +5,9 @@
 
 use foldhash::HashMap;
 
-use super::diagnostic;
 use super::entry::Entry;
 use super::printer::Style;
-use super::words;
+use super::{diagnostic, words};
 use crate::model::Level;
 use crate::wording;
 

@@ -5,10 +5,9 @@ use std::cmp::Reverse;
 use foldhash::HashSet;
 
 use super::entry::{self, Entry, Severity};
-use super::listing;
 use super::printer::{Color, Printer, Style};
 use super::verdict::VerdictSentence;
-use super::words;
+use super::{listing, words};
 use crate::model::{
     Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, SchemaSize,
     Verdict,

@@ -14,6 +14,8 @@ use crate::protobuf::syntax::{Insertion, Outline, Span};
 pub struct SourceText {
     /// Where it was read.
     pub origin: Origin,
+    /// Whether locations must omit the source line, because the file may be a secret.
+    pub is_confidential: bool,
     /// Whether it is only a part of its file, as in the response of a registry.
     is_embedded: bool,
     storage: TextStorage,
@@ -44,6 +46,7 @@ impl SourceText {
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
         Self {
             origin,
+            is_confidential: false,
             is_embedded: false,
             storage: TextStorage::Kept(bytes.into()),
             index: OnceLock::new(),
@@ -65,6 +68,7 @@ impl SourceText {
     ) -> Self {
         Self {
             origin,
+            is_confidential: false,
             is_embedded: false,
             storage: TextStorage::OnDemand(Box::new(read)),
             index: OnceLock::new(),
@@ -92,7 +96,11 @@ impl SourceText {
     /// Returns the lines and columns of a range of bytes.
     pub fn location(&self, span: Span) -> Location {
         let index = self.index();
-        index.lines.locate(&self.origin, &index.text, span.range())
+        let mut location = index.lines.locate(&self.origin, &index.text, span.range());
+        if self.is_confidential {
+            location.text = None;
+        }
+        location
     }
 
     /// Returns the position of the element with a descriptor path, or of the innermost element

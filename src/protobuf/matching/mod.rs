@@ -26,7 +26,6 @@ mod roots;
 use std::sync::{Arc, OnceLock};
 
 use foldhash::HashSet;
-
 pub use members::{Member, Members, oneof_pairs, without_name_of};
 use pairs::TypePairs;
 pub use places::Coverage;

@@ -27,10 +27,9 @@ use std::collections::BTreeSet;
 
 use strum::VariantArray;
 
-pub use self::validator::Validator;
-
 use self::answer::Inclusion;
 use self::family::Family;
+pub use self::validator::Validator;
 use super::descriptor::options::WrittenOptions;
 use crate::model::OldNew;
 

@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 
 use super::workspace::BufModule;
+use crate::model::with_slashes;
 use crate::protobuf::is_test_or_third_party;
 use crate::protobuf::syntax::FileHeader;
-use crate::source::{Inputs, SettingsFile, with_slashes};
+use crate::source::{Inputs, SettingsFile};
 
 /// Returns the directories that the subject of a module names: its own, and those in it that would
 /// otherwise be taken for tests or third-party code. `excluded` are the paths that buf skips.

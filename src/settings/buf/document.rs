@@ -8,9 +8,9 @@ use itertools::Itertools;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
 use super::policy::{Policy, Waiver};
-use crate::model::Origin;
+use crate::model::{Origin, with_slashes};
 use crate::source::rules::file_skipped;
-use crate::source::{Environment, RepoPaths, Source, with_slashes};
+use crate::source::{Environment, RepoPaths, Source};
 use crate::wording::UNSTABLE;
 
 /// A list that is longer than this many characters gets a line for each item.

@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
-use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
+use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart, with_slashes};
 use crate::protobuf::Exclusions;
 use crate::protobuf::syntax::FileHeader;
 use crate::source::request::{GitPath, Inputs, Revision, Source};
 use crate::source::rules::file_skipped;
 use crate::source::rules::settings_changed::{self, SettingsRole};
-use crate::source::system::{MaxSize, disk, is_proto, is_schema, repository_top, with_slashes};
+use crate::source::system::{MaxSize, disk, is_proto, is_schema, repository_top};
 use crate::source::tree::{
     CheckedRevision, ComparisonBase, Repositories, Repository, Snapshot, TrackedPath,
 };

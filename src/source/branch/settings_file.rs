@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::model::Result;
+use crate::model::{Result, with_slashes};
 use crate::protobuf::is_test_or_third_party;
 use crate::source::request::{GitPath, Inputs, Source};
 use crate::source::system::{MaxSize, absolute_path, disk, relative_to_here, repository_top};
@@ -69,8 +69,9 @@ impl SettingsFile {
         // Errors and findings quote lines of the file.
         FileTree::Disk.refuse_links_to_secrets(path)?;
 
-        let name = path.display();
-        let on_disk = disk::read(path, MaxSize::default());
+        let name = with_slashes(path);
+        let target = Repositories::new(&inputs.environment).follow_text_symlinks(path)?;
+        let on_disk = disk::read(target.as_deref().unwrap_or(path), MaxSize::default());
         let mut notice = None;
 
         let bytes = if !inputs.staged || repository_top(path).is_none() {

@@ -3,11 +3,10 @@
 //! Redirects are followed here, and not by ureq, because the kind of registry decides whether
 //! credentials may be sent on to another host.
 
-use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use std::thread;
 use std::time::Duration;
+use std::{io, thread};
 
 use foldhash::HashMap;
 use itertools::Itertools;

@@ -18,7 +18,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::is_for_tests;
 use crate::source::request::{InputType, Inputs};
 use crate::source::system::{MaxSize, is_avro, relative_to_here};
-use crate::source::tree::{FileTree, Repository, Snapshot, TreePath};
+use crate::source::tree::{FileTree, Repository, Snapshot, TreePath, reject_secret_import};
 
 /// How often the files of one index may be imported. Each schema is parsed with its imports, so
 /// long chains take quadratic time.
@@ -134,7 +134,15 @@ impl AvroIndex {
                 self.files.insert(file.to_owned(), outline);
                 return Ok(());
             }
-            Err(error) => return Err(error),
+            // A partial clone may lack the file, which only matters if it has changed.
+            Err(error) => {
+                let Some(id) = self.unfetched_object(file)? else {
+                    return Err(error);
+                };
+                let outline = AvroOutline::new(form_of(&[]), id.as_bytes());
+                self.files.insert(file.to_owned(), outline);
+                return Ok(());
+            }
         };
 
         let outline = AvroOutline::new(form_of(&text), &text);
@@ -143,6 +151,15 @@ impl AvroIndex {
             self.small_texts.insert(file.to_owned(), text);
         }
         Ok(())
+    }
+
+    /// Returns the object id of a file in a partial clone, to stand in for its contents.
+    fn unfetched_object(&self, file: &Path) -> Result<Option<Rc<str>>> {
+        let TreePath { tree, path } = self.locate(file);
+        match tree.snapshot() {
+            Some(snapshot) if snapshot.repository.is_partial()? => snapshot.object_id(&path),
+            _ => Ok(None),
+        }
     }
 
     /// Finds the file that each import means, and outlines those that are new.
@@ -165,6 +182,10 @@ impl AvroIndex {
                 if let Some(file) = &target
                     && !self.files.contains_key(file)
                 {
+                    let TreePath { tree, path } = self.locate(file);
+                    if tree.is_disk() {
+                        reject_secret_import(&path)?;
+                    }
                     self.outline(file, |_| AvroForm::of_name(file).unwrap_or(import.form))?;
                     pending.push(file.clone());
                 }
@@ -310,15 +331,22 @@ impl AvroIndex {
     pub fn open(&self, file: &Path) -> Result<AvroFile> {
         let text = self.read(file)?;
         let form = self.files[file].form;
-        Ok(AvroFile::in_form(form, self.editable(file), text))
+        let mut opened = AvroFile::in_form(form, self.editable(file), text);
+        opened.is_confidential = self.is_confidential(file)?;
+        Ok(opened)
     }
 
     fn read(&self, file: &Path) -> Result<Vec<u8>> {
         if let Some(text) = self.small_texts.get(file) {
             return Ok(text.clone());
         }
-        let TreePath { tree, path } = self.locate(file);
+        // The symlink itself may have been checked out as text.
+        let target = self.link_targets.get(file).map_or(file, PathBuf::as_path);
+        let TreePath { tree, path } = self.locate(target);
         tree.refuse_escaping_links(&path)?;
+        if tree.is_disk() && !is_avro(target) && target != file {
+            reject_secret_import(&path)?;
+        }
         tree.read(&path, self.max_size)
     }
 }

@@ -17,11 +17,13 @@ use foldhash::HashSet;
 
 use super::context::LoadContext;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace, highest_importable_directory};
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::protobuf::{SourceText, syntax};
 use crate::source::request::InputType;
-use crate::source::system::{Cache, absolute_path, cached, disk, is_in_git_directory};
-use crate::source::tree::{FileIndex, FileTree, Snapshot, directories, refuse_escaping_links};
+use crate::source::system::{Cache, absolute_path, cached, disk, is_in_git_directory, is_schema};
+use crate::source::tree::{
+    FileIndex, FileTree, Snapshot, directories, refuse_escaping_links, reject_secret_import,
+};
 
 /// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
 /// takes longer than reading them all from git.
@@ -138,8 +140,17 @@ impl<'a> ImportResolver<'a> {
 
         match self.storage_of(file, path)? {
             FileLocation::Disk(path) => {
-                let read_later = move || disk::read(&path, max_size);
-                Ok(SourceText::on_demand(origin, read_later))
+                let is_confidential = !is_schema(&*file.path) && self.is_confidential(file)?;
+                let read_later = move || {
+                    if is_confidential {
+                        reject_secret_import(&path)?;
+                    }
+                    disk::read(&path, max_size)
+                };
+
+                let mut text = SourceText::on_demand(origin, read_later);
+                text.is_confidential = is_confidential;
+                Ok(text)
             }
             FileLocation::Tree(files) => {
                 let bytes = files.read(Path::new(&*file.path), max_size)?;
@@ -231,7 +242,8 @@ impl<'a> ImportResolver<'a> {
             && snapshot.repository.top.is_some()
         {
             let work_tree = None;
-            let changed = snapshot.changed_in(work_tree)?;
+            let mut changed = snapshot.changed_in(work_tree)?;
+            changed.extend(snapshot.repository.left_out_files()?);
             self.changed_on_disk.get_or_init(|| changed);
         }
 
@@ -256,7 +268,10 @@ impl<'a> ImportResolver<'a> {
             return Ok(());
         }
         if !disk::is_dir(path)? {
-            let message = format!("the import directory `{}` does not exist", path.display());
+            let message = format!(
+                "the import directory `{}` does not exist",
+                with_slashes(path)
+            );
             return Err(InputError::new(ErrorKind::Usage, &path.into(), message));
         }
 
@@ -400,6 +415,9 @@ impl<'a> ImportResolver<'a> {
     /// Returns the path of a file on disk without symbolic links, or `None` if there is nothing or
     /// a directory at `path`.
     fn real_file_on_disk(&self, path: &Path) -> Result<Option<PathBuf>> {
+        if let Some(target) = self.context.repositories.follow_text_symlinks(path)? {
+            return self.real_file_on_disk(&Path::new(".").join(target));
+        }
         let Some(file_type) = disk::file_type(path)? else {
             return Ok(None);
         };

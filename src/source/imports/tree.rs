@@ -3,12 +3,13 @@
 //! One file can be reached by many paths: relative or absolute ones, or through an `-I` directory.
 //! A [`TreePlace`] spells them all the same way, so that the file is recognized and read only once.
 
-use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::source::request::Inputs;
-use crate::source::system::{absolute_path, path_below, relative_to, repository_top};
+use crate::source::system::{
+    absolute_path, path_below, relative_to, repository_top, working_directory,
+};
 use crate::source::tree::FileTree;
 
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
@@ -97,7 +98,7 @@ impl ImportTree {
         let working_directory = if typed_path.is_absolute() {
             None
         } else {
-            env::current_dir().ok()
+            working_directory()
         };
         Self {
             files: FileTree::Disk,

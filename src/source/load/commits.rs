@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, InputError, OldNew, Result};
+use crate::model::{ErrorKind, InputError, OldNew, Result, with_slashes};
 use crate::source::history::{Input, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::read::directory::PathKind;
@@ -111,7 +111,7 @@ impl CommitReader<'_> {
         if path != self.tracked.path {
             self.history.add_notice(format!(
                 "`{}` was moved: comparing with `{}`",
-                self.tracked.path.display(),
+                with_slashes(&self.tracked.path),
                 snapshot.origin(path).argument()
             ));
         }
@@ -234,7 +234,7 @@ impl CommitReader<'_> {
         let Some(last) = commits.last() else {
             return Ok(());
         };
-        let path = self.tracked.path.display();
+        let path = with_slashes(&self.tracked.path);
 
         if !self.history.versions.is_empty() {
             let names = wording::list(commits.iter().map(|snapshot| &snapshot.name));
@@ -245,6 +245,7 @@ impl CommitReader<'_> {
         if self.choice == PathChoice::Named {
             return Err(last.missing(&self.tracked.path));
         }
+        self.tracked.ensure_exact_case()?;
 
         self.history.observations.explains_missing_versions = true;
         self.history.add_notice(format!(

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::loaded::Loaded;
-use crate::model::{Decision, InputError, Result};
+use crate::model::{Decision, InputError, Result, with_slashes};
 use crate::source::history::{DecisionList, Decisions, History};
 use crate::source::imports::LoadContext;
 use crate::source::read::{decision, proposed};
@@ -193,7 +193,7 @@ impl<'a> DecisionFolder<'a> {
         let staged = self.names_in(&Snapshot::of_index(&located.repository)?)?;
         for Child { name, path, .. } in &self.files {
             if self.read.contains_key(name) && !staged.contains(name) {
-                let path = path.display();
+                let path = with_slashes(path);
                 notices.push(format!(
                     "`{path}` is used, but will not be committed: run `git add {path}`"
                 ));
@@ -212,5 +212,7 @@ fn list(tree: &FileTree, folder: &Path) -> Result<Vec<Child>> {
 
     let mut files = tree.list(folder)?;
     files.retain(|file| !file.is_dir && file.path.extension().is_some_and(|end| end == "toml"));
+    // macOS stores metadata in `._NAME` on file systems without extended attributes.
+    files.retain(|file| !file.name.starts_with("._"));
     Ok(files)
 }

@@ -155,6 +155,11 @@ impl Plan {
             (None, None) => CheckedRevision::WorkTree,
         };
         let repository = context.repositories.open(&directory_of_schemas(context))?;
+        if repository.top.is_none()
+            && let Some(on_disk) = self.proposed.iter().find(|source| source.path().is_some())
+        {
+            return Err(bare_repository_error(on_disk));
+        }
         let base = ComparisonBase::find(&repository, checked)?;
 
         // Then the paths mean the files of the pushed commit, not those on disk.
@@ -217,9 +222,7 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     let home = home(context);
     let repository = context.repositories.open(&home)?;
     let Some(top) = repository.display_path(Path::new("")) else {
-        let error = usage(&Source::Path(home), "a bare repository has no working tree");
-        let help = "name the schemas to check: `protoward check git:REF:PATH --against git:REF`";
-        return Err(error.help(help));
+        return Err(bare_repository_error(&Source::Path(home)));
     };
     Ok(Source::Path(top))
 }
@@ -245,6 +248,11 @@ fn home(context: &LoadContext<'_>) -> PathBuf {
     } else {
         here.join(&context.inputs.base)
     }
+}
+
+fn bare_repository_error(source: &Source) -> InputError {
+    let help = "name the schemas to check: `protoward check git:REF:PATH --against git:REF`";
+    usage(source, "a bare repository has no working tree").help(help)
 }
 
 fn usage(source: &Source, message: impl Into<String>) -> InputError {

@@ -96,6 +96,12 @@ impl<'a> Reader<'a> {
         kind: PathKind,
         version: &Arc<Version>,
     ) -> HistoryOrErrors {
+        if self.tree.is_disk()
+            && let Some(target) = self.context.repositories.follow_text_symlinks(path)?
+        {
+            return self.file_or_directory(&target, kind, version);
+        }
+
         self.tree.refuse_escaping_links(path)?;
         if self.tree.is_dir(path)? {
             return self.directory(path, version);
@@ -202,7 +208,8 @@ impl Reader<'_> {
             let schema = self.context.avro_around_file(&self.tree, path)?;
             imports = imports::avro_files(self.context, &schema, &names, &version.origin)?;
         }
-        let main = AvroFile::new(self.tree.editable(path), bytes);
+        let mut main = AvroFile::new(self.tree.editable(path), bytes);
+        main.is_confidential = self.tree.is_confidential(path, InputType::Avro)?;
         avro_content(main, imports, version)
     }
 
@@ -222,7 +229,12 @@ impl Reader<'_> {
             None => ("stdin.proto".to_owned(), None, Origin::Stdin),
         };
 
-        let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
+        let mut text = SourceText::new(editable, bytes);
+        if let Some(path) = path {
+            text.is_confidential = self.tree.is_confidential(path, InputType::Proto)?;
+        }
+
+        let texts = HashMap::from_iter([(name.clone(), text)]);
         let sources = InputSources::Text { name, place, texts };
         imports::load(sources, &resolver, origin).map(Content::Files)
     }

@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::buf_input;
 use super::locator::Locator;
-use crate::model::{InvalidValue, Origin};
+use crate::model::{InvalidValue, Origin, with_slashes};
 use crate::source::system::MemoryFiles;
 
 /// Where to read a schema, or several versions of one.
@@ -381,8 +381,8 @@ impl fmt::Display for Revision {
 impl fmt::Display for GitPath {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::OnDisk(path) if !is_anchored(path) => write!(f, "./{}", path.display()),
-            Self::OnDisk(path) | Self::FromTop(path) => path.display().fmt(f),
+            Self::OnDisk(path) if !is_anchored(path) => write!(f, "./{}", with_slashes(path)),
+            Self::OnDisk(path) | Self::FromTop(path) => f.write_str(&with_slashes(path)),
         }
     }
 }

@@ -104,7 +104,7 @@ pub fn link_target(path: &Path) -> Result<Option<PathBuf>> {
 
 /// The absolute path without symbolic links, if it exists.
 pub fn real(path: &Path) -> Result<Option<PathBuf>> {
-    found(fs::canonicalize(path), path)
+    found(dunce::canonicalize(path), path)
 }
 
 /// Tells a path that leads nowhere from one that cannot be looked up.

@@ -19,5 +19,5 @@ pub use memory::MemoryFiles;
 pub use paths::{
     Child, MAX_LINKS, RepoPaths, absolute_path, is_avro, is_avro_idl, is_in_git_directory,
     is_proto, is_schema, path_below, path_from_directory, relative_to, relative_to_here,
-    repository_top, with_slashes,
+    repository_top, working_directory,
 };

@@ -4,7 +4,7 @@ use std::env;
 use std::path::{Component, Path, PathBuf};
 
 use super::environment::Environment;
-use crate::model::Origin;
+use crate::model::{Origin, with_slashes};
 
 /// The maximum number of symbolic links in a path, as on Linux.
 pub const MAX_LINKS: usize = 40;
@@ -90,12 +90,6 @@ fn gitlab_address(environment: &Environment) -> Option<String> {
     Some(format!("{project}/-/blob/{commit}/"))
 }
 
-/// A path as git and code hosts write it.
-pub fn with_slashes(path: &Path) -> String {
-    path.to_string_lossy()
-        .replace(std::path::MAIN_SEPARATOR, "/")
-}
-
 pub fn is_proto(path: impl AsRef<Path>) -> bool {
     ends_with(path.as_ref(), b".proto")
 }
@@ -129,9 +123,22 @@ pub fn is_in_git_directory(path: &Path) -> bool {
     path.iter().any(|part| part.eq_ignore_ascii_case(".git"))
 }
 
+/// Returns the canonical working directory, so that it can be compared with paths from git.
+pub fn working_directory() -> Option<PathBuf> {
+    // Windows reports the directory as it was typed: in any case, or as `RUNNER~1`.
+    if cfg!(windows) {
+        return dunce::canonicalize(".").ok();
+    }
+    env::current_dir().ok()
+}
+
 /// An absolute path without `.` and `..`. Symbolic links are not resolved.
 pub fn absolute_path(path: &Path) -> Option<PathBuf> {
-    let with_dots = std::path::absolute(Path::new(".").join(path)).ok()?;
+    let with_dots = if path.is_absolute() {
+        path.to_owned()
+    } else {
+        std::path::absolute(working_directory()?.join(path)).ok()?
+    };
 
     let mut absolute = PathBuf::new();
     for part in with_dots.components() {
@@ -148,7 +155,7 @@ pub fn absolute_path(path: &Path) -> Option<PathBuf> {
 
 /// An absolute path relative to the working directory.
 pub fn relative_to_here(path: &Path) -> PathBuf {
-    let Ok(working) = env::current_dir() else {
+    let Some(working) = working_directory() else {
         return path.to_owned();
     };
     absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
@@ -200,9 +207,9 @@ pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
     // Only the existing part of the path can be resolved.
     let (existing, real) = path
         .ancestors()
-        .find_map(|part| Some((part, part.canonicalize().ok()?)))?;
+        .find_map(|part| Some((part, dunce::canonicalize(part).ok()?)))?;
     let real = real.join(path.strip_prefix(existing).ok()?);
-    real.strip_prefix(top.canonicalize().ok()?)
+    real.strip_prefix(dunce::canonicalize(top).ok()?)
         .map(Path::to_owned)
         .ok()
 }

@@ -36,6 +36,51 @@ pub fn refuse_escaping_links(path: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Fails if a path on disk leads through a tracked symlink, even one that stays in the repository.
+/// Writing to such a path would let a pull request choose the file to overwrite.
+pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
+    refuse_escaping_links(path)?;
+    for link in ResolvedPath::new(path)?.links {
+        if may_be_tracked(&link)? {
+            let link = Origin::from(&*relative_to_here(&link));
+            let message = format!("git tracks the symbolic link `{link}`");
+            let error = InputError::new(ErrorKind::Usage, &link, message);
+            return Err(error.help("choose another path"));
+        }
+    }
+    Ok(())
+}
+
+/// Fails if a file is neither tracked nor named like an input. The checkout must not select such a
+/// file, because findings show names and values from it.
+pub fn reject_secret(path: &Path) -> Result<()> {
+    let Some(real) = disk::real(path)? else {
+        return Ok(());
+    };
+    if InputType::of_name(&real).is_some() || !is_untracked_file(&real)? {
+        return Ok(());
+    }
+
+    let origin = Origin::from(path);
+    let message = format!("`{origin}` is neither tracked nor named like a schema");
+    let help = "add it to git, or give it an extension such as `.proto` or `.avsc`";
+    Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
+}
+
+/// Like [`reject_secret`], but allows any file outside a repository, where nothing can be tracked.
+pub fn reject_secret_import(path: &Path) -> Result<()> {
+    match repository_top(path) {
+        Some(_) => reject_secret(path),
+        None => Ok(()),
+    }
+}
+
+/// Whether a symlink is tracked, or is in a repository that git refuses to read.
+fn may_be_tracked(link: &Path) -> Result<bool> {
+    let is_in_repository = link.parent().and_then(repository_top).is_some();
+    Ok(is_in_repository && is_tracked(link)? != Some(false))
+}
+
 fn escaping_link(link: &Origin) -> InputError {
     let message = format!(
         "git tracks the symbolic link `{}`, which leads out of the repository or into `.git`",
@@ -51,8 +96,7 @@ fn escaping_link(link: &Origin) -> InputError {
 pub fn refuse_links_to_secrets(path: &Path) -> Result<()> {
     let ResolvedPath { real, links } = ResolvedPath::new(path)?;
     for link in links {
-        let is_in_repository = link.parent().and_then(repository_top).is_some();
-        if is_in_repository && is_tracked(&link)? != Some(false) && is_untracked_file(&real)? {
+        if may_be_tracked(&link)? && is_untracked_file(&real)? {
             let link = Origin::from(&*relative_to_here(&link));
             let message = format!(
                 "git tracks the symbolic link `{}`, but not the file that it leads to",
@@ -134,6 +178,10 @@ impl ResolvedPath {
             }
             // The root replaces all that came before it.
             real.push(part);
+            // A Windows prefix such as `C:` cannot be looked up without the root that follows it.
+            if real.file_name().is_none() {
+                continue;
+            }
 
             // With more links, the system refuses the path anyway.
             if links.len() < MAX_LINKS
@@ -141,7 +189,7 @@ impl ResolvedPath {
             {
                 links.push(real.clone());
                 real.pop();
-                remaining.extend(parts_in_reverse(&target));
+                remaining.extend(parts_in_reverse(dunce::simplified(&target)));
             }
         }
         Ok(Self { real, links })

@@ -21,7 +21,7 @@ pub struct FileIndex {
 }
 
 /// A symbolic link that is named like a source.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexedLink {
     pub path: String,
     /// The file that it leads to, unless that is outside of the repository.
@@ -68,8 +68,13 @@ impl FileIndex {
 
     /// Whether a path is a source or a symbolic link to one.
     pub fn contains(&self, path: &str) -> bool {
-        let link = self.links.binary_search_by(|link| (*link.path).cmp(path));
-        self.file(path).is_some() || link.is_ok()
+        self.file(path).is_some() || self.link(path).is_some()
+    }
+
+    /// Returns the symlink at `path`, if there is one.
+    pub fn link(&self, path: &str) -> Option<&IndexedLink> {
+        let index = self.links.binary_search_by(|link| (*link.path).cmp(path));
+        Some(&self.links[index.ok()?])
     }
 
     /// Returns the files in a directory and below it, sorted by name. A file behind a symbolic link

@@ -9,7 +9,9 @@ mod git;
 mod confinement;
 mod file_tree;
 
-pub use confinement::{conceal, refuse_escaping_links};
+pub use confinement::{
+    conceal, refuse_escaping_links, reject_secret, reject_secret_import, reject_tracked_symlinks,
+};
 pub use file_index::{FileIndex, directories};
 pub use file_tree::{FileTree, FileTreeId, TreePath};
 pub use git::{

@@ -53,7 +53,8 @@ class Action(unittest.TestCase):
             release.add(cls.tools / "protoward", "protoward")
 
     def setUp(self):
-        self.temp = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        # On Windows, RUNNER_TEMP has backslashes.
+        self.temp = Path(self.enterContext(tempfile.TemporaryDirectory(suffix=r"\a\_temp")))
         self.comments = self.temp / "comments.json"
         self.comments.write_text("[]")
 

@@ -139,7 +139,7 @@ fn commands_have_the_documented_output() {
             .iter()
             .any(|block| block.language == "console")
         {
-            snapshot(&format!("{}", page.path.display()), &followed(&page));
+            snapshot(&page.path.to_string_lossy(), &followed(&page));
         } else {
             let is_guide =
                 page.path.starts_with("docs/guides") || page.path.ends_with("tutorial.md");

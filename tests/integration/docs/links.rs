@@ -44,9 +44,9 @@ fn target(page: &Page, file: &str) -> Option<PathBuf> {
     } else {
         page.path.with_file_name(file)
     };
-    let path = root().join(path).canonicalize().ok()?;
+    let path = dunce::canonicalize(root().join(path)).ok()?;
     Some(
-        path.strip_prefix(root().canonicalize().ok()?)
+        path.strip_prefix(dunce::canonicalize(root()).ok()?)
             .ok()?
             .to_owned(),
     )

@@ -6,7 +6,8 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use super::{Page, pages};
-use crate::support::{self, snapshot::snapshot};
+use crate::support::snapshot::snapshot;
+use crate::support::{self};
 
 /// What a page says above this line is written by hand.
 const GENERATED: &str = "<!-- The rest is generated: UPDATE=1 cargo test docs -->\n";

@@ -58,6 +58,7 @@ fn a_change_in_each_message_of_a_cycle() {
 
 #[test]
 #[ignore = "long: run .ci/long-tests"]
+#[cfg(target_os = "linux")] // macOS rejects `ulimit -v`.
 fn too_many_pairs_of_messages() {
     let scratch = Scratch::new();
     scratch.write("1.proto", &cycle(10_007, "A", ""));

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::cases;
-use crate::support::{self, json_schema::mistakes};
+use crate::support::json_schema::mistakes;
+use crate::support::{self};
 
 const CHECK: &str = include_str!("../../../src/output/json.schema.json");
 

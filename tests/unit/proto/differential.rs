@@ -4,16 +4,14 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-use crate::protobuf::descriptor::FileFormat;
+use super::{Sources, generate, micro_folder};
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::descriptor::numbers::feature_set;
 use crate::protobuf::descriptor::{
-    EncodedFeatures, FieldDescriptor, FileDescriptor, MessageDescriptor,
+    EncodedFeatures, FieldDescriptor, FileDescriptor, FileFormat, MessageDescriptor,
 };
 use crate::protobuf::schema::{Pool, Visibility};
 use crate::protobuf::syntax::{ParsedProto, bundled};
-
-use super::{Sources, generate, micro_folder};
 use crate::tests::encode::take_options;
 use crate::tests::schemas::link_root;
 

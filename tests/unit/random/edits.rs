@@ -4,13 +4,12 @@ use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
+use super::Random;
+use super::file::random_file;
 use crate::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
     Label, MessageDescriptor, OneofDescriptor,
 };
-
-use super::Random;
-use super::file::random_file;
 
 /// Encoded feature sets. The contract does not cover the last ones.
 const FEATURES: [&[u8]; 17] = [

@@ -4,13 +4,12 @@ use std::collections::BTreeSet;
 
 use strum::VariantArray as _;
 
+use super::Random;
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
     MessageDescriptor, OneofDescriptor,
 };
 use crate::protobuf::schema::Schema;
-
-use super::Random;
 use crate::tests::schemas::schema;
 
 /// The root message of random files.

@@ -5,14 +5,13 @@ use std::collections::BTreeSet;
 use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, Label, MessageDescriptor};
 use crate::protobuf::schema::Kind;
 use crate::pulsar::native_checker::Scan;
-use crate::{Finding, Level, Profile, Strategy, Subject, check};
-
 use crate::tests::encode::{assert_read_back, encode_set};
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::{random_file, schema_of};
 use crate::tests::random::repeat;
 use crate::tests::reference::compare::finding;
 use crate::tests::schemas::{can_read, subject};
+use crate::{Finding, Level, Profile, Strategy, Subject, check};
 
 const CASES: usize = 200;
 

@@ -3,8 +3,6 @@
 use std::collections::BTreeMap;
 
 use crate::protobuf::descriptor::FileDescriptor;
-use crate::{Level, check};
-
 use crate::tests::random::edits::{edited, versions};
 use crate::tests::random::file::{ROOT, random_file};
 use crate::tests::random::relative::spread;
@@ -13,6 +11,7 @@ use crate::tests::reference::compare::{both, compare};
 use crate::tests::reference::decisions::{Decision, Stored, decide};
 use crate::tests::reference::{Reading, side};
 use crate::tests::schemas::{envelope, schema, strategy, subject};
+use crate::{Level, check};
 
 /// How often each rule was found.
 #[derive(Default)]

@@ -2,11 +2,10 @@
 
 use std::borrow::Cow;
 
+use super::Random;
 use crate::protobuf::descriptor::{
     EnumDescriptor, FileDescriptor, Kind, MessageDescriptor, ServiceDescriptor,
 };
-
-use super::Random;
 
 /// Returns the file after its imports. Some type names may then be unresolved, or refer to another type.
 pub(crate) fn spread(

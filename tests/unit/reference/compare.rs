@@ -1,12 +1,11 @@
 //! Compares schemas with our version of the broker's checker and with the reference.
 
+use super::{Finding, Reading, Side, side};
 use crate::model::BrokerFacts;
 use crate::protobuf::ProtobufClaim;
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::schema::Schema;
-
-use super::{Finding, Reading, Side, side};
 use crate::tests::schemas::{can_read, link_root, schema};
 
 /// A schema for both implementations. `None` if one of them cannot build it.

@@ -1,12 +1,11 @@
 //! Section 6: the effective properties of fields, computed from descriptors.
 
-use crate::protobuf::descriptor::{
-    EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
-};
-
 use super::defaults::{self, DefaultValue};
 use super::features::{Features, Language, unsupported};
 use super::names;
+use crate::protobuf::descriptor::{
+    EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
+};
 
 /// One side of a comparison.
 #[derive(Debug)]

@@ -17,10 +17,10 @@ mod scan;
 mod vectors;
 mod walk;
 
-use crate::protobuf::descriptor::FileDescriptor;
-
 use budget::Budget;
 pub(crate) use facts::Side;
+
+use crate::protobuf::descriptor::FileDescriptor;
 
 /// A finding in the terms of the specification.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,12 +1,12 @@
 //! The reference agrees with the results of the broker's checker (`tests/data/conformance/`).
 
-use crate::protobuf::descriptor::decode::decode_set;
 use base64::Engine as _;
 use serde_json::Value;
 
 use super::compare::both;
 use super::cut;
 use super::decisions::{Outcome, Stored, decide};
+use crate::protobuf::descriptor::decode::decode_set;
 use crate::tests::conformance::{data, vectors};
 
 /// Decodes native schema data. `None` if the reference does not support it.

@@ -1,10 +1,9 @@
 //! Sections 2.3 and 2.4: applies the rules to pairs of messages, in the order in which they are found.
 
-use crate::protobuf::descriptor::Kind;
-
 use super::budget::Budget;
 use super::facts::{Enum, Field, Message, Side};
 use super::{Finding, cut};
+use crate::protobuf::descriptor::Kind;
 
 struct Walk<'s> {
     writer: &'s Side,

@@ -6,8 +6,9 @@ use super::types;
 use super::value::{self, IdlObject};
 use crate::avro::error::ParseError;
 use crate::avro::json::{JsonMember, JsonNode, JsonValue};
-use crate::avro::parse::form::protocol_namespace;
-use crate::avro::parse::form::{AvroForm, AvroImport, WrittenFile, WrittenProtocol};
+use crate::avro::parse::form::{
+    AvroForm, AvroImport, WrittenFile, WrittenProtocol, protocol_namespace,
+};
 
 /// The keys that no annotation of a message can have.
 const RESERVED_FOR_MESSAGES: [&str; 5] = ["doc", "errors", "one-way", "request", "response"];

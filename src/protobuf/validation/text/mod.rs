@@ -14,11 +14,10 @@ use std::collections::BTreeSet;
 
 use regex_syntax::hir::{Hir, Look};
 
-pub use self::format::TextFormat;
-pub use self::search::TextQuery;
-
 use self::automaton::Automaton;
+pub use self::format::TextFormat;
 use self::search::TextCondition;
+pub use self::search::TextQuery;
 use super::answer::Answer;
 use super::budget::{Budget, Undecidable};
 

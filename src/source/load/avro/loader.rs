@@ -7,7 +7,9 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::protocol;
-use crate::model::{ErrorKind, InputError, Location, OldNew, Origin, Result, StatedClaim, Version};
+use crate::model::{
+    ErrorKind, InputError, Location, OldNew, Origin, Result, StatedClaim, Version, with_slashes,
+};
 use crate::protobuf::is_test_or_third_party;
 use crate::protobuf::rules::{added, message_removed};
 use crate::source::history::{Baseline, Content, History, Input, LiveAnswers, Observations};
@@ -18,7 +20,6 @@ use crate::source::plan::avro::{
 use crate::source::read::indexed_avro_file;
 use crate::source::request::UnionFiles;
 use crate::source::rules::file_skipped;
-use crate::source::system::with_slashes;
 
 /// How many types and members may be copied out of the files that define several types. Each type
 /// gets those that it uses, which takes quadratic memory for a long chain.

@@ -6,10 +6,9 @@
 use std::collections::BTreeSet;
 
 use crate::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
-use crate::model::{Description, OldNew, Result, StatedClaim};
+use crate::model::{Description, OldNew, Result, StatedClaim, with_slashes};
 use crate::protobuf::rules::{added, edited, not_compared};
 use crate::source::plan::avro::{CollectionPair, PairedFile};
-use crate::source::system::with_slashes;
 
 /// A claim, and the byte offset that it points at in the file of each version that has its element.
 struct HeaderClaim {

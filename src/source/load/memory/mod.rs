@@ -16,6 +16,7 @@ mod moves;
 mod past;
 mod tips;
 
+use archive::{Archive, Trail};
 use itertools::Itertools;
 
 use crate::model::{OldNew, Origin, Result, Unseen};
@@ -24,7 +25,6 @@ use crate::protobuf::{Diff, Earlier, FileSet, Matching, PackageHistory, TypeAddr
 use crate::source::history::{Input, RawHistory};
 use crate::source::imports::LoadContext;
 use crate::source::tree::{CheckedRevision, OtherBranches};
-use archive::{Archive, Trail};
 
 /// What git knows about the types that have or need new members.
 #[derive(Default)]

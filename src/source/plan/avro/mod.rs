@@ -12,11 +12,10 @@ mod pairing;
 mod changes;
 mod collections;
 
-use foldhash::{HashMap, HashSet};
-
 use changes::AvroChanges;
 pub use collections::{CollectionPair, pairs as pair_collections};
 use folders::{FolderLikeness, FolderVersions};
+use foldhash::{HashMap, HashSet};
 pub use pairing::AvroChain;
 pub use types::{
     AvroContents, AvroDefinition, AvroScope, PairedFile, VersionedType, list as list_types,

@@ -8,9 +8,9 @@ use itertools::Itertools;
 
 use super::version_folder::VersionFolder;
 use crate::avro::{AvroOutline, AvroShape};
+use crate::model::with_slashes;
 use crate::source::imports::AvroIndex;
 use crate::source::request::{Inputs, UnionFiles};
-use crate::source::system::with_slashes;
 use crate::wording::simple_name;
 
 /// The Avro schemas of one version.

@@ -79,7 +79,15 @@ impl Snapshot {
 
         if new.is_none() {
             let work_tree = self.repository.work_tree_files()?;
-            paths.extend(work_tree.hidden_from_diff().map(str::to_owned));
+            let left_out = self.repository.left_out_files()?;
+            for path in work_tree.hidden_from_diff() {
+                // Outside a sparse checkout, `git diff` has already compared the staged file.
+                let is_only_staged =
+                    left_out.contains(path) && self.repository.work_tree_lacks(path.as_ref())?;
+                if !is_only_staged {
+                    paths.insert(path.to_owned());
+                }
+            }
         }
         Ok(paths)
     }
@@ -142,6 +150,7 @@ impl Snapshot {
             "-z",
             old_tree,
             new_tree_or_index,
+            "--",
         ])?;
 
         // `R097\0old/order.proto\0new/order.proto\0`, where 97 is the similarity in percent.

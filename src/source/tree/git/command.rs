@@ -24,6 +24,28 @@ pub(super) const HOOK_VARIABLES: [&str; 3] = [
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",
 ];
 
+/// Environment variables that conflict with `--literal-pathspecs`.
+const PATHSPEC_VARIABLES: [&str; 3] = [
+    "GIT_GLOB_PATHSPECS",
+    "GIT_NOGLOB_PATHSPECS",
+    "GIT_ICASE_PATHSPECS",
+];
+
+/// Settings that override the user's and the repository's configuration.
+const CONFIG_OVERRIDES: [&str; 8] = [
+    // This can name a program. Before git 2.36, even `false` does.
+    "core.fsmonitor=",
+    // Otherwise, `git diff` writes to the index.
+    "diff.autoRefreshIndex=false",
+    // These change the output that we parse.
+    "color.ui=never",
+    "color.diff=never",
+    "column.ui=never",
+    "column.tag=never",
+    "i18n.logOutputEncoding=UTF-8",
+    "log.diffMerges=separate",
+];
+
 /// Builds a `git` command that runs in `directory` and only reads.
 ///
 /// If this program runs as a git hook, it inherits variables that point to the hook's repository.
@@ -34,21 +56,26 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
         .current_dir(directory)
         .arg("--no-pager")
         // A `*` or a leading `:` in a path is part of the file's name.
-        .arg("--literal-pathspecs")
-        // This setting can name a program, which git would run.
-        .args(["-c", "core.fsmonitor=false"])
-        // Otherwise, `git diff` writes to the index.
-        .args(["-c", "diff.autoRefreshIndex=false"])
-        .args(args);
+        .arg("--literal-pathspecs");
+    for setting in CONFIG_OVERRIDES {
+        command.args(["-c", setting]);
+    }
+    command.args(args);
 
     command
         .env("GIT_OPTIONAL_LOCKS", "0")
         .env("GIT_NO_LAZY_FETCH", "1")
+        // Older versions ignore the variable above, but cannot fetch without a protocol.
+        .env("GIT_ALLOW_PROTOCOL", ":")
         .env("GIT_TERMINAL_PROMPT", "0")
         // Git's messages are recognized by their English text.
         .env("LC_ALL", "C");
 
-    for name in REPOSITORY_VARIABLES.iter().chain(&HOOK_VARIABLES) {
+    for name in REPOSITORY_VARIABLES
+        .iter()
+        .chain(&HOOK_VARIABLES)
+        .chain(&PATHSPEC_VARIABLES)
+    {
         command.env_remove(name);
     }
     command
@@ -90,4 +117,13 @@ fn reports_omission(line: &str) -> bool {
 /// Whether a command needed an object that a partial clone lacks.
 pub(super) fn needed_unfetched_object(reply: &Reply) -> bool {
     reply.stderr.contains("lazy fetching disabled") || reply.stderr.contains("promisor remote")
+}
+
+/// Quotes an argument for a shell, unless it has no special characters.
+pub(super) fn shell_quote(argument: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
+    if argument.chars().all(is_plain) {
+        return argument.to_owned();
+    }
+    format!("'{}'", argument.replace('\'', r"'\''"))
 }

@@ -8,12 +8,13 @@ use std::process::Command;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::command::{failure_reason, git_command};
+use super::command::{failure_reason, git_command, shell_quote};
 use super::repository::{Repository, canonical};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::source::request::GitPath;
 use crate::source::system::{
-    Cache, Commands, Environment, Reply, absolute_path, cached, disk, relative_to_here,
+    Cache, Commands, Environment, Reply, absolute_path, cached, disk, is_in_git_directory,
+    relative_to_here, repository_top,
 };
 
 /// The repositories that are open.
@@ -109,7 +110,7 @@ impl Repositories {
 
     /// Asks git which repository contains a directory.
     fn discover(&self, directory: &Path) -> Result<Repository> {
-        let directory = canonical(directory);
+        let directory = self.skip_embedded_repositories(canonical(directory))?;
         let reply = self.commands.run(self.discovery_command(&directory))?;
 
         // A bare repository has no top: git fails, but only after it has printed the first line.
@@ -128,8 +129,41 @@ impl Repositories {
         };
         let top = paths.next();
 
+        // Without an enclosing repository, as in an unpacked archive, nothing shows whether this one
+        // is embedded. Its configuration could run filters on a work tree, so it must be bare.
+        if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
+            let origin = Origin::from(&*relative_to_here(&git_dir));
+            let message = "this git directory is not trusted: it is neither bare nor named `.git`";
+            let error = InputError::new(ErrorKind::NoRepository, &origin, message);
+            return Err(error.help("run protoward in a clone of the repository"));
+        }
+
         let commands = Arc::clone(&self.commands);
         Ok(Repository::new(top, git_dir, &self.environment, commands))
+    }
+
+    /// Returns the directory in which git can safely start its search: `directory` itself, or the
+    /// top of its work tree.
+    ///
+    /// Git treats any directory with `HEAD`, `objects/` and `refs/` as a repository, even if a pull
+    /// request added those files. It never tracks `.git`, so that name can be trusted.
+    /// `safe.bareRepository=explicit` would need git 2.38, and reject real bare repositories.
+    fn skip_embedded_repositories(&self, directory: PathBuf) -> Result<PathBuf> {
+        let Some(top) = repository_top(&directory) else {
+            return Ok(directory);
+        };
+
+        let from_top = directory.strip_prefix(&top).unwrap_or(Path::new(""));
+        for candidate in from_top.ancestors() {
+            let is_top = candidate.as_os_str().is_empty();
+            if !is_top
+                && disk::file_type(&top.join(candidate).join("HEAD"))?.is_some()
+                && self.open(&top)?.is_tracked(candidate)?
+            {
+                return Ok(top);
+            }
+        }
+        Ok(directory)
     }
 
     /// Builds the command that prints the git directory and the top of the work tree around
@@ -167,7 +201,13 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
     };
 
     let origin = Origin::from(&*relative_to_here(directory));
-    let help =
-        "run protoward inside the repository, or name the older version: `--against OLD.proto`";
+    let help = if belongs_to_other_user {
+        let top = repository_top(directory).unwrap_or_else(|| directory.to_owned());
+        let top = shell_quote(&with_slashes(&top));
+        format!("if you trust it, run `git config --global --add safe.directory {top}`")
+    } else {
+        "run protoward inside the repository, or name the older version: `--against OLD.proto`"
+            .to_owned()
+    };
     InputError::new(kind, &origin, format!("git failed: {reason}")).help(help)
 }

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use super::command::shell_quote;
 use super::repository::{REFETCH_HELP, Repository};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenCause, UnseenPart};
@@ -218,15 +219,6 @@ fn starting_name(revision: &str) -> &str {
 /// Whether a name looks like the id of a commit, or like its abbreviation.
 pub(super) fn is_commit_id(name: &str) -> bool {
     name.len() >= MIN_ID_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
-}
-
-/// Quotes an argument for a shell, unless it has no special characters.
-pub(super) fn shell_quote(argument: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
-    if argument.chars().all(is_plain) {
-        return argument.to_owned();
-    }
-    format!("'{}'", argument.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]

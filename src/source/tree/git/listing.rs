@@ -10,7 +10,8 @@ use foldhash::HashSet;
 use super::objects::INDEX_ID;
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::Snapshot;
-use crate::model::Result;
+use super::text_symlink::may_be_text_symlink;
+use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::source::system::{cached, disk, is_in_git_directory, is_schema};
 use crate::source::tree::file_index::{FileIndex, IndexedLink};
@@ -29,6 +30,8 @@ const FILE_MODE_PREFIX: &str = "100";
 
 /// How the mode of a symbolic link starts.
 const LINK_MODE_PREFIX: &str = "120";
+
+const READ_SYMLINK_SETTING: &[&str] = &["config", "--type=bool", "core.symlinks"];
 
 /// From this number of files on, their types are looked up in parallel.
 const MIN_PARALLEL_FILES: usize = 1_000;
@@ -109,6 +112,12 @@ impl Repository {
     /// Starts the work of [`Self::work_tree_files`] in the background.
     pub(super) fn prefetch_work_tree_files(&self) {
         self.start_in_background(&self.work_tree_listing_args());
+        self.start_in_background(READ_SYMLINK_SETTING);
+    }
+
+    /// Whether git checks out symlinks as symlinks, rather than as text files.
+    fn supports_symlinks(&self) -> Result<bool> {
+        Ok(self.query(READ_SYMLINK_SETTING)?.as_deref() != Some("false"))
     }
 
     fn work_tree_listing_args(&self) -> Vec<&'static str> {
@@ -117,6 +126,8 @@ impl Repository {
         // A git hook checks what is committed, so it leaves out untracked files.
         if !self.environment.is_hook() {
             args.extend(["--others", "--exclude-standard"]);
+            // macOS stores metadata in `._NAME` on file systems without extended attributes.
+            args.push("--exclude=._*");
         }
         args
     }
@@ -143,7 +154,7 @@ impl Repository {
 
     /// Returns the Protobuf and Avro files in the work tree: those that git tracks, and new ones
     /// that it does not ignore.
-    pub fn sources(&self) -> Result<Rc<FileIndex>> {
+    pub fn sources(self: &Rc<Self>) -> Result<Rc<FileIndex>> {
         cached(&self.sources, WORK_TREE_ID, || {
             self.index_sources().map(Rc::new)
         })
@@ -151,10 +162,17 @@ impl Repository {
 
     /// Builds the index of the schema files in the work tree. Git only provides their paths: the
     /// disk says which of them exist, and which are symbolic links.
-    fn index_sources(&self) -> Result<FileIndex> {
+    fn index_sources(self: &Rc<Self>) -> Result<FileIndex> {
         let top = self.directory();
         let listing = self.work_tree_files()?;
         let mut left_out = self.left_out_files()?;
+
+        // Without `core.symlinks`, only the index knows which files are symlinks.
+        let text_symlinks = if self.supports_symlinks()? {
+            None
+        } else {
+            Some(Snapshot::of_index(self)?.sources()?)
+        };
 
         let paths: Vec<&str> = listing.paths().filter(|path| is_schema(path)).collect();
         let file_types = parallel::map(paths, MIN_PARALLEL_FILES, |path| {
@@ -169,7 +187,11 @@ impl Repository {
                 Some(file_type) => {
                     // A file that is on disk is not left out, even if git has marked it so.
                     left_out.remove(path);
-                    if file_type.is_file() {
+                    if let Some(symlink) = text_symlinks.as_ref().and_then(|index| index.link(path))
+                        && may_be_text_symlink(&top.join(path))
+                    {
+                        links.push(symlink.clone());
+                    } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
                         links.push(IndexedLink {
@@ -224,7 +246,7 @@ fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
     if is_in_git_directory(target) {
         return Ok(None);
     }
-    Ok(target.to_str().map(str::to_owned))
+    Ok(Some(with_slashes(target)))
 }
 
 impl Snapshot {
@@ -270,10 +292,10 @@ impl Snapshot {
                 files.push(file.path.to_owned());
             } else if file.details.starts_with(LINK_MODE_PREFIX) {
                 let target = self.real_file(Path::new(file.path))?;
-                let target = target.as_deref().and_then(Path::to_str);
+
                 links.push(IndexedLink {
                     path: file.path.to_owned(),
-                    target: target.map(str::to_owned),
+                    target: target.as_deref().map(with_slashes),
                 });
             }
         }

@@ -22,6 +22,7 @@ mod objects;
 mod repository;
 mod discovery;
 mod snapshot;
+mod text_symlink;
 mod listing;
 mod changes;
 mod fetch;

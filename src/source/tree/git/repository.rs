@@ -4,7 +4,8 @@
 //! command that fails is an error, never an empty answer. Answers are remembered, so asking the
 //! same question again starts no process.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -15,7 +16,7 @@ use super::command::{
     HOOK_VARIABLES, failure_reason, git_command, needed_unfetched_object, omission_warning,
 };
 use super::objects::{Folder, INDEX_ID, ObjectReader, parse_index, parse_tree};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::source::system::{
     Cache, Commands, Environment, MaxSize, cached, disk, path_below, relative_to_here,
 };
@@ -49,6 +50,8 @@ pub struct Repository {
     commands: Arc<Commands>,
     /// The process that reads objects. It starts when the first one is needed.
     object_reader: RefCell<Option<ObjectReader>>,
+    /// Ids of the objects of `HEAD` that a partial clone lacks. Listed after the first failed read.
+    unfetched: OnceCell<HashSet<String>>,
     /// The folders that were read. The key is the id of a tree object or, for a folder of the
     /// index, `:` followed by its path.
     folders: Cache<Rc<str>, Rc<Folder>>,
@@ -78,6 +81,7 @@ impl Repository {
             is_current,
             commands,
             object_reader: RefCell::default(),
+            unfetched: OnceCell::new(),
             folders: Cache::default(),
             sources: Cache::default(),
         }
@@ -149,12 +153,12 @@ impl Repository {
 
     /// Whether the index has a file at `path`, or below it.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
-        let files = self.output(&["ls-files", "-z", "--", &path.to_string_lossy()])?;
+        let files = self.output(&["ls-files", "-z", "--", &with_slashes(path)])?;
         Ok(!files.is_empty())
     }
 
     /// Whether the clone left out objects on purpose, as `git clone --filter` does.
-    pub(super) fn is_partial(&self) -> Result<bool> {
+    pub fn is_partial(&self) -> Result<bool> {
         // remote.origin.promisor true
         let setting = self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?;
         Ok(setting.is_some())
@@ -185,14 +189,36 @@ impl Repository {
         origin: impl Fn() -> Origin,
         max_size: MaxSize,
     ) -> Result<Vec<u8>> {
+        // Some versions of git exit at an unfetched object, so each attempt would cost a process.
+        if self.unfetched.get().is_some_and(|ids| ids.contains(id)) {
+            let message = format!("cannot read the object {id}: it has not been fetched");
+            return Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP));
+        }
+
         match self.ask_object_reader(id, max_size.bytes()) {
             Ok(Some(content)) => Ok(content),
             Ok(None) => Err(max_size.exceeded(&origin())),
             Err(reason) => {
+                self.unfetched.get_or_init(|| self.list_unfetched());
                 let message = format!("cannot read the object {id}: {reason}");
                 Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP))
             }
         }
+    }
+
+    /// Lists the missing objects of `HEAD`. The list only saves time, so a failure is ignored.
+    fn list_unfetched(&self) -> HashSet<String> {
+        let args = [
+            "rev-list",
+            "--objects",
+            "--no-walk",
+            "--missing=print",
+            "HEAD",
+            "--",
+        ];
+        let output = self.output(&args).unwrap_or_default();
+        let missing = output.lines().filter_map(|line| line.strip_prefix('?'));
+        missing.map(str::to_owned).collect()
     }
 
     /// Calls [`ObjectReader::read`], after starting the reader if none is running.
@@ -312,5 +338,5 @@ impl Repository {
 
 /// Makes a path absolute and resolves its symbolic links. If that fails, the path stays as it is.
 pub(super) fn canonical(path: &Path) -> PathBuf {
-    path.canonicalize().unwrap_or_else(|_| path.to_owned())
+    dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }

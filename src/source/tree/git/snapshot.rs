@@ -10,8 +10,8 @@ use std::rc::Rc;
 use super::discovery::Repositories;
 use super::objects::{EntryKind, Folder, INDEX_ID, TreeEntry};
 use super::repository::Repository;
-use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::system::{Child, MAX_LINKS, MaxSize, with_slashes};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
+use crate::source::system::{Child, MAX_LINKS, MaxSize};
 
 /// Symbolic links whose targets have more bytes are broken, as on Linux.
 const MAX_LINK_LENGTH: usize = 4096;
@@ -116,7 +116,7 @@ impl Snapshot {
 
         let message = format!(
             "`{}` is a submodule, which is another repository",
-            submodule.display()
+            with_slashes(submodule)
         );
         let help = "name a revision of that repository, and the path on disk: `git:REF:./PATH`";
         Err(InputError::new(ErrorKind::Usage, &self.origin(path), message).help(help))
@@ -124,7 +124,7 @@ impl Snapshot {
 
     /// Builds the error for a path that does not exist.
     pub fn missing(&self, path: &Path) -> InputError {
-        let message = format!("`{}` does not exist in {}", path.display(), self.name);
+        let message = format!("`{}` does not exist in {}", with_slashes(path), self.name);
         InputError::new(ErrorKind::NotFound, &self.origin(path), message)
     }
 
@@ -172,7 +172,7 @@ impl Snapshot {
     }
 
     /// Returns the id of the object that a path leads to, if it exists.
-    pub(super) fn object_id(&self, path: &Path) -> Result<Option<Rc<str>>> {
+    pub fn object_id(&self, path: &Path) -> Result<Option<Rc<str>>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 

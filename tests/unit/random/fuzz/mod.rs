@@ -8,12 +8,12 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use base64::Engine as _;
+use mutate::mutate_text;
+use records::mutate_records;
 
 use crate::tests::random::{Random, repeat, sample};
 use crate::tests::reference::compare::compare_sets;
 use crate::tests::targets;
-use mutate::mutate_text;
-use records::mutate_records;
 
 /// The format of an input. Mutations preserve it, because most inputs would otherwise fail early.
 #[derive(Clone, Copy)]

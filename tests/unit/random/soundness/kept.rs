@@ -1,9 +1,8 @@
 //! Checks that a reader sees the values that a writer wrote, matching fields by number.
 
-use crate::protobuf::descriptor::Kind;
-
 use super::datum::{Datum, Values, default};
 use super::reader::{Reader, key};
+use crate::protobuf::descriptor::Kind;
 use crate::tests::reference::Side;
 use crate::tests::reference::facts::{Field, Message};
 

@@ -10,18 +10,18 @@ mod writer;
 
 use std::collections::BTreeMap;
 
-use crate::protobuf::descriptor::FileDescriptor;
-use crate::tests::schemas::{can_read, worst_impact};
+use kept::Comparison;
+use reader::Reader;
+use writer::Writer;
 
 use crate::model::Impact;
+use crate::protobuf::descriptor::FileDescriptor;
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::ROOT;
 use crate::tests::random::{Random, repeat};
 use crate::tests::reference::compare::{both, finding};
 use crate::tests::reference::{Finding, Side};
-use kept::Comparison;
-use reader::Reader;
-use writer::Writer;
+use crate::tests::schemas::{can_read, worst_impact};
 
 /// How much was tested.
 #[derive(Debug, Default)]

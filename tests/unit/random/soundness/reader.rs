@@ -3,14 +3,14 @@
 //! prost-reflect supports only proto2 and proto3, so schemas are converted to proto2. This module adds what generated code would
 //! do: closed enums reject unknown numbers, required fields must be present, and strings without UTF-8 validation are bytes.
 
-use crate::protobuf::descriptor::{
-    EncodedFeatures, FileDescriptor, Kind, Label, MessageDescriptor,
-};
 use prost_reflect::{
     DescriptorPool, DynamicMessage, MapKey, MessageDescriptor as Descriptor, Value,
 };
 
 use super::datum::{Datum, Values, default};
+use crate::protobuf::descriptor::{
+    EncodedFeatures, FileDescriptor, Kind, Label, MessageDescriptor,
+};
 use crate::tests::encode::encode_set;
 use crate::tests::reference::Side;
 use crate::tests::reference::facts::{Field, Message};

@@ -15,7 +15,8 @@ use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{InputError, Result, Unseen, UnseenCause, UnseenPart};
 use crate::source::system::disk;
-use crate::source::tree::git::fetch::{FetchDepth, fetch_branch_command, shell_quote};
+use crate::source::tree::git::command::shell_quote;
+use crate::source::tree::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::source::tree::git::objects::short_id;
 use crate::source::tree::git::repository::Repository;
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 
 use super::tags::{self, Releases};
-use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenPart};
+use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenPart, with_slashes};
 use crate::source::request::Revision;
 use crate::source::tree::git::fetch::FetchDepth;
 use crate::source::tree::git::objects::short_id;
@@ -139,7 +139,7 @@ fn snapshots_in_range(
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
-    let path = path.to_string_lossy();
+    let path = with_slashes(path);
     let output = repository.output(&[
         "rev-list",
         // Keep the commits of merged branches, and the merges that dropped their changes.

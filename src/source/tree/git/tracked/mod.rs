@@ -16,9 +16,9 @@ use super::fetch::is_commit_id;
 use super::listing::Listing;
 use super::repository::Repository;
 use super::snapshot::Snapshot;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::request::{GitPath, Inputs, Revision, Source};
-use crate::source::system::{MaxSize, disk, is_proto, is_schema, with_slashes};
+use crate::source::system::{MaxSize, disk, is_proto, is_schema};
 
 /// A file or directory in the work tree, in the index or in a commit. It may not exist.
 #[derive(Clone)]
@@ -109,6 +109,28 @@ impl TrackedPath {
     /// Lists the files of the whole snapshot or work tree that this path is in.
     pub fn all_files(&self) -> Result<Listing> {
         self.repository.files(self.snapshot.as_ref())
+    }
+
+    /// Fails if git spells this path in a different case. A case-insensitive file system finds such
+    /// a path but git does not, so it would pass as new.
+    pub fn ensure_exact_case(&self) -> Result<()> {
+        let files = self.all_files()?;
+        if files.below(&self.path).next().is_some() {
+            return Ok(());
+        }
+
+        let lowercase = with_slashes(&self.path).to_lowercase();
+        for file in files.paths() {
+            if Path::new(&file.to_lowercase()).starts_with(&lowercase) {
+                let tracked: PathBuf = file.split('/').take(self.path.iter().count()).collect();
+                let tracked = self.repository.origin_on_disk(&tracked);
+                let origin = self.repository.origin_on_disk(&self.path);
+                let message = format!("`{origin}` differs in case from the path in git");
+                let error = InputError::new(ErrorKind::NotFound, &origin, message);
+                return Err(error.help(format!("use `{tracked}`")));
+            }
+        }
+        Ok(())
     }
 
     /// Reads any file of the snapshot or work tree that this path is in. `file` starts at the top
@@ -220,8 +242,8 @@ impl TrackedPath {
             if is_proto(from) && is_proto(to) && from.starts_with(&self.path) {
                 return Ok(Some(format!(
                     "check `{}`, where `{}` was moved",
-                    to.display(),
-                    from.display()
+                    with_slashes(to),
+                    with_slashes(from)
                 )));
             }
         }
@@ -256,7 +278,7 @@ impl TrackedPath {
                     "`{file}` is new, and `{}` was deleted: \
                      to compare moved files, check a directory that contains both, \
                      with `--no-config` if they are in different subjects",
-                    deleted.display()
+                    with_slashes(deleted)
                 )));
             }
         }

@@ -10,19 +10,18 @@ use std::rc::Rc;
 use foldhash::HashSet;
 
 use super::TrackedPath;
-use crate::model::{ErrorKind, InputError, OldNew, Result, StatedClaim};
+use crate::model::{ErrorKind, InputError, OldNew, Result, StatedClaim, with_slashes};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::source::request::Inputs;
-use crate::source::system::{
-    MaxSize, disk, is_in_git_directory, is_proto, is_schema, with_slashes,
-};
+use crate::source::system::{MaxSize, disk, is_in_git_directory, is_proto, is_schema};
 use crate::source::tree::git::changes::ChangedPath;
+use crate::source::tree::git::command::shell_quote;
 use crate::source::tree::git::discovery::Repositories;
-use crate::source::tree::git::fetch::shell_quote;
 use crate::source::tree::git::objects::{EntryKind, short_id};
 use crate::source::tree::git::repository::Repository;
 use crate::source::tree::git::snapshot::Snapshot;
+use crate::source::tree::git::text_symlink::may_be_text_symlink;
 
 impl TrackedPath {
     /// Reports the submodules and symbolic links that lead to other schemas than they did in `old`.
@@ -238,7 +237,11 @@ impl TrackedPath {
         if let Some(snapshot) = &self.snapshot {
             return snapshot.real_path(path);
         }
-        let on_disk = disk::real(&self.repository.directory().join(path))?;
+        let on_disk = self.repository.directory().join(path);
+        if may_be_text_symlink(&on_disk) {
+            return Snapshot::of_index(&self.repository)?.real_path(path);
+        }
+        let on_disk = disk::real(&on_disk)?;
         Ok(on_disk.and_then(|on_disk| self.repository.path_from_top(&on_disk)))
     }
 
