@@ -153,11 +153,13 @@ impl AvroIndex {
         Ok(())
     }
 
-    /// Returns the object id of a file in a partial clone, to stand in for its contents.
+    /// Returns the object id of an unchanged file outside a sparse checkout, to stand in for its contents.
     fn unfetched_object(&self, file: &Path) -> Result<Option<Rc<str>>> {
         let TreePath { tree, path } = self.locate(file);
         match tree.snapshot() {
-            Some(snapshot) if snapshot.repository.is_partial()? => snapshot.object_id(&path),
+            Some(snapshot) if snapshot.is_outside_sparse_checkout(&path)? => {
+                snapshot.object_id(&path)
+            }
             _ => Ok(None),
         }
     }

@@ -262,6 +262,8 @@ impl<'a> ImportResolver<'a> {
     /// Adds an `-I` directory. If the input's tree lacks it, for example because it is not
     /// committed, the directory on disk becomes a tree of its own.
     fn add_import_directory(&mut self, path: &Path) -> Result<()> {
+        let target = self.context.repositories.follow_text_symlinks(path)?;
+        let path = target.as_deref().unwrap_or(path);
         refuse_escaping_links(path)?;
         if let Some(directory) = self.directory_in_input_tree(path)? {
             self.import_directories.push(directory);

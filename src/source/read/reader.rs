@@ -111,6 +111,9 @@ impl<'a> Reader<'a> {
             return Err(error.into());
         }
 
+        if self.tree.is_confidential(path, InputType::DescriptorSet)? {
+            self.tree.refuse_links_to_secrets(path)?;
+        }
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
         match self.file(bytes, input_type, Some(path), version) {

@@ -10,7 +10,6 @@ use foldhash::HashSet;
 use super::objects::INDEX_ID;
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::Snapshot;
-use super::text_symlink::may_be_text_symlink;
 use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::source::system::{cached, disk, is_in_git_directory, is_schema};
@@ -116,7 +115,7 @@ impl Repository {
     }
 
     /// Whether git checks out symlinks as symlinks, rather than as text files.
-    fn supports_symlinks(&self) -> Result<bool> {
+    pub(super) fn supports_symlinks(&self) -> Result<bool> {
         Ok(self.query(READ_SYMLINK_SETTING)?.as_deref() != Some("false"))
     }
 
@@ -188,7 +187,6 @@ impl Repository {
                     // A file that is on disk is not left out, even if git has marked it so.
                     left_out.remove(path);
                     if let Some(symlink) = text_symlinks.as_ref().and_then(|index| index.link(path))
-                        && may_be_text_symlink(&top.join(path))
                     {
                         links.push(symlink.clone());
                     } else if file_type.is_file() {
@@ -263,6 +261,15 @@ impl Snapshot {
     pub fn prefetch(&self) {
         self.repository.start_in_background(&self.listing_args());
         self.repository.prefetch_work_tree_files();
+    }
+
+    /// Whether a file is left out by a sparse partial clone, and is the same here as in the index.
+    pub fn is_outside_sparse_checkout(&self, path: &Path) -> Result<bool> {
+        let repository = &self.repository;
+        if !repository.is_partial()? || !repository.work_tree_lacks(path)? {
+            return Ok(false);
+        }
+        Ok(Self::of_index(repository)?.object_id(path)? == self.object_id(path)?)
     }
 
     fn listing_args(&self) -> Vec<&str> {

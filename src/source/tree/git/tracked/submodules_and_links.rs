@@ -21,7 +21,6 @@ use crate::source::tree::git::discovery::Repositories;
 use crate::source::tree::git::objects::{EntryKind, short_id};
 use crate::source::tree::git::repository::Repository;
 use crate::source::tree::git::snapshot::Snapshot;
-use crate::source::tree::git::text_symlink::may_be_text_symlink;
 
 impl TrackedPath {
     /// Reports the submodules and symbolic links that lead to other schemas than they did in `old`.
@@ -238,7 +237,7 @@ impl TrackedPath {
             return snapshot.real_path(path);
         }
         let on_disk = self.repository.directory().join(path);
-        if may_be_text_symlink(&on_disk) {
+        if !self.repository.supports_symlinks()? {
             return Snapshot::of_index(&self.repository)?.real_path(path);
         }
         let on_disk = disk::real(&on_disk)?;
