@@ -23,6 +23,7 @@ import measure
 HEAD = ["work", "protoward", "other program", "time ratio", "memory ratio"]
 SAME, CHANGED = (0,), (100,)  # exit codes of buf
 GREP = "git grep -l import"  # reads every file once
+PROTOBUF = "the same in Protobuf"
 DIFF = "diff -rq"  # reads every file of both sides once
 
 
@@ -62,6 +63,7 @@ CASES = {
     "git": Case("the same tree in git with a new field in four files", inputs.git_tree, (0,), (GREP,), big=True),
     "git-type": Case("the same with a new type for a field", inputs.git_new_type, (1,), (GREP,), big=True),
     "git-removal": Case("the same with a field that is removed and reserved", inputs.git_removal, (0,), (GREP,), big=True),
+    "avro": Case("one edit among 3,000 Avro files in git", inputs.one_avro_edit, (0,), (PROTOBUF,)),
 }
 
 
@@ -79,6 +81,8 @@ def peer_command(name, pair, options):
         program, *more = shlex.split(options.previous)
         # Additional options are for comparisons of all messages, so they are omitted if there is a root message.
         return [program, *check(pair), *(() if "--root" in pair.options else more)]
+    if name == PROTOBUF:
+        return [measure.PROTOWARD, *check(inputs.one_proto_edit())]
     old, new = pair.peers
     if name == "buf breaking":
         return [measure.native_buf(), "breaking", new, "--against", old]
@@ -119,6 +123,7 @@ def rows(case, options):
         # Sources that do not compile have the same exit code as a breaking change.
         measure.run([measure.native_buf(), "build", pair.peers[1], "-o", "/dev/null"])
     peers = (PREVIOUS,) if options.previous else case.peers
+    program[PROTOBUF] = measure.PROTOWARD
     program[PREVIOUS] = options.previous
     exits = {"buf breaking": case.buf, DIFF: (1,), PREVIOUS: case.exits}
     commands = {None: ([measure.PROTOWARD, *check(pair)], case.exits)}

@@ -126,7 +126,11 @@ NEEDED_FILES = {changed_tree: WIDELY_USED[0], git_new_type: ORDINARY[0], git_rem
 
 def since_commit(source, edit):
     """Commits a copy of a directory, and then edits it."""
-    folder = copied(source, "tree-git")
+    return committed(copied(source, "tree-git"), edit)
+
+
+def committed(folder, edit):
+    """Commits a directory in a new repository, and then edits it."""
     # Otherwise, git would pack the objects in the background while the programs are measured.
     settings = ["-c", "user.name=a", "-c", "user.email=a@example.invalid", "-c", "gc.auto=0"]
     for args in (["init", "-q", "-b", "main"], ["add", "."], [*settings, "commit", "-q", "-m", "all"], ["gc", "-q"]):
@@ -179,3 +183,29 @@ def about_tree(source):
     about = source / "package.json"
     name = f"google-proto-files {json.loads(about.read_text())['version']}" if about.exists() else str(source)
     return f"{name}: {len(paths):,} files, {size:.0f} MB"
+
+
+def one_edit(extension, source):
+    """A repository of 3,000 files with ten fields each, of which one has an eleventh since the last commit."""
+    directory = OUT / f"many-{extension}"
+    shutil.rmtree(directory, ignore_errors=True)
+    for index in range(3000):
+        write(directory / f"p{index // 30}" / f"r{index}.{extension}", source(f"p{index // 30}", f"R{index}", 10))
+    add_field = lambda copy: write(copy / "p0" / f"r0.{extension}", source("p0", "R0", 11))
+    return committed(directory, add_field)
+
+
+def one_proto_edit():
+    def source(package, name, count):
+        fields = "".join(f"  string f{number} = {number};\n" for number in range(1, count + 1))
+        return f'syntax = "proto3";\npackage {package};\nmessage {name} {{\n{fields}}}\n'
+
+    return one_edit("proto", source)
+
+
+def one_avro_edit():
+    def source(namespace, name, count):
+        fields = [{"name": f"f{number}", "type": "string", "default": ""} for number in range(1, count + 1)]
+        return json.dumps({"type": "record", "namespace": namespace, "name": name, "fields": fields}, indent=2) + "\n"
+
+    return one_edit("avsc", source)

@@ -1,8 +1,8 @@
 //! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
 //! A [`Subject`] says what to compare, and how. [`check()`] compares a proposed schema with its
-//! earlier versions, and [`audit()`] each version of a history with the others. Both return a
-//! [`Report`] with a [`Verdict`], and a [`Finding`] for each edit.
+//! earlier versions, and [`audit()`] each version of a history with the others. They return a
+//! [`CheckReport`] or an [`AuditReport`] with a [`Verdict`], and a [`Finding`] for each edit.
 //!
 //! ```
 //! use protoward::{Format, Impact, Source, Strategy, Subject, Verdict, check};
@@ -35,8 +35,8 @@
 //! Avro schemas work in the same way: [`Source::text`] and [`Source::directory`] tell the language
 //! from the names and contents of the files.
 //!
-//! Always look at the [verdict](Report::verdict). An input that cannot be read has no findings,
-//! but an [error](Report::all_errors).
+//! Always look at the [verdict](CheckReport::verdict). An input that cannot be read has no findings,
+//! but an [error](CheckReport::all_errors).
 //!
 //! # What it touches
 //!
@@ -49,7 +49,7 @@
 //! With `default-features = false`, none of these is compiled:
 //!
 //! - `registries`: live registries as sources, over HTTP and TLS.
-//! - `html`: `Report::render_html`.
+//! - `html`: `AuditReport::render_html`.
 //! - `cli`: both of them, and the program `protoward`. This is the default.
 //!
 //! The README describes the command line, and `ARCHITECTURE.md` the code.
@@ -66,19 +66,15 @@
 // A module uses only those above it.
 mod parallel;
 mod wording;
+mod base_64;
 mod model;
+mod vfs;
 #[expect(
     unnameable_types,
     reason = "its types only seem reachable, through private methods of `OldNew`"
 )]
-mod protobuf;
-#[expect(
-    unnameable_types,
-    reason = "its types only seem reachable, through private methods of `OldNew`"
-)]
-mod avro;
-mod pulsar;
-mod confluent;
+mod lang;
+mod registry;
 mod source;
 mod rules;
 mod check;
@@ -98,16 +94,16 @@ pub use check::{Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Acceptance, Admission, Broker, BrokerFacts, Calls, Cell, Change, Checker, Comparison,
-    Component, Description, Direction, ElementKind, ErrorKind, Example, Exception, Finding,
-    Fingerprint, Fix, Impact, InnerProperty, InputError, InvalidValue, Level, Levels, Location,
-    Matrix, Obstacle, Occurrence, OldNew, Operation, Origin, Outcome, Profile, Property, Rejection,
-    Remark, Report, Role, Rule, SchemaSize, Side, Status, Strategy, UnknownName, Unseen,
-    UnseenCause, UnseenPart, UsedBy, Verdict, Version, Work, WriterReader,
+    Acceptance, Admission, AuditReport, AuditResult, Broker, BrokerFacts, Calls, Cell, Change,
+    CheckReport, CheckResult, Checker, Comparison, Component, Description, Diagnostic, Diagnostics,
+    Direction, ElementKind, ErrorKind, Example, Exception, Finding, Fingerprint, Fix, Impact,
+    InnerProperty, InputError, InputLog, InvalidValue, Level, Levels, Location, Matrix, Obstacle,
+    Occurrence, OldNew, Operation, Origin, Profile, Property, Rejection, Role, Rule, SchemaSize,
+    Side, Status, Strategy, SubjectResult, Summary, UnknownName, Unseen, UnseenCause, UnseenPart,
+    UsedBy, Verdict, Version, Work, WriterReader,
 };
 pub use output::{Format, Style, Verbosity};
 #[cfg(feature = "registries")]
 pub use source::Registries;
-pub use source::{
-    Environment, GitPath, InputType, Inputs, Locator, MaxSize, MemoryFiles, Revision, Source, Topic,
-};
+pub use source::{InputType, Inputs, Locator, Source, Topic};
+pub use vfs::{Environment, GitPath, MaxSize, MemoryFiles, Revision};

@@ -4,7 +4,7 @@
 //! starting threads for, and some containers allow no threads at all. In both cases, the functions
 //! here do the work on the calling thread, with the same result.
 
-use std::sync::OnceLock;
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use rayon::prelude::*;
 use rayon::{ThreadPool, ThreadPoolBuilder};
@@ -133,4 +133,9 @@ pub fn drop_later(value: impl Send + 'static) {
     if let Some(Some(pool)) = WORKERS.get() {
         pool.spawn(move || drop(value));
     }
+}
+
+/// Locks a cache. Its contents stay valid even if another thread has panicked.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

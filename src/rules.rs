@@ -1,19 +1,21 @@
-//! The list of all rules, for looking one up by its name and for listing them.
+//! The list of all rules.
 //!
-//! Each rule is a file and a page in the `rules` folder of `protobuf`, `avro`, `pulsar` or
-//! `source`. This is the first module that may use all four.
+//! Each rule has a source file and a page in the `rules` directory of its language, its registry
+//! or `model`.
 
+use crate::lang::Language;
+use crate::model::rules::FILE_RULES;
 use crate::model::{Rule, UnknownName};
-use crate::{avro, protobuf, pulsar, source, wording};
+use crate::registry::pulsar;
+use crate::wording;
 
 /// Returns all rules, starting with those for Protobuf.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
-    protobuf::rules::RULES
-        .iter()
+    Language::all()
+        .flat_map(Language::rules)
         .copied()
-        .chain(avro::rules::RULES.iter().copied())
         .chain(pulsar::rules::RULES.iter().copied())
-        .chain(source::rules::RULES.iter().copied())
+        .chain(FILE_RULES.iter().copied())
 }
 
 impl Rule {

@@ -4,13 +4,7 @@
 //! Names come from the input, so they can be very long and very many. Messages that quote them use
 //! these functions to stay short.
 
-use std::sync::LazyLock;
-
-use regex_lite::Regex;
 use sha2::{Digest as _, Sha256};
-
-/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
-pub const UNSTABLE: &str = "@unstable";
 
 /// Returns the name that is most similar to `wanted`, if one is similar enough to suggest it.
 ///
@@ -134,38 +128,6 @@ pub fn matches(pattern: &str, text: &str) -> bool {
         rest = after_part;
     }
     true
-}
-
-/// Whether a pattern matches a path, or a directory above it.
-pub fn matches_path(pattern: &str, path: &str) -> bool {
-    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
-    matches!(pattern, "" | ".") || matches(pattern, path) || matches(&format!("{pattern}/*"), path)
-}
-
-/// Returns a function that tells whether a pattern for `--exclude` excludes a path or a package.
-///
-/// A pattern with a `/` is about paths, and any other about packages. It also excludes everything
-/// below what it matches: `shop` excludes `shop.orders`. The pattern [`UNSTABLE`] excludes packages
-/// such as `shop.v1beta`.
-pub fn exclusion_matcher(pattern: &str) -> impl Fn(&str) -> bool {
-    let separator = if pattern.contains('/') { '/' } else { '.' };
-    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
-    let everything_below = format!("{pattern}{separator}*");
-
-    move |name| {
-        if pattern == UNSTABLE && is_unstable(name) {
-            return true;
-        }
-        matches(pattern, name) || matches(&everything_below, name)
-    }
-}
-
-/// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
-fn is_unstable(package: &str) -> bool {
-    static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
-        LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
-
-    VERSION.as_ref().is_ok_and(|regex| regex.is_match(package))
 }
 
 /// Cuts the end off a name or a value that is too long to be quoted in a message.

@@ -1,4 +1,4 @@
-//! One concern, one finding.
+//! Deduplicates violations, so that each edit becomes one finding.
 //!
 //! A single edit is seen in several versions, in two directions, through many fields, and by more
 //! than one rule. Users want to hear about it once, at the highest level of all these.
@@ -10,19 +10,18 @@ use std::ptr;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::pair::{AnyClaim, Pair};
-use super::timeline::Timeline;
-use crate::model::{Change, Component, Concern, Level, Levels};
+use crate::lang::{AnyClaim, Pair};
+use crate::model::{Change, Component, Concern, Level, LevelPolicy, Levels, Location};
 
 /// Groups the claims that are not turned off.
 ///
 /// The groups with the highest level come first. Within a level, they are ordered by the kind of
 /// their rule, and then as they were found.
-pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<ClaimGroup<'a>> {
+pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ClaimGroup<'a>> {
     let mut claims = Vec::new();
     for pair in pairs {
         for claim in &pair.claims {
-            let level = pair.level(timeline, claim);
+            let level = pair.level(levels, claim);
             if level > Level::Off {
                 claims.push(JudgedClaim { pair, claim, level });
             }
@@ -44,12 +43,11 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<ClaimGroup<'
     groups
 }
 
-/// What claims have in common if they belong to one finding.
+/// Violations with the same key belong to one finding.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct GroupKey<'a> {
     /// The part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
-    /// What the claims are about.
     pub concern: &'a Concern,
     /// Their element, unless they belong together whatever it is.
     pub element: Option<&'a str>,
@@ -73,9 +71,7 @@ impl<'a> GroupKey<'a> {
 /// A claim with its level, and the comparison that made it.
 #[derive(Clone, Copy)]
 pub struct JudgedClaim<'a> {
-    /// The comparison.
     pub pair: &'a Pair,
-    /// The claim.
     pub claim: &'a AnyClaim,
     /// Its level, with the settings.
     pub level: Level,
@@ -91,7 +87,7 @@ impl JudgedClaim<'_> {
             levels => levels,
         };
         // Our own rules say more about an edit than that a registry refuses it.
-        let is_refusal = self.claim.confluent_refusal.is_some();
+        let is_refusal = self.claim.registry_refusal.is_some();
         (Reverse(self.level), is_refusal, rank)
     }
 }
@@ -99,7 +95,6 @@ impl JudgedClaim<'_> {
 /// A claim that becomes an occurrence of a finding.
 #[derive(Clone, Copy)]
 pub struct ShownClaim<'a> {
-    /// The claim.
     pub judged: JudgedClaim<'a>,
     /// The one with the worst impact, of that claim and those that repeat it.
     pub worst: &'a AnyClaim,
@@ -194,7 +189,7 @@ impl<'a> ClaimGroup<'a> {
         let rule = self
             .shown_claims()
             .map(|judged| judged.claim)
-            .find(|claim| claim.direction.is_some() || claim.pulsar_rejection.is_some())
+            .find(|claim| claim.direction.is_some() || claim.broker_rejection.is_some())
             .map(|claim| claim.rule);
         self.shown_claims()
             .filter(|judged| rule.is_none_or(|rule| judged.claim.rule == rule))
@@ -202,11 +197,18 @@ impl<'a> ClaimGroup<'a> {
             .unwrap_or(self.shown[0].judged)
     }
 
+    /// Returns the position of the main violation in the proposed version, or else that of another.
+    pub fn location(&self) -> Option<Location> {
+        std::iter::once(self.main())
+            .chain(self.shown_claims())
+            .find_map(|judged| judged.claim.site.new_location())
+    }
+
     /// Returns a registry's names for what it refuses, each once.
     pub fn registry_reasons(&self) -> Vec<String> {
         let refusals = self
             .claims()
-            .filter_map(|judged| judged.claim.confluent_refusal.as_ref());
+            .filter_map(|judged| judged.claim.registry_refusal.as_ref());
         refusals
             .filter_map(|refusal| refusal.name.clone())
             .unique()

@@ -1,34 +1,25 @@
-//! The way from a subject to its report. No step edits the result of an earlier one.
+//! The pipeline from a subject to its report. It names no schema language and no registry vendor.
 //!
-//! | step | module | job |
+//! | stage | module | job |
 //! |---|---|---|
-//! | load | [`source`](crate::source), `timeline` | reads the versions, and finds their roots |
-//! | select | `select`, `audit` | decides which versions are compared |
-//! | compare | `compare`, `pair` | collects the claims about two versions, without prose |
-//! | ask | `registry` | adds what a registry with Confluent's interface refuses |
-//! | judge | `judge` | gives each claim a level |
-//! | merge | `merge` | groups the claims about one concern; the highest level counts |
-//! | describe | `describe` | makes a finding of each group |
+//! | load | [`source`](crate::source), `timeline` | reads the versions, and resolves their roots |
+//! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
+//! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
+//! | validate | `coverage` | reports the parts that could not be compared |
+//! | merge | `merge` | resolves levels, and deduplicates violations |
+//! | describe | `describe` | applies suppressions, and builds the findings |
 //!
-//! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `remark`
-//! what a compatible verdict promises. Start with `pipeline`, which runs the steps.
+//! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
 
 mod subject;
 mod timeline;
-mod judge;
-mod select;
-mod language;
-mod pair;
 mod compare;
-mod registry;
 mod merge;
 mod describe;
 mod audit;
-mod admission;
-mod gaps;
-mod remark;
+mod coverage;
+mod summary;
 mod pipeline;
 
-pub(crate) use pipeline::check_on_branch;
-pub use pipeline::{audit, check};
+pub use pipeline::{audit, check, check_branch, report_incomplete_branch};
 pub use subject::Subject;

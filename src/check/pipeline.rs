@@ -1,31 +1,29 @@
-//! Runs the steps from a subject to its report.
+//! Runs the stages from a subject to its report.
 //!
-//! A check and an audit take the same steps. A check takes them for the last version of a history,
-//! and an audit for each version in its turn.
+//! A check runs them for the last version of a history, and an audit for each version in turn.
 
 use std::cmp::Reverse;
+use std::mem;
+use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::HashMap;
-use itertools::Itertools;
-
-use super::admission::{self, ASSUMES_PIP_246, BrokerAnswer};
-use super::audit::Audit;
-use super::compare::compare;
-use super::describe::Describer;
-use super::gaps::{Gaps, skippable_files};
-use super::merge::{ClaimGroup, merge};
-use super::registry::{self, AuditedRegistry};
-use super::remark;
-use super::select::Question;
+use super::audit::{Audit, ReportedRejections};
+use super::compare::{compare, summarize};
+use super::describe::{Acceptor, Describer, run_level_finding};
+use super::merge::merge;
 use super::subject::Subject;
-use super::timeline::{Mode, Timeline};
+use super::timeline::Timeline;
+use super::{coverage, summary};
+use crate::lang::{AnyClaim, Mode, Pair};
 use crate::model::{
-    Admission, Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict, Version,
+    ASSUMES_PIP_246, Admission, AuditReport, AuditResult, CheckReport, CheckResult, Comparison,
+    Diagnostics, ErrorKind, Finding, InputLog, Level, Matrix, Profile, Rule, StatedClaim,
+    SubjectResult, Unseen, Verdict,
 };
-use crate::parallel;
-use crate::protobuf::FileSet;
-use crate::source::{self, BranchChanges, History, Loaded};
+use crate::registry::{Comparisons, Question, RegistryVerdict};
+use crate::source::{Loaded, load_decisions};
+use crate::vfs::SnapshotId;
+use crate::{parallel, source};
 
 /// How many findings one version can have. More would not be useful, and hostile input could fill
 /// the memory.
@@ -34,269 +32,308 @@ const MAX_FINDINGS: usize = 20_000;
 /// Checks whether the proposed schemas of a subject are compatible with their earlier versions.
 ///
 /// This does not fail: an input that cannot be read is an error in the report, and part of its
-/// [verdict](Report::verdict).
-pub fn check(subject: &Subject) -> Report {
-    check_on_branch(subject, &BranchChanges::default())
-}
+/// verdict.
+pub fn check(subject: &Subject) -> CheckReport {
+    let mut loaded = source::load(&subject.inputs, subject.demand());
+    if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
+        loaded
+            .diagnostics
+            .note("nothing to check: there is no schema");
+    }
 
-/// Does the same as [`check`], and also reports what the branch has changed outside of all
-/// subjects.
-pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Report {
-    let loaded = source::load(&subject.inputs, subject.demand(), branch);
-    report(subject, loaded, Mode::Check)
+    let subjects = run(subject, &loaded, Mode::Check, check_latest);
+    parallel::drop_later(loaded.histories);
+    CheckReport {
+        subjects,
+        findings: Vec::new(),
+        diagnostics: loaded.diagnostics,
+        inputs: InputLog {
+            lines: loaded.log,
+            files: loaded.files,
+        },
+    }
 }
 
 /// Checks each version in `against` as if it were proposed after the earlier ones, and finds out
 /// which versions can read which others. The subject's proposed schemas are ignored.
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
-pub fn audit(subject: &Subject) -> Report {
+pub fn audit(subject: &Subject) -> AuditReport {
     let loaded = source::load_history(&subject.inputs, subject.demand());
-    let sources = subject.inputs.against.iter();
-    Report {
-        sources: sources.map(ToString::to_string).collect(),
-        ..report(subject, loaded, Mode::Audit)
-    }
-}
-
-/// Makes a report with an outcome for each history and root message.
-fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
-    let Loaded {
+    let histories = run(subject, &loaded, Mode::Audit, check_every_version);
+    parallel::drop_later(loaded.histories);
+    AuditReport {
         histories,
-        decisions,
-        versions,
-        errors,
-        mut notices,
-        log,
-        files,
-    } = loaded;
-
-    if histories.is_empty() && errors.is_empty() {
-        let notice = "nothing to check: there is no schema, or no Avro type has changed";
-        notices.push(notice.to_owned());
+        diagnostics: loaded.diagnostics,
+        inputs: InputLog {
+            lines: loaded.log,
+            files: loaded.files,
+        },
     }
+}
 
-    let mut outcomes = Vec::new();
-    for history in &histories {
-        for scope in subject.scopes() {
-            let timeline = Timeline::new(subject, history, &decisions, scope, mode);
-            outcomes.push(match mode {
-                Mode::Check => check_latest(&timeline),
-                Mode::Audit => check_every_version(&timeline),
-            });
+/// Reports violations that belong to no subject, such as edited settings, with the levels and
+/// suppressions of `subject`. `base` is the commit that the branch builds on.
+pub fn check_branch(subject: &Subject, base: &SnapshotId, claims: Vec<StatedClaim>) -> CheckReport {
+    if claims.is_empty() {
+        return CheckReport::default();
+    }
+    let loaded = load_decisions(&subject.inputs, Rule::named, base);
+    let decisions = loaded
+        .decisions
+        .since_commit
+        .get(base)
+        .map_or(&[][..], |list| list);
+    let mut acceptor = Acceptor::new(subject, &[], Box::new(|_| decisions));
+
+    let pairs = [Pair {
+        claims: claims.into_iter().map(AnyClaim::from).collect(),
+        ..Pair::default()
+    }];
+    let groups = merge(
+        &subject.level_policy(subject.profile.unwrap_or_default()),
+        &pairs,
+    );
+    CheckReport {
+        findings: groups
+            .iter()
+            .map(|group| run_level_finding(&mut acceptor, group))
+            .collect(),
+        diagnostics: loaded.diagnostics,
+        ..CheckReport::default()
+    }
+}
+
+/// Reports that the clone lacks the commit that [`check_branch`] needs.
+pub fn report_incomplete_branch(subject: &Subject, unseen: Unseen) -> CheckReport {
+    let levels = subject.level_policy(Profile::default());
+    let diagnostics = coverage::enforce_denied_rules(
+        Diagnostics::from_iter([unseen]),
+        &levels,
+        &Path::new(".").into(),
+    );
+    CheckReport {
+        diagnostics,
+        ..CheckReport::default()
+    }
+}
+
+/// Returns one result for each history and root.
+fn run<R>(
+    subject: &Subject,
+    loaded: &Loaded,
+    mode: Mode,
+    stages: fn(&Timeline<'_>) -> R,
+) -> Vec<R> {
+    let mut results = Vec::new();
+    for history in &loaded.histories {
+        for root in subject.scopes() {
+            results.push(stages(&Timeline::new(subject, loaded, history, root, mode)));
         }
     }
-    parallel::drop_later(histories);
-
-    Report {
-        outcomes,
-        sources: Vec::new(),
-        versions,
-        errors,
-        notices,
-        log,
-        files,
-        is_overview: false,
-    }
+    results
 }
 
-/// Checks the last version of a timeline.
-fn check_latest(timeline: &Timeline<'_>) -> Outcome {
-    let question = Question::new(timeline, timeline.last());
-    let plan = question.select(timeline);
-    let mut gaps = Gaps::new(timeline, question.compared().start);
-    gaps.add_check(&question);
+fn check_latest(timeline: &Timeline<'_>) -> CheckResult {
+    let question = timeline.question(timeline.last());
+    let mut diagnostics = coverage::of_check(timeline, &question);
 
-    // Claims come from our comparisons, from a registry, and from what could not be compared.
-    let mut pairs = compare(timeline, &question, plan.steps);
-    let (registry, refusals) = registry::ask(timeline, &question, &pairs);
-    pairs.extend(refusals);
-    pairs.extend(gaps.add_comparisons(&question, &pairs));
+    let compared = compare(timeline, &question);
+    let mut registry = timeline
+        .registry
+        .evaluate(timeline.scope(), &question, &compared);
+    let Comparisons { mut pairs, reused } = compared;
+    pairs.append(&mut registry.rejections);
+    pairs.extend(coverage::validate(timeline, &question, &mut diagnostics));
+    let findings = findings(
+        timeline,
+        &mut Describer::new(timeline),
+        &question,
+        &pairs,
+        &mut diagnostics,
+    );
 
-    let groups = merge(timeline, &pairs);
-    let listed = within_limit(&groups, &mut gaps);
-    let mut describer = Describer::new(timeline);
-    let findings = describer.findings(question.proposed, &pairs, listed);
-    gaps.errors.extend(describer.into_errors());
-
-    // The servers may have more to say than their verdict on this schema.
-    let broker = BrokerAnswer::new(timeline, &question, &pairs, plan.reused);
-    gaps.notices
-        .extend(admission::about_reuse(timeline, &question, plan.reused));
-    gaps.notices.extend(broker.notice());
-    gaps.notices.extend(registry.notice());
-
-    let remark = match Verdict::of(&findings, &gaps.errors) {
-        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings, &broker, &registry),
-        _ => None,
-    };
-    let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline));
-    Outcome {
-        unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
-        broker_line: remark::broker_line(timeline, &pairs),
-        refused_consumer: broker.into_refused_consumer(),
-        registry_accepts: registry.accepts(&gaps.errors),
-        reused_version: plan.reused.and_then(|index| timeline.version(index).number),
-        remark,
-        ..outcome(timeline, gaps, comparisons.collect(), findings)
+    let reused = reused.map(|index| timeline.version(index));
+    if let Some(version) = reused {
+        diagnostics.note(format!(
+            "already registered as {}, which is reused",
+            version.name()
+        ));
     }
-}
+    diagnostics.extend(mem::take(&mut registry.diagnostics));
 
-/// Checks each version of a timeline against the earlier ones.
-fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
-    let audit = Audit::new(timeline);
-    let mut gaps = gaps_of_audit(timeline, &audit);
-
-    let mut describer = Describer::new(timeline);
-    let mut registry = AuditedRegistry::default();
-    let mut findings = Vec::new();
-    for (proposed, mut pairs) in audit.rounds.into_iter().enumerate() {
-        let question = Question::new(timeline, proposed);
-        pairs.extend(registry.new_refusals(timeline, &question, &pairs));
-        pairs.extend(gaps.add_comparisons(&question, &pairs));
-
-        let groups = merge(timeline, &pairs);
-        let listed = within_limit(&groups, &mut gaps);
-        findings.extend(describer.findings(proposed, &pairs, listed));
-    }
-    findings.sort_by_key(|finding| Reverse(finding.level));
-
-    let admission = admission::admission(timeline, audit.matrix.as_ref(), &findings);
-    if admission.as_ref().is_some_and(Admission::assumes_pip_246) {
-        gaps.notices.push(ASSUMES_PIP_246.to_owned());
-    }
-
-    let matrix = if timeline.history.has_no_schema() {
-        None
-    } else {
-        audit.matrix
-    };
-    Outcome {
-        remark: remark::for_registry(timeline),
-        registry_accepts: registry.answer.accepts(&gaps.errors),
-        positions: positions(timeline.history),
-        matrix,
-        admission,
-        ..outcome(timeline, gaps, audit.comparisons, findings)
-    }
-}
-
-/// Returns where each version of a history is among all versions of the audit.
-fn positions(history: &History) -> HashMap<Arc<Version>, usize> {
-    let mut positions = HashMap::default();
-    for (index, input) in history.versions.iter().enumerate() {
-        let position = history.directories.get(index).copied().unwrap_or(index);
-        positions.insert(Arc::clone(&input.version), position);
-    }
-    positions
-}
-
-/// Returns what keeps an audit from comparing all versions.
-fn gaps_of_audit<'a>(timeline: &'a Timeline<'a>, audit: &Audit) -> Gaps<'a> {
-    let mut gaps = Gaps::new(timeline, 0);
-    let count = timeline.schemas.len();
-
-    // Each version is an existing and a proposed one, so the errors of all of them count.
-    for files in (0..count).filter_map(|index| timeline.files(index)) {
-        let skippable = skippable_files(files);
-        let mut broken = files.broken().iter();
-        if broken.any(|file| !skippable.contains(&*file.name)) {
-            gaps.errors.extend(files.errors());
-        }
-    }
-
-    if count < 2 && !timeline.history.has_no_schema() && gaps.errors.is_empty() {
-        let notice = "nothing to compare: there is only one version";
-        gaps.notices.push(notice.to_owned());
-    } else if audit.matrix.is_none() {
-        let notice = "the history is too large to show who can read whom: name fewer versions";
-        gaps.notices.push(notice.to_owned());
-    }
-    gaps
-}
-
-/// Returns the first [`MAX_FINDINGS`] groups, and notes in `gaps` if there are more.
-fn within_limit<'g, 'p>(groups: &'g [ClaimGroup<'p>], gaps: &mut Gaps<'_>) -> &'g [ClaimGroup<'p>] {
-    if groups.len() <= MAX_FINDINGS {
-        return groups;
-    }
-
-    let (listed, omitted) = groups.split_at(MAX_FINDINGS);
-    let message = format!("there are {} more findings", omitted.len());
-    if omitted[0].level() == Level::Error {
-        // The check must fail even if all listed findings are accepted.
-        gaps.fail(
-            ErrorKind::TooLarge,
-            &message,
-            "check one directory at a time",
-        );
-    } else {
-        gaps.notices.push(message);
-    }
-    listed
-}
-
-/// Makes an outcome with what a check and an audit have in common.
-fn outcome(
-    timeline: &Timeline<'_>,
-    gaps: Gaps<'_>,
-    comparisons: Vec<Comparison>,
-    findings: Vec<Finding>,
-) -> Outcome {
-    let Timeline {
-        subject, history, ..
-    } = timeline;
-    let proposed_files = timeline.files(timeline.last());
-
-    Outcome {
-        name: subject.name.clone(),
-        proposed: Arc::clone(timeline.version(timeline.last())),
-        root: timeline.root_name(),
-        strategy: timeline.strategy,
-        is_strategy_of_registry: history.live.strategy.is_some(),
-        profile: timeline.profile,
-        broker: subject.broker,
-        compared_with: history.baseline.description.clone(),
-        size: proposed_files.map(size),
+    let comparisons = pairs
+        .iter()
+        .flat_map(|pair| summarize(timeline, pair))
+        .collect();
+    let result = subject_result(
+        timeline,
         comparisons,
         findings,
-        unlisted: 0,
-        errors: gaps.errors.into_iter().unique().collect(),
-        notices: gaps.notices.into_iter().unique().collect(),
-        unseen: history.observations.unseen.clone(),
-        broker_line: None,
-        refused_consumer: None,
-        registry_accepts: None,
-        reused_version: None,
-        remark: None,
-        positions: HashMap::default(),
-        matrix: None,
-        admission: None,
+        diagnostics,
+        registry.verdict,
+    );
+    let summary = match Verdict::of(&result.findings, &result.diagnostics) {
+        Verdict::Compatible => summary::for_check(
+            timeline,
+            &pairs,
+            &result.findings,
+            &registry,
+            &result.diagnostics,
+        ),
+        _ => None,
+    };
+
+    CheckResult {
+        subject: SubjectResult { summary, ..result },
+        compared_with: timeline.history.compared_with.clone(),
+        unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
+        broker_line: summary::broker_line(timeline, &pairs),
+        refused_consumer: registry.refused_consumer,
+        reused_version: reused.and_then(|version| version.number),
     }
 }
 
-/// Counts what some files declare.
-fn size(files: &FileSet) -> SchemaSize {
-    let pool = files.pool();
-    let is_counted = |file| files.is_own(file) && !pool[file].is_broken;
+fn check_every_version(timeline: &Timeline<'_>) -> AuditResult {
+    let history = timeline.history;
+    let audit = Audit::new(timeline);
+    let mut diagnostics = coverage::of_audit(timeline);
+    if timeline.version_count() < 2 && !history.has_no_schema() && !diagnostics.has_errors() {
+        diagnostics.note("nothing to compare: there is only one version");
+    } else if audit.matrix.is_none() {
+        diagnostics.note("the history is too large to show who can read whom: name fewer versions");
+    }
 
-    let read_files = files.own_files().iter().filter(|file| is_counted(**file));
-    let messages = pool
-        .messages
-        .iter()
-        .filter(|message| !message.map_entry && is_counted(message.file));
-    let services = pool
-        .services
-        .iter()
-        .filter(|service| is_counted(service.file));
+    let mut describer = Describer::new(timeline);
+    let mut verdict = RegistryVerdict::Accepted;
+    let mut reported = ReportedRejections::default();
+    let mut all_findings = Vec::new();
+    for (proposed, pairs) in audit.rounds.into_iter().enumerate() {
+        let question = timeline.question(proposed);
+        let compared = Comparisons {
+            pairs,
+            reused: None,
+        };
+        let registry = timeline
+            .registry
+            .evaluate(timeline.scope(), &question, &compared);
+        verdict = verdict.max(registry.verdict);
+        diagnostics.extend(registry.diagnostics);
 
-    let unread = files.unread_count();
-    SchemaSize {
-        changed: files.selection.map(|selection| selection.changed),
-        files: read_files.count() + unread,
-        messages: messages.count(),
-        services: services.count(),
-        excluded: files.excluded_count(),
-        unread,
+        let mut pairs = compared.pairs;
+        pairs.extend(reported.only_new(registry.rejections));
+        pairs.extend(coverage::validate(timeline, &question, &mut diagnostics));
+        all_findings.extend(findings(
+            timeline,
+            &mut describer,
+            &question,
+            &pairs,
+            &mut diagnostics,
+        ));
+    }
+    all_findings.sort_by_key(|finding| Reverse(finding.level));
+
+    let admission = admission(timeline, audit.matrix.as_ref(), &all_findings);
+    if admission.as_ref().is_some_and(Admission::assumes_pip_246) {
+        diagnostics.note(ASSUMES_PIP_246);
+    }
+
+    let result = subject_result(
+        timeline,
+        audit.comparisons,
+        all_findings,
+        diagnostics,
+        verdict,
+    );
+    AuditResult {
+        subject: SubjectResult {
+            summary: summary::for_registry(timeline),
+            ..result
+        },
+        sources: timeline
+            .subject
+            .inputs
+            .against
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
+        versions: timeline.options.versions.clone(),
+        matrix: audit.matrix.filter(|_| !history.has_no_schema()),
+        admission,
+    }
+}
+
+/// Returns the clients that the broker rejects, if the audit is about a topic.
+fn admission(
+    timeline: &Timeline<'_>,
+    matrix: Option<&Matrix>,
+    findings: &[Finding],
+) -> Option<Admission> {
+    // A topic without a schema rejects nobody. One that does not exist has a violation instead.
+    let history = timeline.history;
+    if timeline.levels().profile.mirrors_broker()
+        && history.has_no_schema()
+        && history.claims.is_empty()
+    {
+        return Some(Admission::default());
+    }
+    timeline
+        .registry
+        .rejected_clients(timeline.scope(), matrix, findings)
+}
+
+/// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].
+fn findings(
+    timeline: &Timeline<'_>,
+    describer: &mut Describer<'_>,
+    question: &Question,
+    pairs: &[Pair],
+    diagnostics: &mut Diagnostics,
+) -> Vec<Finding> {
+    diagnostics.extend(pairs.iter().flat_map(|pair| pair.diagnostics.clone()));
+
+    let groups = merge(timeline.levels(), pairs);
+    let (listed, omitted) = groups.split_at(groups.len().min(MAX_FINDINGS));
+    if let Some(worst) = omitted.first() {
+        let message = format!("there are {} more findings", omitted.len());
+        if worst.level() == Level::Error {
+            // The check must fail even if all listed findings are accepted.
+            diagnostics.push(
+                coverage::error(timeline, ErrorKind::TooLarge, &message)
+                    .help("check one directory at a time"),
+            );
+        } else {
+            diagnostics.note(message);
+        }
+    }
+    describer.findings(question.proposed, pairs, listed)
+}
+
+/// Builds the part of a result that checks and audits share, without a summary.
+fn subject_result(
+    timeline: &Timeline<'_>,
+    comparisons: Vec<Comparison>,
+    findings: Vec<Finding>,
+    diagnostics: Diagnostics,
+    verdict: RegistryVerdict,
+) -> SubjectResult {
+    let proposed = Arc::clone(timeline.version(timeline.last()));
+    let diagnostics =
+        coverage::enforce_denied_rules(diagnostics, timeline.levels(), &proposed.origin);
+
+    SubjectResult {
+        name: timeline.subject.name.clone(),
+        proposed,
+        root: timeline.resolved.root.clone(),
+        strategy: timeline.options.strategy,
+        is_strategy_of_registry: timeline.history.live.strategy.is_some(),
+        profile: timeline.levels().profile,
+        broker: timeline.subject.broker,
+        size: timeline.size(timeline.last()),
+        comparisons,
+        findings,
+        registry_accepts: verdict.accepts(&diagnostics),
+        diagnostics,
+        summary: None,
     }
 }

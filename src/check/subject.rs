@@ -1,9 +1,9 @@
-//! The question that a check answers: what to compare, against what, and how strictly.
+//! The input of a check: schemas, their baseline and the settings.
 //!
-//! The command line and the settings both end up as subjects, so later steps know neither of them.
+//! The command line and the settings file are both converted to subjects.
 
-use crate::model::{Broker, Exception, Level, Profile, Rule, Strategy};
-use crate::source::{Demand, Extent, Inputs, Source, UnionFiles};
+use crate::model::{Broker, Exception, Level, LevelPolicy, Profile, Rule, Strategy};
+use crate::source::{Demand, Extent, Inputs, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
@@ -19,8 +19,8 @@ pub struct Subject {
     /// Which readers must understand which writers. By default, it is the strategy of a live
     /// registry, or else [that of the profile](Profile::default_strategy).
     pub strategy: Option<Strategy>,
-    /// Sets the levels of all rules. By default, it is [`Profile::Pulsar`] if the question is about
-    /// a topic, [`Profile::Confluent`] for a subject in a live registry, and otherwise
+    /// Sets the levels of all rules. By default, it is the profile of the registry if the subject has
+    /// a root or a registry as its baseline, and otherwise
     /// [`Profile::Standard`].
     pub profile: Option<Profile>,
     /// Changes the levels of single rules. The last entry for a rule counts. Undecided findings are
@@ -28,9 +28,9 @@ pub struct Subject {
     pub levels: Vec<(&'static Rule, Level)>,
     /// Whether warnings become errors.
     pub denies_warnings: bool,
-    /// Acts as Pulsar's broker. This needs one root message, and [`Profile::Pulsar`].
+    /// Acts as a broker. This needs one root message, and the broker's profile.
     pub broker: Option<Broker>,
-    /// Whether harmless additions to Protobuf schemas are only counted. That is much faster if
+    /// Whether harmless additions may be counted instead of listed. That is much faster if
     /// there are thousands.
     pub is_brief: bool,
     /// In an audit, for how many of the latest versions the matrix also lists why they cannot read
@@ -64,7 +64,7 @@ impl Subject {
         !self.roots.is_empty() || self.broker.is_some()
     }
 
-    /// Returns what it needs from its inputs.
+    /// Returns the settings that affect loading.
     pub(super) fn demand(&self) -> Demand<'_> {
         Demand {
             extent: if self.has_root() {
@@ -74,15 +74,12 @@ impl Subject {
             },
             roots: &self.roots,
             strategy: self.strategy,
-            unions: match self.profile {
-                Some(Profile::Confluent) => UnionFiles::AreSchemas,
-                _ => UnionFiles::AreLists,
-            },
+            profile: self.profile,
             find_rule: Rule::named,
         }
     }
 
-    /// Returns the root of each outcome. If the user names none, there is one outcome without.
+    /// Returns the root of each result. If the user names none, there is one result without.
     pub(super) fn scopes(&self) -> Vec<Option<&str>> {
         if self.roots.is_empty() {
             return vec![None];
@@ -90,16 +87,11 @@ impl Subject {
         self.roots.iter().map(|root| Some(root.as_str())).collect()
     }
 
-    /// Returns the level that the user has set for a rule, if any.
-    pub(super) fn level_of(&self, rule: &Rule) -> Option<Level> {
-        let (_, level) = self.levels.iter().rfind(|(named, _)| *named == rule)?;
-        Some(*level)
-    }
-
-    /// Whether the user has turned any rule off.
-    pub(super) fn turns_rules_off(&self) -> bool {
-        self.levels
-            .iter()
-            .any(|(rule, _)| self.level_of(rule) == Some(Level::Off))
+    pub(super) fn level_policy(&self, profile: Profile) -> LevelPolicy {
+        LevelPolicy {
+            profile,
+            overrides: self.levels.clone(),
+            denies_warnings: self.denies_warnings,
+        }
     }
 }

@@ -8,15 +8,15 @@ use foldhash::HashSet;
 
 use super::files;
 use super::terminal::print_note;
-use crate::model::{Fix, Report};
-use crate::protobuf;
-use crate::source::{is_in_git_directory, relative_to_here};
+use crate::lang::protobuf;
+use crate::model::{CheckReport, Fix};
+use crate::vfs::{is_in_git_directory, relative_to_here};
 
 /// Applies all fixes, and returns whether any file was edited. A file is left alone if a compiler
 /// objects to the result.
 ///
 /// Only files at or below the canonical paths in `writable` are edited.
-pub fn fix_schemas(report: &Report, writable: &[PathBuf]) -> anyhow::Result<bool> {
+pub fn fix_schemas(report: &CheckReport, writable: &[PathBuf]) -> anyhow::Result<bool> {
     // Subjects may share files, and name them differently.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
     for finding in report.findings() {

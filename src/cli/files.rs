@@ -9,7 +9,8 @@ use anyhow::{Context, bail};
 use tempfile::NamedTempFile;
 
 use super::terminal::print;
-use crate::source::{is_schema, reject_tracked_symlinks};
+use crate::lang::is_schema;
+use crate::vfs::reject_tracked_symlinks;
 
 /// Fails if two outputs are the same file, or if one of them is an input or must not be written.
 /// That is checked before the first one is written.

@@ -4,30 +4,34 @@
 //! converts a part of the report, and is named for the object that it makes. Its keys are written
 //! in the order in which the function lists them.
 
+use itertools::Itertools;
 use serde::Serialize;
 
 use crate::model::{
-    Admission, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
-    Occurrence, Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
+    Admission, AuditResult, Change, Comparison, Component, Finding, Fix, InputError, Location,
+    Matrix, Occurrence, Operation, Rejection, Status, Strategy, UsedBy, Verdict, Version,
     with_slashes,
 };
 use crate::output::parts::document::{self, array, object};
 use crate::output::parts::entry;
+use crate::output::parts::view::{ReportView, ResultView};
 
 const FORMAT_VERSION: u32 = 3;
 
 /// Renders the result of a check or an audit.
-pub(super) fn render(report: &Report) -> String {
+pub(super) fn render(report: ReportView<'_>) -> String {
+    let results: Vec<_> = report.results().collect();
     document::to_string(&object! {
         format_version: FORMAT_VERSION,
         tool: tool(),
         verdict: report.verdict().name(),
-        subjects: array(&report.outcomes, subject),
-        notices: &report.notices,
-        errors: array(&report.errors, error),
+        subjects: array(&results, |result| subject(*result)),
+        findings: array(report.run_findings(), finding),
+        notices: report.run_diagnostics().notes().collect_vec(),
+        errors: report.run_diagnostics().errors().map(error).collect_vec(),
         summary: object! {
-            subjects: report.outcomes.len(),
-            findings: report.findings().count(),
+            subjects: results.len(),
+            findings: entry::all_findings(report).count(),
             errors: entry::errors(report).count(),
         },
     })
@@ -42,28 +46,33 @@ pub(super) fn tool() -> impl Serialize {
 }
 
 /// Converts the result for one proposed schema, or for one history, to an item of `subjects`.
-fn subject(outcome: &Outcome) -> impl Serialize {
-    let broker = outcome.broker.unwrap_or_default();
-    let size = outcome.size.unwrap_or_default();
-    let refused_consumer = outcome.refused_consumer.as_ref();
+fn subject(result: ResultView<'_>) -> impl Serialize {
+    let subject = result.subject();
+    let check = result.as_check();
+    let audit = result.as_audit();
+
+    let broker = subject.broker.unwrap_or_default();
+    let size = subject.size.unwrap_or_default();
+    let refused_consumer = check.and_then(|check| check.refused_consumer.as_ref());
+    let admission = audit.and_then(|audit| audit.admission.as_ref());
 
     object! {
-        name: &outcome.name,
-        proposed: outcome.proposed.origin.argument(),
-        version: outcome.proposed.number,
-        roots: outcome.root.as_slice(),
+        name: &subject.name,
+        proposed: subject.proposed.origin.argument(),
+        version: subject.proposed.number,
+        roots: subject.root.as_slice(),
 
-        strategy: outcome.strategy.to_string(),
-        strategy_from_registry: outcome.is_strategy_of_registry,
-        profile: outcome.profile.to_string(),
+        strategy: subject.strategy.to_string(),
+        strategy_from_registry: subject.is_strategy_of_registry,
+        profile: subject.profile.to_string(),
         operation: broker.operation.unwrap_or(Operation::Test).to_string(),
         checker: broker.checker.to_string(),
 
-        verdict: outcome.verdict().name(),
-        registry_accepts: outcome.registry_accepts,
-        reused_version: outcome.reused_version,
+        verdict: result.verdict().name(),
+        registry_accepts: subject.registry_accepts,
+        reused_version: check.and_then(|check| check.reused_version),
         refused_consumer: refused_consumer.map(|rejection| &rejection.broker_line),
-        compared_with: &outcome.compared_with,
+        compared_with: check.and_then(|check| check.compared_with.as_ref()),
 
         files: size.files,
         changed: size.changed,
@@ -72,16 +81,16 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         messages: size.messages,
         services: size.services,
 
-        comparisons: array(&outcome.comparisons, comparison),
-        findings: array(&outcome.findings, finding),
-        notices: &outcome.notices,
-        errors: array(&outcome.errors, error),
+        comparisons: array(&subject.comparisons, comparison),
+        findings: array(&subject.findings, finding),
+        notices: subject.diagnostics.notes().collect_vec(),
+        errors: subject.diagnostics.errors().map(error).collect_vec(),
 
         // Only an audit has these keys.
         #[serde(flatten)]
-        matrix: outcome.matrix.as_ref().map(|matrix| matrix_keys(outcome, matrix)),
+        matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix)),
         #[serde(flatten)]
-        admission: outcome.admission.as_ref().map(admission_keys),
+        admission: admission.map(admission_keys),
     }
 }
 
@@ -187,7 +196,7 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
 /// Returns the keys of a subject that say which of its versions can read which others.
 ///
 /// `readable` and `impact` have a row for each writer, with an item for each reader.
-fn matrix_keys<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
+fn matrix_keys<'a>(result: &'a AuditResult, matrix: &'a Matrix) -> impl Serialize {
     let strictest: Vec<String> = matrix.strictest().iter().map(Strategy::to_string).collect();
     let strategies: Vec<_> = Matrix::strategies()
         .map(|strategy| strategy_result(matrix, strategy))
@@ -198,7 +207,7 @@ fn matrix_keys<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
             version: version.number,
             input: version.origin.argument(),
         }),
-        timeline: outcome.timeline(),
+        timeline: result.timeline(),
         readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.verdict))),
         impact: array(&matrix.cells, |row| array(row, |cell| cell.impact)),
         strictest: strictest,

@@ -1,4 +1,4 @@
-//! Turns a [`Report`] into text, with one module for each format.
+//! Turns a report into text, with one module for each format.
 //!
 //! A format only prints. It never decides a level or a verdict, and never looks into a message, a
 //! label or a help text. Each module uses only those that are declared before it.
@@ -23,11 +23,12 @@ use ci::{github, gitlab, junit, sarif};
 pub use html::MAX_HTML_VERSIONS;
 use parts::printer::Printer;
 pub use parts::printer::{Style, Verbosity, escape};
+pub use parts::view::{AuditLayout, ReportView};
 pub use parts::words::count;
 use parts::{entry, listing};
 
-use crate::model::{Choice, Report, parse_by_name};
-use crate::source::RepoPaths;
+use crate::model::{AuditReport, CheckReport, Choice, parse_by_name};
+use crate::vfs::RepoPaths;
 
 /// A format of reports.
 #[derive(
@@ -82,7 +83,7 @@ pub enum Destination {
     File,
 }
 
-impl Report {
+impl CheckReport {
     /// Returns the report in a format, as the command line writes it to a file. The text for people
     /// starts with the errors, which the command line writes to standard error.
     pub fn render(&self, format: Format) -> String {
@@ -91,16 +92,23 @@ impl Report {
 
     /// Does the same as [`Self::render`], with colors, a width or another verbosity.
     pub fn render_in_style(&self, format: Format, style: Style) -> String {
-        let paths = RepoPaths::default();
-        if format != Format::Text {
-            return render_check(self, format, style, &paths);
-        }
+        render_standalone(ReportView::Check(self), format, style)
+    }
+}
 
-        let errors = render_details(self, format, Destination::Stdout, style);
-        if self.is_audit() {
-            return errors + &render_audit_text(self, style);
-        }
-        errors + &render_check(self, format, style, &paths)
+impl AuditReport {
+    /// Returns the report in a format, like [`CheckReport::render`].
+    pub fn render(&self, format: Format) -> String {
+        self.render_in_style(format, Style::default())
+    }
+
+    /// Does the same as [`Self::render`], with colors, a width or another verbosity.
+    pub fn render_in_style(&self, format: Format, style: Style) -> String {
+        render_standalone(
+            ReportView::Audit(self, AuditLayout::Detailed),
+            format,
+            style,
+        )
     }
 
     /// Returns the result of an [audit](crate::audit) as one HTML page that loads nothing else.
@@ -109,14 +117,23 @@ impl Report {
     /// [`explained_versions`](crate::Subject::explained_versions).
     #[cfg(feature = "html")]
     pub fn render_html(&self) -> String {
-        html::render(self, &RepoPaths::default())
+        html::render(self, AuditLayout::Detailed, &RepoPaths::default())
     }
 }
 
-/// Renders the result of a check in the given format.
-pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
+/// Renders a report for the library, which has no standard error for the input errors.
+fn render_standalone(report: ReportView<'_>, format: Format, style: Style) -> String {
+    let rendered = render(report, format, style, &RepoPaths::default());
+    if format != Format::Text {
+        return rendered;
+    }
+    render_details(report, format, Destination::Stdout, style) + &rendered
+}
+
+/// Renders a report in the given format.
+pub fn render(report: ReportView<'_>, format: Format, style: Style, paths: &RepoPaths) -> String {
     match format {
-        Format::Text => style.render(|out| text::print(out, report)),
+        Format::Text => render_text(report, style),
         Format::Short => style.render(|out| short::print(out, report)),
         Format::Json => json::render(report),
         Format::Markdown => markdown::render(report, style, paths),
@@ -131,24 +148,27 @@ pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoP
 /// Renders the result of an audit in the given format.
 #[cfg(feature = "cli")]
 pub fn render_audit(
-    report: &Report,
+    audit: &AuditReport,
+    layout: AuditLayout,
     format: AuditFormat,
     style: Style,
     paths: &RepoPaths,
 ) -> String {
+    let report = ReportView::Audit(audit, layout);
     match format {
-        AuditFormat::Text => render_audit_text(report, style),
+        AuditFormat::Text => render_text(report, style),
         AuditFormat::Markdown => markdown::render(report, style, paths),
         AuditFormat::Json => json::render(report),
-        AuditFormat::Html => html::render(report, paths),
+        AuditFormat::Html => html::render(audit, layout, paths),
     }
 }
 
-fn render_audit_text(report: &Report, style: Style) -> String {
-    if report.is_overview {
-        return style.render(|out| audit::overview::print(out, report));
-    }
-    style.render(|out| audit::text::print(out, report))
+fn render_text(report: ReportView<'_>, style: Style) -> String {
+    style.render(|out| match report {
+        ReportView::Check(check) => text::print(out, check),
+        ReportView::Audit(audit, AuditLayout::Detailed) => audit::text::print(out, audit),
+        ReportView::Audit(audit, AuditLayout::Overview) => audit::overview::print(out, audit),
+    })
 }
 
 /// Renders the text for standard error: what the user must see but the result does not show, and
@@ -156,7 +176,7 @@ fn render_audit_text(report: &Report, style: Style) -> String {
 ///
 /// `format` and `destination` describe the result that this text accompanies.
 pub fn render_details(
-    report: &Report,
+    report: ReportView<'_>,
     format: Format,
     destination: Destination,
     style: Style,
@@ -185,11 +205,11 @@ pub fn render_details(
 }
 
 /// Prints the errors about inputs that could not be checked.
-fn print_input_errors(out: &mut Printer, report: &Report) {
+fn print_input_errors(out: &mut Printer, report: ReportView<'_>) {
     // The table of an overview shows the errors of its subjects, which are usually alike. So print
     // only the errors of the run itself, which come first, and one error of a subject.
-    let limit = if report.is_overview {
-        report.errors.len() + 1
+    let limit = if report.is_overview() {
+        report.run_diagnostics().errors().count() + 1
     } else {
         usize::MAX
     };

@@ -1,11 +1,11 @@
 //! One line for each finding, for editors and `grep`.
 
-use crate::model::Report;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::Printer;
+use crate::output::parts::view::ReportView;
 
 /// Prints a line for each input error, and for each finding that the verbosity asks for.
-pub(super) fn print(out: &mut Printer, report: &Report) {
+pub(super) fn print(out: &mut Printer, report: ReportView<'_>) {
     let entries = entry::errors(report).chain(entry::distinct_findings(report));
     for entry in entries {
         if entry.severity.is_shown(out.style.verbosity) {
@@ -15,8 +15,8 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
 }
 
 /// Prints a line for each notice.
-pub(super) fn print_notices(out: &mut Printer, report: &Report) {
-    for notice in entry::notices(report) {
+pub(super) fn print_notices(out: &mut Printer, report: ReportView<'_>) {
+    for notice in entry::notices(&report.all_notes()) {
         print_line(out, &notice);
     }
 }

@@ -3,21 +3,23 @@
 //! Input errors are not part of it. They go to standard error instead.
 
 use super::short;
-use crate::model::{Comparison, Origin, Outcome, Profile, Report};
+use crate::model::{CheckReport, Comparison, Finding, Origin, Profile, SubjectResult};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection};
 use crate::output::parts::printer::{Color, Printer, Style};
+use crate::output::parts::view::ReportView;
 use crate::output::parts::{diagnostic, summary};
 
 /// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
-pub(super) fn print(out: &mut Printer, report: &Report) {
+pub(super) fn print(out: &mut Printer, check: &CheckReport) {
+    let report = ReportView::Check(check);
     print_findings(out, &entry::distinct_findings(report));
     if out.style.is_quiet() {
         return;
     }
 
     print_notices(out, report);
-    for hint in hints(report) {
+    for hint in hints(check) {
         print_aside(out, "help", &hint);
         out.end_line();
     }
@@ -71,17 +73,15 @@ pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
 }
 
 /// Prints the notices of the run, each after `note: `.
-pub(super) fn print_notices(out: &mut Printer, report: &Report) {
+pub(super) fn print_notices(out: &mut Printer, report: ReportView<'_>) {
     for notice in notices(report, out.style) {
         print_aside(out, "note", &notice);
     }
 }
 
 /// Returns the first notices of the run, and a sentence that counts the others.
-pub(super) fn notices(report: &Report, style: Style) -> Vec<String> {
-    let mut notices = entry::notices(report)
-        .map(|notice| notice.message.to_owned())
-        .collect();
+pub(super) fn notices(report: ReportView<'_>, style: Style) -> Vec<String> {
+    let mut notices = report.all_notes();
     let rest = listing::abridge(&mut notices, listing::MAX_NOTICES, "note", style);
     notices.extend(rest);
     notices
@@ -97,14 +97,16 @@ pub(super) fn print_aside(out: &mut Printer, keyword: &str, text: &str) {
 }
 
 /// Returns the ways to make the check pass without changing the schema, a sentence for each.
-pub(super) fn hints(report: &Report) -> Vec<String> {
+pub(super) fn hints(report: &CheckReport) -> Vec<String> {
+    let subjects = || report.subjects.iter().map(|result| &result.subject);
+
     let mut hints = Vec::new();
-    if report.outcomes.iter().any(has_error_that_wire_passes) {
+    if subjects().any(has_error_that_wire_passes) {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }
 
-    if report.outcomes.iter().any(has_acceptable_error) {
-        let has_fix = report.outcomes.iter().any(has_error_with_fix);
+    if subjects().any(has_acceptable_error) || has_open_error(&report.findings) {
+        let has_fix = subjects().any(has_error_with_fix);
         let fix_option = if has_fix { " --fix" } else { "" };
         hints.push(format!(
             "if a change is intended, run `protoward accept{fix_option} --reason TEXT` \
@@ -114,36 +116,40 @@ pub(super) fn hints(report: &Report) -> Vec<String> {
     hints
 }
 
-fn has_error_that_wire_passes(outcome: &Outcome) -> bool {
-    outcome.profile == Profile::Standard && outcome.findings.iter().any(entry::is_policy)
+fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
+    subject.profile == Profile::Standard && subject.findings.iter().any(entry::is_policy)
 }
 
 /// Whether `protoward accept` is a way out. It is none for a Pulsar topic, whose broker still
 /// rejects the change.
-fn has_acceptable_error(outcome: &Outcome) -> bool {
-    let mut severities = outcome.findings.iter().map(Severity::from_finding);
-    outcome.broker.is_none() && severities.any(|severity| severity == Severity::Error)
+fn has_acceptable_error(subject: &SubjectResult) -> bool {
+    subject.broker.is_none() && has_open_error(&subject.findings)
+}
+
+fn has_open_error(findings: &[Finding]) -> bool {
+    let mut severities = findings.iter().map(Severity::from_finding);
+    severities.any(|severity| severity == Severity::Error)
 }
 
 /// Whether `--fix` has something to add. It only edits files on disk, and no staged ones.
-fn has_error_with_fix(outcome: &Outcome) -> bool {
-    let is_on_disk = matches!(outcome.proposed.origin, Origin::Path(_));
-    let mut errors = outcome.findings.iter().filter(|finding| finding.fails());
+fn has_error_with_fix(subject: &SubjectResult) -> bool {
+    let is_on_disk = matches!(subject.proposed.origin, Origin::Path(_));
+    let mut errors = subject.findings.iter().filter(|finding| finding.fails());
     is_on_disk && errors.any(|finding| finding.fix.is_some())
 }
 
 /// Prints what was read, and the result of each comparison.
-pub(super) fn print_log(out: &mut Printer, report: &Report) {
-    for line in &report.log {
+pub(super) fn print_log(out: &mut Printer, report: ReportView<'_>) {
+    for line in &report.inputs().lines {
         out.line(line);
     }
 
-    for outcome in &report.outcomes {
+    for result in report.results() {
         // The comparisons of an audit are in its grid instead.
-        if outcome.matrix.is_some() {
+        if result.matrix().is_some() {
             continue;
         }
-        for comparison in &outcome.comparisons {
+        for comparison in &result.subject().comparisons {
             print_comparison(out, comparison);
         }
     }

@@ -8,6 +8,7 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
+use crate::model::PathPatterns;
 use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
@@ -131,7 +132,8 @@ impl SettingsText<'_> {
         let layers = std::iter::once(top).chain(top.subjects());
         for entry in layers.flat_map(|layer| &layer.allow) {
             let allow = entry.get_ref();
-            let patterns = [&allow.element, &allow.path, &allow.property];
+            if let Err(error) = PathPatterns::new(&allow.path) { return Err(self.error(Some(entry.span()), &error.to_string())); }
+let patterns = [&allow.element, &allow.path, &allow.property];
             if allow.kind.is_empty() && patterns.iter().all(|list| list.is_empty()) {
                 let message = "this entry needs an `element`, a `path`, a `property` or a `kind`";
                 let error = self.error(Some(entry.span()), message);

@@ -9,11 +9,11 @@ use std::path::PathBuf;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
+use crate::model::rules::settings_changed;
 use crate::model::{
     Checker, Choice, ElementKind, Exception, Level, Levels, Operation, Profile, Rule, Strategy,
 };
 use crate::source::Source;
-use crate::source::rules::settings_changed;
 
 /// One layer of settings: the options, a `[[subject]]`, or the top of the file. What it does not
 /// set is left to the next one.

@@ -11,7 +11,9 @@ use itertools::Itertools;
 use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
-use crate::source::{Source, absolute_path, is_schema, path_below, place_of, repository_top};
+use crate::lang::is_schema;
+use crate::source::{Source, place_of};
+use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
 
 /// The command line and the settings file of a run.

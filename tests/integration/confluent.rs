@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use protoward::{MemoryFiles, Profile, Report, Source, Subject, Verdict, check};
+use protoward::{CheckReport, MemoryFiles, Profile, Source, Subject, Verdict, check};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -31,7 +31,7 @@ fn verdicts_and_reasons_are_those_of_the_registry() {
     let mut other_reasons = Vec::new();
     for case in &cases {
         let report = run(case);
-        let accepts = report.outcomes[0].registry_accepts;
+        let accepts = report.subjects[0].subject.registry_accepts;
         let passes = report.verdict() == Verdict::Compatible;
         if accepts != Some(case.accepted) || (passes && !case.accepted) {
             wrong_verdicts.push(case.id.as_str());
@@ -54,7 +54,7 @@ fn verdicts_and_reasons_are_those_of_the_registry() {
     );
 }
 
-fn run(case: &Case) -> Report {
+fn run(case: &Case) -> CheckReport {
     let old = subject_among("old", &case.old);
     let mut subject = Subject::new(subject_among("new", &case.new), [old]);
     subject.profile = Some(Profile::Confluent);

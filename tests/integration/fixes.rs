@@ -78,9 +78,9 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
 }
 
 /// The top-level message of a version.
-fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
+fn compile(scratch: &Scratch, version: &str) -> DescriptorProto {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
-    let directory = folder.path.join(version);
+    let directory = scratch.path.join(version);
     let output = protoc
         .current_dir(&directory)
         .args(["-o", "../set.binpb", "a.proto"])
@@ -92,7 +92,7 @@ fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
         "{}\n{text}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let set = FileDescriptorSet::decode(&*fs::read(folder.path.join("set.binpb")).expect("a set"))
+    let set = FileDescriptorSet::decode(&*fs::read(scratch.path.join("set.binpb")).expect("a set"))
         .expect("descriptors");
     set.file[0].message_type[0].clone()
 }

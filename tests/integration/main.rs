@@ -18,6 +18,7 @@ mod limits;
 mod man;
 mod memory;
 mod modules;
+mod policy;
 mod properties;
 mod registries;
 mod report;

@@ -1,6 +1,6 @@
 //! Schemas that a program passes from memory, through the public API.
 
-use protoward::{Report, Source, Subject, Verdict, check};
+use protoward::{CheckReport, Source, Subject, Verdict, check};
 
 fn shop(name: &str, amount_type: &str) -> Source {
     let money =
@@ -24,7 +24,7 @@ fn shop(name: &str, amount_type: &str) -> Source {
     )
 }
 
-fn files_with_findings(report: &Report) -> Vec<String> {
+fn files_with_findings(report: &CheckReport) -> Vec<String> {
     let locations = report.findings().flat_map(|finding| &finding.location);
     locations.map(|place| place.file.to_string()).collect()
 }
@@ -36,7 +36,7 @@ fn directories_in_memory_are_compared() {
     assert_eq!(report.verdict(), Verdict::Incompatible);
     assert_eq!(
         files_with_findings(&report),
-        ["new/base/money.proto", "new/avro/common/id.avsc"]
+        ["new/avro/common/id.avsc", "new/base/money.proto"]
     );
 }
 
@@ -45,9 +45,9 @@ fn a_first_version_is_not_compared_with_git() {
     let report = check(&Subject::new(shop("new", "string"), []));
 
     assert_eq!(report.verdict(), Verdict::Compatible);
-    assert!(!report.outcomes.is_empty());
-    for outcome in &report.outcomes {
-        assert_eq!(outcome.compared_with, None);
+    assert!(!report.subjects.is_empty());
+    for result in &report.subjects {
+        assert_eq!(result.compared_with, None);
     }
 }
 
@@ -80,5 +80,11 @@ fn a_text_imports_nothing_from_disk() {
     let report = check(&Subject::new(source.clone(), [source]));
 
     assert_eq!(report.verdict(), Verdict::Compatible);
-    assert!(!report.files.iter().any(|file| file.ends_with(import)));
+    assert!(
+        !report
+            .inputs
+            .files
+            .iter()
+            .any(|file| file.ends_with(import))
+    );
 }

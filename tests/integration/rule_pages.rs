@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use protoward::{Finding, Level, Profile, Report, Rule, Source, Strategy, Subject, check};
+use protoward::{CheckReport, Finding, Level, Profile, Rule, Source, Strategy, Subject, check};
 
 use crate::support::page::{Page, Section};
 use crate::support::scratch::Scratch;
@@ -22,7 +22,10 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
             .flatten()
             .map(|entry| entry.expect("a file").path())
     };
-    let modules = list(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let modules = ["", "lang", "registry"]
+        .into_iter()
+        .flat_map(|parent| list(&src.join(parent)));
     let mut rules = BTreeSet::new();
     for file in modules.flat_map(|module| list(&module.join("rules"))) {
         let name = file
@@ -136,7 +139,7 @@ impl Example {
         }
     }
 
-    fn check(&self) -> Report {
+    fn check(&self) -> CheckReport {
         let mut sources: Vec<_> = self
             .files
             .iter()
@@ -148,9 +151,9 @@ impl Example {
         subject.roots = self.root.iter().cloned().collect();
         let report = check(&subject);
         assert!(
-            report.outcomes[0].errors.is_empty(),
+            report.all_errors().next().is_none(),
             "{:?}",
-            report.outcomes[0].errors
+            report.all_errors().collect::<Vec<_>>()
         );
         report
     }
@@ -196,7 +199,7 @@ fn first_message(text: &str) -> String {
     )
 }
 
-fn ids(report: &Report, is_wanted: fn(&Finding) -> bool) -> BTreeSet<&'static str> {
+fn ids(report: &CheckReport, is_wanted: fn(&Finding) -> bool) -> BTreeSet<&'static str> {
     report
         .findings()
         .filter(|finding| is_wanted(finding))

@@ -616,15 +616,15 @@ fn compare_requests(patterns: &[String], requests: &[String]) -> Result {
     Ok(())
 }
 
-/// The findings of all subjects in a JSON report.
+/// The findings of all subjects in a JSON report, and then the run-level findings.
 fn all_findings(report: &Value) -> Result<Vec<Finding<'_>>> {
     let subjects = report["subjects"]
         .as_array()
         .ok_or("there is no JSON report")?;
 
     let mut all = Vec::new();
-    for subject in subjects {
-        if let Some(findings) = subject["findings"].as_array() {
+    for owner in subjects.iter().chain([report]) {
+        if let Some(findings) = owner["findings"].as_array() {
             all.extend(findings.iter().map(Finding::from_json));
         }
     }

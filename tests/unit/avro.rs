@@ -8,7 +8,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::conformance::vectors;
-use crate::avro::{self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, ParseError};
+use crate::lang::avro::{self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, ParseError};
 use crate::model::{Claim, Direction, OldNew};
 
 fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 
 use super::render;
 use super::schemas::{strategy, subject};
-use crate::output::Format;
+use crate::output::{Format, ReportView};
 use crate::source::InputType;
-use crate::{Broker, Report, Subject, check};
+use crate::{Broker, CheckReport, Subject, check};
 
 const KEYS: [&str; 10] = [
     "direction",
@@ -107,8 +107,8 @@ fn decode(text: &str) -> Vec<u8> {
         .expect("base64")
 }
 
-fn to_json(report: &Report) -> Value {
-    let json = render(Format::Json, report).stdout;
+fn to_json(report: &CheckReport) -> Value {
+    let json = render(Format::Json, ReportView::Check(report)).stdout;
     serde_json::from_str::<Value>(&json).expect("JSON")["subjects"][0].take()
 }
 

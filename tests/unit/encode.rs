@@ -7,14 +7,16 @@ use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
-use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::numbers::{
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::descriptor::numbers::{
     enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
     file_options, message, message_options, method, method_options, oneof, oneof_options, range,
     service, service_options, set, symbol_visibility,
 };
-use crate::protobuf::descriptor::options::{Behavior, Behaviors, WrittenOption, WrittenOptions};
-use crate::protobuf::descriptor::{
+use crate::lang::protobuf::descriptor::options::{
+    Behavior, Behaviors, WrittenOption, WrittenOptions,
+};
+use crate::lang::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
     MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor, Visibility,
 };

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::schemas::{link_root, worst_impact};
+use crate::lang::protobuf::schema::{MessageId, Pool, Schema};
+use crate::lang::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, syntax};
 use crate::model::Impact;
-use crate::protobuf::schema::{MessageId, Pool, Schema};
-use crate::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, syntax};
 
 const TYPES: [&str; 19] = [
     "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",

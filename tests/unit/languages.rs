@@ -1,7 +1,7 @@
 //! The languages that `--version` lists.
 
-use crate::protobuf::descriptor::FileDescriptor;
-use crate::protobuf::descriptor::features::{COVERED, dialect, unsupported_language};
+use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::descriptor::features::{COVERED, dialect, unsupported_language};
 
 #[test]
 fn covered_languages_are_those_of_the_contract() {

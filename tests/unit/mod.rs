@@ -38,9 +38,8 @@ pub(crate) mod snapshot;
 #[cfg(test)]
 mod terminal;
 
-use crate::Report;
-use crate::output::{self, Destination, Format, Style};
-use crate::source::RepoPaths;
+use crate::output::{self, Destination, Format, ReportView, Style};
+use crate::vfs::RepoPaths;
 
 /// Runs the fuzz target with this name on one input.
 ///
@@ -62,10 +61,10 @@ struct Rendered {
 }
 
 /// Renders a report in a format, without colors or wrapped lines.
-fn render(format: Format, report: &Report) -> Rendered {
+fn render(format: Format, report: ReportView<'_>) -> Rendered {
     let style = Style::default();
     Rendered {
-        stdout: output::render_check(report, format, style, &RepoPaths::default()),
+        stdout: output::render(report, format, style, &RepoPaths::default()),
         stderr: output::render_details(report, format, Destination::Stdout, style),
     }
 }

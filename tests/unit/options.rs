@@ -2,15 +2,15 @@
 
 use std::process::Command;
 
-use crate::model::OldNew;
-use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption};
-use crate::protobuf::link::{Declarations, link};
-use crate::protobuf::options::{
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::descriptor::options::{OptionTarget, WrittenOption};
+use crate::lang::protobuf::link::{Declarations, link};
+use crate::lang::protobuf::options::{
     OptionMeaning, changes, has_uncompared_options, is_visibility_comparable, meaning,
 };
-use crate::protobuf::schema::{ElementId, Pool, Schema, Visibility};
-use crate::protobuf::syntax;
+use crate::lang::protobuf::schema::{ElementId, Pool, Schema, Visibility};
+use crate::lang::protobuf::syntax;
+use crate::model::OldNew;
 
 /// The name of the file that each test compares.
 const FILE: &str = "a.proto";

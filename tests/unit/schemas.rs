@@ -6,12 +6,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use super::encode::encode_set;
+use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::link::{Declarations, link};
+use crate::lang::protobuf::schema::{Pool, Schema};
+use crate::lang::protobuf::{Compared, ComparisonRequest, Diff, Matching};
 use crate::model::{Direction, Impact, OldNew};
-use crate::protobuf::descriptor::FileDescriptor;
-use crate::protobuf::link::{Declarations, link};
-use crate::protobuf::schema::{Pool, Schema};
-use crate::protobuf::{Compared, ComparisonRequest, Matching};
-use crate::pulsar::native_checker::{self, BrokerReading};
+use crate::registry::pulsar::native_checker::{self, BrokerReading};
 use crate::source::InputType;
 use crate::{Source, Strategy, Subject};
 
@@ -92,7 +92,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     };
 
     let mut worst = Impact::None;
-    for claim in Compared::new(&matching, request).claims {
+    for claim in Compared::new(&Diff::new(&matching), request).claims {
         if claim.counts_for(Direction::Backward) {
             worst = worst.max(claim.impact?);
         }

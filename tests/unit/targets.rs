@@ -13,16 +13,17 @@ use super::reference::compare::compare_sets;
 use super::render;
 use super::schemas::can_read;
 use crate::cli::edit::apply;
+use crate::lang::avro;
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::objection;
+use crate::lang::protobuf::schema::{ElementId, MessageId, Schema};
+use crate::lang::protobuf::syntax::{self, Span};
 use crate::model::{Direction, Levels, OldNew, Origin, Property};
-use crate::output::{self, Format, Style};
-use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::objection;
-use crate::protobuf::schema::{ElementId, MessageId, Schema};
-use crate::protobuf::syntax::{self, Span};
+use crate::output::{self, AuditLayout, Format, ReportView, Style};
 use crate::source::{self, Input, InputType};
 use crate::{
-    Finding, Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check,
-    settings,
+    AuditReport, CheckReport, Finding, Profile, Source, Status, Strategy, Subject, Verdict, audit,
+    check, settings,
 };
 
 /// A target and its name.
@@ -233,7 +234,7 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
 }
 
 /// Checks two sources with the profile that reports the most.
-fn check_texts(old: impl AsRef<[u8]>, new: impl AsRef<[u8]>) -> Report {
+fn check_texts(old: impl AsRef<[u8]>, new: impl AsRef<[u8]>) -> CheckReport {
     let mut subject = Subject::new(
         Source::text("fuzz.proto", new.as_ref()),
         [Source::text("fuzz.proto", old.as_ref())],
@@ -268,32 +269,28 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
         Subject { roots, ..subject },
     ];
     // Only an audit compares the versions in a registry response with each other.
-    let report: Report = subjects
-        .iter()
-        .map(if inputs.len() > 1 { audit } else { check })
-        .collect();
     if inputs.len() > 1 {
-        write_audits(&report);
-    }
-    write_all(&report);
-}
-
-fn write_audits(report: &Report) {
-    for format in output::AuditFormat::VARIANTS {
-        output::render_audit(
-            report,
-            *format,
-            Style::default(),
-            &source::RepoPaths::default(),
-        );
+        write_audits(&subjects.iter().map(audit).collect());
+    } else {
+        write_all(&subjects.iter().map(check).collect());
     }
 }
 
-fn write_all(report: &Report) {
+fn write_audits(report: &AuditReport) {
+    let paths = crate::vfs::RepoPaths::default();
+    for layout in [AuditLayout::Detailed, AuditLayout::Overview] {
+        for format in output::AuditFormat::VARIANTS {
+            output::render_audit(report, layout, *format, Style::default(), &paths);
+        }
+        render(Format::Text, ReportView::Audit(report, layout));
+    }
+}
+
+fn write_all(report: &CheckReport) {
     for format in Format::VARIANTS {
         // SARIF contains the pages of all rules, which takes longer than everything else.
         if *format != Format::Sarif || report.findings().next().is_some() {
-            render(*format, report);
+            render(*format, ReportView::Check(report));
         }
     }
 }
@@ -318,7 +315,7 @@ fn reads_itself(schema: &Schema) {
             claim.levels,
             Levels::Undecided,
             "{:?}",
-            claim.pulsar_rejection
+            claim.broker_rejection
         );
     }
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::snapshot::snapshot;
 use crate::output::explain::page;
 use crate::output::{self, Format, Style};
-use crate::source::RepoPaths;
+use crate::vfs::RepoPaths;
 use crate::{Source, Strategy, Subject, check, rules};
 
 fn order(fields: &str) -> String {
@@ -38,7 +38,12 @@ fn report(old: String, new: String, style: Style) -> String {
         strategy: Some(Strategy::Backward),
         ..subject
     });
-    output::render_check(&report, Format::Text, style, &RepoPaths::default())
+    output::render(
+        output::ReportView::Check(&report),
+        Format::Text,
+        style,
+        &RepoPaths::default(),
+    )
 }
 
 /// What is difficult about a line, the old line and the new one.

@@ -6,9 +6,8 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::super::pair::Pair;
-use super::super::registry::MatrixRegistry;
 use super::super::timeline::Timeline;
+use crate::lang::Pair;
 use crate::model::{
     Cell, Direction, Impact, Levels, Matrix, Obstacle, OldNew, Verdict, WriterReader,
 };
@@ -34,10 +33,13 @@ const UNREAD: Cell = Cell {
 /// Whether a history is small enough to compare each version with each other one.
 pub fn is_affordable(timeline: &Timeline<'_>) -> bool {
     let mut work: usize = 0;
-    for index in 0..timeline.schemas.len() {
+    for index in 0..timeline.version_count() {
         let declarations = timeline
-            .pool(index, None)
-            .map_or(0, |pool| pool.declaration_count());
+            .scope()
+            .engines()
+            .all()
+            .map(|engine| engine.declaration_count(index))
+            .sum::<usize>();
         // The index of a version is also the number of earlier ones.
         work = work.saturating_add(declarations.max(MIN_WORK_PER_PAIR).saturating_mul(index));
     }
@@ -45,8 +47,8 @@ pub fn is_affordable(timeline: &Timeline<'_>) -> bool {
 }
 
 /// Who can read whom, of one version and each later one.
-pub struct MatrixRow<'a> {
-    registry: &'a MatrixRegistry,
+#[derive(Default)]
+pub struct MatrixRow {
     /// The cells for each later version, in their order.
     cells: Vec<BothWays>,
     /// The reasons for the verdicts, by the indices of the writer and the reader.
@@ -60,26 +62,19 @@ struct BothWays {
     forward: Cell,
 }
 
-impl<'a> MatrixRow<'a> {
-    /// Starts a row without any later version.
-    pub fn new(registry: &'a MatrixRegistry) -> Self {
-        Self {
-            registry,
-            cells: Vec::new(),
-            obstacles: HashMap::default(),
-        }
-    }
-
+impl MatrixRow {
     /// Adds the next later version. `pairs` must have compared it in both directions.
     pub fn add(&mut self, timeline: &Timeline<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
-        let refusals = self.registry.refusals(timeline, indices);
+        let refusals = timeline
+            .registry
+            .rejections_between(timeline.scope(), indices);
         self.cells.push(BothWays {
             backward: combined_cell(timeline, pairs, &refusals, Direction::Backward),
             forward: combined_cell(timeline, pairs, &refusals, Direction::Forward),
         });
 
         let is_explained =
-            timeline.schemas.len() - indices.old <= timeline.subject.explained_versions;
+            timeline.version_count() - indices.old <= timeline.subject.explained_versions;
         if !is_explained {
             return;
         }
@@ -101,7 +96,7 @@ impl<'a> MatrixRow<'a> {
 }
 
 /// Joins the rows of all versions.
-pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow<'_>>) -> Matrix {
+pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow>) -> Matrix {
     let indices = 0..rows.len();
     let gaps: Vec<Option<Cell>> = indices
         .clone()
@@ -128,14 +123,14 @@ pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow<'_>>) -> Matrix {
 /// Returns whether one version can read another. `gaps` has the [`gap_after`] each version.
 fn cell(
     timeline: &Timeline<'_>,
-    rows: &[MatrixRow<'_>],
+    rows: &[MatrixRow],
     gaps: &[Option<Cell>],
     WriterReader { writer, reader }: WriterReader<usize>,
 ) -> Cell {
     let compared = match writer.cmp(&reader) {
         Ordering::Less => rows[writer].cells[reader - writer - 1].backward,
         Ordering::Greater => rows[reader].cells[writer - reader - 1].forward,
-        Ordering::Equal if timeline.schemas[writer].is_ok() => READABLE,
+        Ordering::Equal if timeline.is_readable(writer) => READABLE,
         Ordering::Equal => UNREAD,
     };
     if compared.verdict != Verdict::Compatible {
@@ -151,7 +146,7 @@ fn cell(
 /// such as a submodule.
 fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
     let version = timeline.version(index);
-    let claim = timeline.history.observations.changes.iter().find(|claim| {
+    let claim = timeline.history.claims.iter().find(|claim| {
         claim.levels == Levels::Undecided && claim.site.existing.as_ref() == Some(version)
     })?;
     Some(Cell {
@@ -186,7 +181,7 @@ fn combined_cell(
 fn worst_cell(timeline: &Timeline<'_>, pairs: &[Pair], direction: Direction) -> Cell {
     pairs
         .iter()
-        .map(|pair| pair.cell(timeline, direction))
+        .map(|pair| pair.cell(timeline.levels(), direction))
         .max_by_key(|cell| (cell.verdict, cell.impact))
         .unwrap_or(READABLE)
 }
@@ -198,7 +193,7 @@ fn obstacles<'a>(
     direction: Direction,
 ) -> Vec<Obstacle> {
     pairs
-        .flat_map(|pair| pair.obstacles(timeline, direction))
+        .flat_map(|pair| pair.obstacles(timeline.levels(), direction))
         .unique_by(|claim| (&claim.concern, &claim.element))
         .take(Obstacle::MAX_PER_CELL)
         .map(|claim| Obstacle {

@@ -5,15 +5,16 @@
 
 mod matrix;
 mod row;
+mod rejections;
 
 use std::cmp::Reverse;
 
 use matrix::MatrixRow;
+pub use rejections::ReportedRejections;
 use row::AuditRow;
 
-use super::pair::Pair;
-use super::registry::MatrixRegistry;
 use super::timeline::Timeline;
+use crate::lang::Pair;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
 
@@ -32,13 +33,13 @@ pub struct Audit {
 }
 
 impl Audit {
-    /// Compares the versions of a timeline.
+    /// Compares the versions of a history.
     pub fn new(timeline: &Timeline<'_>) -> Self {
-        let count = timeline.schemas.len();
+        let count = timeline.version_count();
         let has_matrix = matrix::is_affordable(timeline);
-        let registry = has_matrix.then(|| MatrixRegistry::new(timeline));
+
         let rows = parallel::map((0..count).collect(), MANY_VERSIONS, |existing| {
-            let matrix_row = registry.as_ref().map(MatrixRow::new);
+            let matrix_row = has_matrix.then(MatrixRow::default);
             AuditRow::new(timeline, existing, matrix_row)
         });
 

@@ -6,39 +6,36 @@ use foldhash::HashSet;
 
 use super::super::compare::compare;
 use super::super::merge::GroupKey;
-use super::super::pair::{AnyClaim, Pair};
-use super::super::select::Question;
 use super::super::timeline::Timeline;
 use super::matrix::MatrixRow;
+use crate::check::compare::summarize;
+use crate::lang::{AnyClaim, Pair};
 use crate::model::{Change, Comparison, Component, Concern, Direction, Level, OldNew, Strategy};
+use crate::registry::Question;
 
 /// The comparisons of one version with the later ones.
-pub struct AuditRow<'a> {
+pub struct AuditRow {
     /// The pairs that the strategy asks for, each with only what its later version changed.
     pub pairs: Vec<Pair>,
     /// The results of these pairs, with all their claims.
     pub comparisons: Vec<Comparison>,
     /// Who can read whom, if the audit has a matrix.
-    pub matrix_row: Option<MatrixRow<'a>>,
+    pub matrix_row: Option<MatrixRow>,
 }
 
-impl<'a> AuditRow<'a> {
+impl AuditRow {
     /// Compares the version with the index `existing` with the later ones, and fills `matrix_row`
     /// if there is one.
-    pub fn new(
-        timeline: &Timeline<'_>,
-        existing: usize,
-        matrix_row: Option<MatrixRow<'a>>,
-    ) -> Self {
+    pub fn new(timeline: &Timeline<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
         let mut row = Self {
             pairs: Vec::new(),
             comparisons: Vec::new(),
             matrix_row,
         };
 
-        // What the previous version had already changed.
+        // The changes that the previous version already had.
         let mut known = HashSet::default();
-        for proposed in existing + 1..timeline.schemas.len() {
+        for proposed in existing + 1..timeline.version_count() {
             let indices = OldNew {
                 old: existing,
                 new: proposed,
@@ -49,7 +46,7 @@ impl<'a> AuditRow<'a> {
             }
 
             // A version that cannot be read has undone nothing, so what is known stays.
-            let made_earlier = if timeline.are_read(indices) {
+            let made_earlier = if timeline.are_readable(indices) {
                 mem::replace(&mut known, signatures(timeline, &pairs))
             } else {
                 HashSet::default()
@@ -63,20 +60,20 @@ impl<'a> AuditRow<'a> {
 
     /// Adds a pair, without the claims about what an earlier version changed.
     fn add(&mut self, timeline: &Timeline<'_>, mut pair: Pair, made_earlier: &HashSet<Signature>) {
-        self.comparisons.extend(pair.comparisons(timeline));
+        self.comparisons.extend(summarize(timeline, &pair));
 
         let mut claims = mem::take(&mut pair.claims);
         claims.retain(|claim| !made_earlier.contains(&Signature::new(timeline, &pair, claim)));
         claims.shrink_to_fit();
 
         // There may be hundreds of thousands of pairs, and most have nothing new to say.
-        if !claims.is_empty() || pair.gap.is_some() || pair.is_latest() {
+        if !claims.is_empty() || pair.is_incomplete || pair.is_latest() {
             self.pairs.push(Pair { claims, ..pair });
         }
     }
 }
 
-/// What tells whether the claims about two later versions say the same.
+/// Key for deduplicating violations across versions.
 #[derive(PartialEq, Eq, Hash)]
 struct Signature {
     component: Option<Component>,
@@ -94,7 +91,7 @@ impl Signature {
             concern: key.concern.clone(),
             element: key.element.map(str::to_owned),
             first_change: claim.changes.first().cloned(),
-            level: pair.level(timeline, claim),
+            level: pair.level(timeline.levels(), claim),
         }
     }
 }
@@ -111,16 +108,16 @@ fn signatures(timeline: &Timeline<'_>, pairs: &[Pair]) -> HashSet<Signature> {
 
 /// Adds who can read whom of two versions. `selected` is what the strategy asks about them.
 fn add_to_matrix(
-    row: &mut MatrixRow<'_>,
+    row: &mut MatrixRow,
     timeline: &Timeline<'_>,
     indices: OldNew<usize>,
     selected: &[Pair],
 ) {
-    if !timeline.are_read(indices) {
+    if !timeline.are_readable(indices) {
         row.add_unread();
         return;
     }
-    if is_selected(timeline, indices) && timeline.strategy.directions() == Direction::BOTH {
+    if is_selected(timeline, indices) && timeline.options.strategy.directions() == Direction::BOTH {
         row.add(timeline, indices, selected);
         return;
     }
@@ -128,7 +125,7 @@ fn add_to_matrix(
     let question = Question {
         strategy: Strategy::Full,
         is_about_edits: false,
-        ..Question::between(timeline, indices.old, indices.new)
+        ..timeline.question(indices.new).only_against(indices.old)
     };
     row.add(timeline, indices, &answer(timeline, &question));
 }
@@ -140,15 +137,15 @@ fn selected_pairs(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Vec<Pair> 
     }
     answer(
         timeline,
-        &Question::between(timeline, indices.old, indices.new),
+        &timeline.question(indices.new).only_against(indices.old),
     )
 }
 
 fn answer(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
-    compare(timeline, question, question.select(timeline).steps)
+    compare(timeline, question).pairs
 }
 
 /// Whether the strategy compares two versions.
 fn is_selected(timeline: &Timeline<'_>, indices: OldNew<usize>) -> bool {
-    indices.old + 1 == indices.new || timeline.strategy.is_transitive()
+    indices.old + 1 == indices.new || timeline.options.strategy.is_transitive()
 }

@@ -1,4 +1,4 @@
-//! Whether a group of claims counts, or is accepted.
+//! Suppresses findings: by accepted breaks, by `[[allow]]` entries, and in test directories.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -7,31 +7,38 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::merge::{ClaimGroup, JudgedClaim};
-use super::super::pair::AnySite;
-use super::super::timeline::Timeline;
-use super::{locate, protobuf};
+use crate::check::subject::Subject;
+use crate::lang::AnyClaim;
+use crate::model::rules::settings_changed;
 use crate::model::{
     Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
-    Origin, Status,
+    Origin, PathPatterns, SourceFile, Status,
 };
-use crate::protobuf::Usage;
-use crate::source::rules::settings_changed;
-use crate::source::{Source, path_from_directory, repository_top};
+use crate::source::{Input, Source};
+use crate::vfs::{path_from_directory, repository_top};
 use crate::wording;
 
 /// Why changes in some directories do not count.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
 
-/// Finds the decisions and exceptions that accept the findings of a timeline.
+/// Returns the files of accepted breaks that apply to an existing version, or to the baseline.
+pub type DecisionLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<Decision>] + 'a>;
+
+/// Finds the suppressions that apply to findings.
 pub struct Acceptor<'a> {
-    timeline: &'a Timeline<'a>,
+    subject: &'a Subject,
+    /// Empty for run-level findings.
+    versions: &'a [Input],
+    decisions: DecisionLookup<'a>,
+    /// The compiled paths of each `[[allow]]` entry.
+    allowed_paths: Vec<PathPatterns>,
     /// For each existing version that was asked about, the accepted breaks by their elements.
     breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
 
 type BreaksByElement<'a> = HashMap<&'a str, Vec<(&'a Decision, &'a AcceptedBreak)>>;
 
-/// What the team has said about a group of claims.
+/// The result of applying all suppressions to a finding.
 pub struct Ruling<'g> {
     pub status: Status,
     /// If a decision accepts the main claim but not all others, the first of those.
@@ -39,14 +46,23 @@ pub struct Ruling<'g> {
 }
 
 impl<'a> Acceptor<'a> {
-    pub fn new(timeline: &'a Timeline<'a>) -> Self {
+    pub fn new(subject: &'a Subject, versions: &'a [Input], decisions: DecisionLookup<'a>) -> Self {
+        // Settings files reject invalid patterns. One from a program suppresses nothing.
+        let allowed_paths = subject
+            .exceptions
+            .iter()
+            .map(|exception| PathPatterns::new(&exception.paths).unwrap_or_default())
+            .collect();
         Self {
-            timeline,
+            subject,
+            versions,
+            decisions,
+            allowed_paths,
             breaks: HashMap::default(),
         }
     }
 
-    /// Returns what it takes to accept exactly the claims of a group.
+    /// Returns the key that an accepted break must match.
     pub fn footprint(&self, group: &ClaimGroup<'_>) -> Footprint {
         if group.level() < Level::Warning {
             return Footprint::default();
@@ -66,36 +82,42 @@ impl<'a> Acceptor<'a> {
     }
 
     fn old_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
-        let location = locate::in_existing(self.timeline, judged)?;
+        let location = judged.claim.site.old_location()?;
         self.source_file(judged.pair.existing?, location)
     }
 
     fn new_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
-        let location = locate::in_proposed(self.timeline, judged)?;
+        let location = judged.claim.site.new_location()?;
         self.source_file(judged.pair.proposed, location)
     }
 
-    /// Returns the file of a position in a version, unless it is only a name in a descriptor.
+    /// Returns the file of a location in a version, unless it is only a name in a descriptor.
     fn source_file(&self, index: usize, location: Location) -> Option<Origin> {
-        let input = &self.timeline.history.versions[index];
-        let is_descriptor = match input.files() {
-            Some(files) => !files.has_sources() && !files.pool().files.is_empty(),
-            None => input.stored().is_some(),
-        };
-        if is_descriptor {
-            return None;
+        self.versions
+            .get(index)
+            .is_none_or(Input::has_source_files)
+            .then_some(location.file)
+    }
+
+    /// Whether only files in test and vendor directories declare and use the element.
+    fn affects_only_tests(&self, group: &ClaimGroup<'_>) -> bool {
+        // If there are no other schemas, the user wants the tests checked.
+        if self
+            .versions
+            .get(group.main().pair.proposed)
+            .is_none_or(Input::has_only_tests)
+        {
+            return false;
         }
-        Some(location.file)
+        group.errors_and_warnings().all(|judged| {
+            let files = judged.claim.site.affected_files();
+            !files.is_empty() && files.iter().all(SourceFile::is_test_or_third_party)
+        })
     }
 
     /// Decides whether the finding for a group is accepted: by decisions in `.protoward/`, by an
     /// exception in the settings, or because only tests use the declaration.
-    pub fn rule_on<'g>(
-        &mut self,
-        group: &ClaimGroup<'g>,
-        footprint: &Footprint,
-        usage: Option<&Usage>,
-    ) -> Ruling<'g> {
+    pub fn status<'g>(&mut self, group: &ClaimGroup<'g>, footprint: &Footprint) -> Ruling<'g> {
         let main = group.main();
         let mut ruling = Ruling {
             status: Status::Open,
@@ -125,7 +147,7 @@ impl<'a> Acceptor<'a> {
         if let Some(exception) = self.exception_for(group, footprint) {
             return Ruling::accepted(&exception.reason, None);
         }
-        if usage.is_some_and(|usage| usage.is_only_for_tests) {
+        if self.affects_only_tests(group) {
             return Ruling::accepted(ONLY_FOR_TESTS, None);
         }
         ruling
@@ -139,7 +161,9 @@ impl<'a> Acceptor<'a> {
     ) -> Option<&'a Decision> {
         // Whoever denies this rule by name does not trust the branch.
         let rule = judged.claim.rule;
-        if *rule == settings_changed::RULE && self.timeline.subject.level_of(rule).is_some() {
+        if *rule == settings_changed::RULE
+            && self.subject.levels.iter().any(|(named, _)| *named == rule)
+        {
             return None;
         }
 
@@ -164,10 +188,7 @@ impl<'a> Acceptor<'a> {
         group: &ClaimGroup<'_>,
     ) -> Vec<(&'a Decision, &'a AcceptedBreak)> {
         let existing = judged.pair.existing;
-        let decisions = self
-            .timeline
-            .decisions
-            .since(self.timeline.history, existing);
+        let decisions = (self.decisions)(existing);
         if decisions.is_empty() {
             return Vec::new();
         }
@@ -177,7 +198,7 @@ impl<'a> Acceptor<'a> {
             .or_insert_with(|| by_element(decisions));
 
         let new_name = group.main().claim.element.as_str();
-        let old_name = protobuf::old_name(self.timeline, judged);
+        let old_name = judged.claim.site.element().old_name;
         let names = std::iter::once(new_name).chain(old_name.as_deref()).dedup();
         let known = names.filter_map(|name| breaks.get(name));
         known.flatten().copied().collect()
@@ -216,40 +237,39 @@ impl<'a> Acceptor<'a> {
     ) -> Option<&'a Exception> {
         let main = group.main().claim;
 
-        let mut exceptions = self.timeline.subject.exceptions.iter();
-        exceptions.find(|exception| {
+        let mut exceptions = self.subject.exceptions.iter().zip(&self.allowed_paths);
+        let (exception, _) = exceptions.find(|(exception, paths)| {
             exception.rule.is_none_or(|rule| rule == main.rule)
                 && meets(&exception.elements, |pattern| {
                     wording::matches(pattern, &main.element)
                 })
-                && has_kind(&main.site, &exception.kinds)
+                && has_kind(main, &exception.kinds)
                 && has_only_properties(group, &exception.properties)
-                && self.has_only_paths(group, footprint, &exception.paths)
-        })
+                && (exception.paths.is_empty() || self.has_only_paths(group, footprint, paths))
+        })?;
+        Some(exception)
     }
 
-    /// Whether there are no patterns, or a group has files, and a pattern matches each of them.
+    /// Whether a group has files, and a pattern matches each of them.
     fn has_only_paths(
         &self,
         group: &ClaimGroup<'_>,
         footprint: &Footprint,
-        patterns: &[String],
+        patterns: &PathPatterns,
     ) -> bool {
-        if patterns.is_empty() {
-            return true;
-        }
-
         // A declaration in a descriptor has no source, but its position names a file.
         let mut files = footprint.files.clone();
         if files.is_empty() {
-            let location = locate::group_in_proposed(self.timeline, group);
+            let location = group.location();
             files.extend(location.map(|location| location.file));
         }
 
         for file in &files {
-            let paths = self.paths_of(file);
-            let mut pairs = patterns.iter().cartesian_product(&paths);
-            if !pairs.any(|(pattern, path)| wording::matches_path(pattern, path)) {
+            if !self
+                .paths_of(file)
+                .iter()
+                .any(|path| patterns.matches(path))
+            {
                 return false;
             }
         }
@@ -259,7 +279,7 @@ impl<'a> Acceptor<'a> {
     /// Returns the paths by which the settings can name a file: from their own directory, or else
     /// from the top of its repository, and from each directory that is compared with another one.
     fn paths_of(&self, file: &Origin) -> Vec<String> {
-        let inputs = &self.timeline.subject.inputs;
+        let inputs = &self.subject.inputs;
         let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
 
         let mut paths = Vec::from_iter(path_from_directory(&inputs.base, file).or_else(from_top));
@@ -297,13 +317,14 @@ fn by_element(decisions: &[Arc<Decision>]) -> BreaksByElement<'_> {
     breaks
 }
 
-/// Whether a list of kinds is no condition, or has that of the declaration at a site.
-fn has_kind(site: &AnySite, kinds: &[ElementKind]) -> bool {
-    match site {
-        _ if kinds.is_empty() => true,
-        AnySite::Protobuf(site) => site.kind.is_some_and(|kind| kinds.contains(&kind)),
-        AnySite::Avro(_) | AnySite::Stated(_) => false,
-    }
+/// Whether there are no kinds, or the element of a violation has one of them.
+fn has_kind(claim: &AnyClaim, kinds: &[ElementKind]) -> bool {
+    kinds.is_empty()
+        || claim
+            .site
+            .element()
+            .kind
+            .is_some_and(|kind| kinds.contains(&kind))
 }
 
 /// Whether a group has changes, and each of them is of a property that a pattern matches.

@@ -4,13 +4,11 @@
 use foldhash::HashMap;
 
 use crate::check::merge::{ClaimGroup, GroupKey};
-use crate::check::pair::{AnyClaim, Pair};
 use crate::check::timeline::Timeline;
+use crate::lang::{AnyClaim, Pair, Usage};
 use crate::model::{Direction, Impact, Level, Operation, Profile};
-use crate::protobuf::Usage;
 
-/// What is known about each concern in both directions, whether the strategy asks about them or
-/// not.
+/// The violations of each finding in both directions, whether the strategy selects them or not.
 pub struct Advice<'a> {
     timeline: &'a Timeline<'a>,
     /// The claims about reading, and the other errors.
@@ -23,7 +21,7 @@ impl<'a> Advice<'a> {
         let mut claims_by_key: HashMap<_, Vec<_>> = HashMap::default();
         for pair in pairs {
             for claim in pair.claims.iter().chain(&pair.opposite) {
-                if claim.direction.is_some() || timeline.level(claim) == Level::Error {
+                if claim.direction.is_some() || timeline.levels().level(claim) == Level::Error {
                     let key = GroupKey::new(pair, claim);
                     claims_by_key.entry(key).or_default().push(claim);
                 }
@@ -78,7 +76,7 @@ impl<'a> Advice<'a> {
     /// Says what makes the check pass for those who upgrade in the safe order.
     fn how_to_pass(&self, claims: &[&AnyClaim], safe: Direction) -> Option<String> {
         let timeline = self.timeline;
-        let strategy = if timeline.strategy.is_transitive() {
+        let strategy = if timeline.options.strategy.is_transitive() {
             format!("{safe}_TRANSITIVE")
         } else {
             safe.to_string()
@@ -88,17 +86,17 @@ impl<'a> Advice<'a> {
         let errors: Vec<_> = claims
             .iter()
             .filter(|claim| claim.counts_for(safe))
-            .filter(|claim| timeline.level_for(claim, &[safe]) == Level::Error)
+            .filter(|claim| timeline.levels().level_for(claim, &[safe]) == Level::Error)
             .collect();
         // The registry would refuse the schema whatever is accepted here.
-        if errors.iter().any(|claim| claim.confluent_refusal.is_some()) {
+        if errors.iter().any(|claim| claim.registry_refusal.is_some()) {
             return None;
         }
         if !errors.is_empty() {
-            return match timeline.profile {
+            return match timeline.levels().profile {
                 Profile::Standard => Some(format!("use `--profile wire --strategy {strategy}`")),
                 // So would the broker.
-                Profile::Pulsar => None,
+                profile if profile.mirrors_broker() => None,
                 _ => Some("accept the change".to_owned()),
             };
         }
@@ -127,5 +125,5 @@ fn harmful<'c>(claims: &[&'c AnyClaim]) -> impl Iterator<Item = &'c AnyClaim> {
     claims
         .iter()
         .copied()
-        .filter(|claim| claim.impact != Some(Impact::None) && claim.confluent_refusal.is_none())
+        .filter(|claim| claim.impact != Some(Impact::None) && claim.registry_refusal.is_none())
 }

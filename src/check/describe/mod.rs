@@ -1,31 +1,33 @@
-//! Turns groups of claims into findings: finds their lines, puts them into words, and decides
-//! whether they are accepted.
+//! Builds findings from groups of violations: their locations, messages, fixes and status.
 //!
-//! This is the slow part of a finding, so it is only done for those that are reported.
+//! This is the slow part of a finding, so it runs only for those that are reported.
 
 mod advice;
-mod protobuf;
-mod locate;
 mod acceptance;
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use acceptance::{Acceptor, Ruling};
+pub use acceptance::Acceptor;
+use acceptance::Ruling;
 use advice::Advice;
-use protobuf::{ProtobufDescriber, UsageFinder};
 
 use super::merge::{ClaimGroup, JudgedClaim, ShownClaim};
-use super::pair::{AnySite, Pair};
-use super::timeline::{Mode, Timeline};
-use crate::model::{Description, Finding, Fix, InputError, Level, Occurrence, Status, UsedBy};
-use crate::protobuf::{FixEffect, Usage};
+use super::timeline::Timeline;
+use crate::lang::{Fixable, Mode, Pair, Usage};
+use crate::model::{
+    Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Status, UsedBy,
+};
+use crate::parallel;
 
-/// Makes the findings of a timeline.
+/// With this many messages, it pays to parse both versions for locations in parallel.
+const MANY_MESSAGES: usize = 1_000;
+
+/// Builds the findings of one history.
 pub struct Describer<'a> {
     timeline: &'a Timeline<'a>,
-    protobuf: ProtobufDescriber<'a>,
+
     acceptor: Acceptor<'a>,
 }
 
@@ -37,12 +39,13 @@ enum Examples {
 }
 
 impl<'a> Describer<'a> {
-    /// Makes a describer. Use one for the whole timeline, so that it suggests no number twice.
     pub fn new(timeline: &'a Timeline<'a>) -> Self {
+        let history = timeline.history;
+        let decisions = timeline.decisions;
+        let lookup = Box::new(move |existing| decisions.since(history, existing));
         Self {
             timeline,
-            protobuf: ProtobufDescriber::new(timeline),
-            acceptor: Acceptor::new(timeline),
+            acceptor: Acceptor::new(timeline.subject, &history.versions, lookup),
         }
     }
 
@@ -57,15 +60,26 @@ impl<'a> Describer<'a> {
         groups: &[ClaimGroup<'_>],
     ) -> Vec<Finding> {
         let timeline = self.timeline;
-        if let Some(first) = groups.first() {
-            locate::warm_up(timeline, first.main());
+        let Some(first) = groups.first() else {
+            return Vec::new();
+        };
+        let size = timeline.size(proposed);
+        if size.is_some_and(|size| size.messages > MANY_MESSAGES) {
+            // The first location in a file takes the longest, and fills a cache.
+            let node = &first.main().claim.site;
+            parallel::join(|| node.old_location(), || node.new_location());
         }
 
-        let mut usages = UsageFinder::new(timeline, proposed);
         let advice = LazyCell::new(|| Advice::new(timeline, pairs));
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
-            let usage = usages.find(group.main());
+            // The users of a harmless change do not matter, and may not have been parsed.
+            let main = group.main().claim;
+            let usage = if main.levels == Levels::Info {
+                None
+            } else {
+                main.site.usage()
+            };
             // Only an error is worth another way out than the rule's help.
             let alternative = match group.level() {
                 Level::Error => advice.for_error(group, usage.as_ref()),
@@ -74,15 +88,10 @@ impl<'a> Describer<'a> {
             findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
-        if timeline.files(proposed).is_some() {
+        if size.is_some() || timeline.history.versions[proposed].is_empty() {
             findings.sort_by(|left, right| position(left).cmp(&position(right)));
         }
         findings
-    }
-
-    /// Returns the errors of git that kept findings from having a fix.
-    pub fn into_errors(self) -> Vec<InputError> {
-        self.protobuf.errors
     }
 
     /// Makes one finding. `alternative` is another way out than the one that the rule suggests.
@@ -92,15 +101,14 @@ impl<'a> Describer<'a> {
         usage: Option<&Usage>,
         alternative: Option<String>,
     ) -> Finding {
-        let timeline = self.timeline;
         let main = group.main();
         let footprint = self.acceptor.footprint(group);
-        let Ruling { status, unaccepted } = self.acceptor.rule_on(group, &footprint, usage);
+        let Ruling { status, unaccepted } = self.acceptor.status(group, &footprint);
 
         // If only a part of the finding is accepted, the user needs to see the rest.
         let location = unaccepted
-            .and_then(|judged| locate::in_proposed(timeline, judged))
-            .or_else(|| locate::group_in_proposed(timeline, group));
+            .and_then(|judged| judged.claim.site.new_location())
+            .or_else(|| group.location());
         let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
         // An example could contradict the words, if they are about another claim or already say
@@ -121,7 +129,7 @@ impl<'a> Describer<'a> {
             level: main.level,
             status,
             element: main.claim.element.clone(),
-            package: locate::package(timeline, main),
+            package: main.claim.site.element().namespace,
             component: main.pair.component,
             description,
             changes: group.changes(),
@@ -137,12 +145,12 @@ impl<'a> Describer<'a> {
 
     /// Puts the `shown` claim of a group into words, with a help that fits the whole group.
     fn description(
-        &mut self,
+        &self,
         group: &ClaimGroup<'_>,
         shown: JudgedClaim<'_>,
         alternative: Option<String>,
     ) -> Description {
-        let words = self.put_into_words(shown);
+        let words = shown.claim.site.describe(shown.claim);
         let help = self.help(group, &words.help);
         let help = match alternative {
             Some(alternative) => format!("{help}; or {alternative}"),
@@ -151,17 +159,9 @@ impl<'a> Describer<'a> {
         Description { help, ..words }
     }
 
-    fn put_into_words(&mut self, judged: JudgedClaim<'_>) -> Description {
-        match &judged.claim.site {
-            AnySite::Protobuf(site) => self.protobuf.describe(judged.pair, judged.claim, site),
-            AnySite::Avro(site) => site.describe(judged.claim),
-            AnySite::Stated(site) => site.description.clone(),
-        }
-    }
-
     /// Says what to do. A rule says how to correct the proposed version, which does not help if the
     /// fault is in the past, or if the branch is only behind.
-    fn help(&mut self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
+    fn help(&self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
         let affects_latest = group
             .shown_claims()
             .any(|judged| judged.pair.existing.is_none() || judged.pair.is_latest());
@@ -180,7 +180,13 @@ impl<'a> Describer<'a> {
         let main = group.main();
         let mut claims = group.claims();
         if let Some(existing) = main.pair.existing
-            && claims.any(|judged| self.protobuf.may_be_from_other_branch(judged))
+            && claims.any(|judged| {
+                judged
+                    .claim
+                    .site
+                    .fixable()
+                    .is_some_and(Fixable::may_be_from_other_branch)
+            })
         {
             let other = self.timeline.version(existing).name();
             return format!(
@@ -190,8 +196,7 @@ impl<'a> Describer<'a> {
         }
 
         // A claim that no comparison made already has a help that fits its version.
-        let is_stated = matches!(main.claim.site, AnySite::Stated(_));
-        if affects_latest || is_stated {
+        if affects_latest || main.claim.site.element().is_file_level {
             return help_of_rule.to_owned();
         }
 
@@ -212,9 +217,9 @@ impl<'a> Describer<'a> {
     fn occurrence(&self, shown: ShownClaim<'_>, examples: Examples) -> Occurrence {
         let timeline = self.timeline;
         let JudgedClaim { pair, claim, .. } = shown.judged;
-        let evidence = match &shown.worst.site {
-            AnySite::Protobuf(site) if examples == Examples::Shown => protobuf::evidence(site),
-            _ => None,
+        let evidence = match examples {
+            Examples::Shown => shown.worst.site.evidence(),
+            Examples::Withheld => None,
         };
 
         Occurrence {
@@ -222,52 +227,78 @@ impl<'a> Describer<'a> {
                 .existing
                 .map(|index| Arc::clone(timeline.version(index))),
             age: pair.existing.map_or(0, |index| pair.proposed - index - 1),
-            proposed: timeline.later_version(pair.proposed),
+            proposed: timeline.options.later_version(pair.proposed),
             direction: claim.direction,
-            location: locate::in_existing(timeline, shown.judged),
+            location: claim.site.old_location(),
             changes: claim.changes.clone(),
             impact: shown.worst.impact,
             evidence,
-            fingerprint: pair.fingerprint(timeline),
+            fingerprint: timeline.fingerprint(pair),
             facts: claim
-                .pulsar_rejection
+                .broker_rejection
                 .as_deref()
                 .cloned()
                 .unwrap_or_default(),
-            broker_line: pair.broker_line(timeline, claim),
+            broker_line: timeline.broker_line(pair, claim),
         }
     }
 
     /// Returns the fix of the first claim that has one, even if that claim is hidden: a removed
     /// field should be reserved, whichever rule reports it.
-    fn fix(&mut self, group: &ClaimGroup<'_>, status: &Status) -> Option<Fix> {
+    fn fix(&self, group: &ClaimGroup<'_>, status: &Status) -> Option<Fix> {
         // The versions in an audit are not meant to be edited.
-        if self.timeline.mode == Mode::Audit {
+        if self.timeline.options.mode == Mode::Audit {
             return None;
         }
 
         // What is accepted as it is needs no correction.
-        let asks_to_reserve = protobuf::needed_reservations(group.main().claim).is_some();
-        if asks_to_reserve && *status != Status::Open {
+        if group.main().claim.site.fixable().is_some() && *status != Status::Open {
             return None;
         }
 
         group
             .claims()
-            .filter(|judged| protobuf::needed_reservations(judged.claim).is_some())
-            .find_map(|judged| self.protobuf.fix(judged, effect_of_fix(group, judged)))
+            .filter_map(|judged| judged.claim.site.fixable())
+            .find_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
     }
 }
 
-/// Returns what becomes of a finding once one of its claims is corrected. It is only gone if no
-/// other error or warning takes its place: in `api`, a removed field fails even if it is reserved.
-fn effect_of_fix(group: &ClaimGroup<'_>, corrected: JudgedClaim<'_>) -> FixEffect {
-    let reserved = protobuf::needed_reservations(corrected.claim);
+/// A fix removes a finding only if no other error or warning takes its place: in `api`, a removed
+/// field fails even if it is reserved.
+fn effect_of_fix(group: &ClaimGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
     let mut claims = group.errors_and_warnings().chain([group.main()]);
-    if claims.all(|judged| protobuf::needed_reservations(judged.claim) == reserved) {
+    if claims.all(|judged| fixable.also_fixes(&*judged.claim.site)) {
         FixEffect::RemovesFinding
     } else {
         FixEffect::LeavesFinding
+    }
+}
+
+/// Builds a finding that belongs to no history.
+pub fn run_level_finding(acceptor: &mut Acceptor<'_>, group: &ClaimGroup<'_>) -> Finding {
+    let JudgedClaim { claim, level, .. } = group.main();
+    let footprint = acceptor.footprint(group);
+    let occurrence = Occurrence {
+        changes: claim.changes.clone(),
+        ..Occurrence::default()
+    };
+
+    Finding {
+        rule: claim.rule,
+        level,
+        status: acceptor.status(group, &footprint).status,
+        element: claim.element.clone(),
+        package: None,
+        component: None,
+        description: claim.site.describe(claim),
+        changes: group.changes(),
+        registry_reasons: Vec::new(),
+        footprint,
+        fix: None,
+        location: group.location(),
+        used_by: None,
+        methods: None,
+        occurrences: vec![occurrence],
     }
 }
 

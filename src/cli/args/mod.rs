@@ -17,10 +17,10 @@ pub use values::{Denial, InspectFormat, ReportFile, RuleToExplain};
 use values::{one_of, parse_reason};
 
 use super::examples;
+use crate::lang::protobuf::descriptor::features::COVERED;
+use crate::lang::protobuf::syntax::PROTOC;
 use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
-use crate::protobuf::descriptor::features::COVERED;
-use crate::protobuf::syntax::PROTOC;
 use crate::settings::{NonBlank, Settings};
 use crate::source::Source;
 

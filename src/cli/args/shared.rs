@@ -12,7 +12,8 @@ use crate::cli::terminal::Stream;
 use crate::model::{Level, Profile, Strategy};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
-use crate::source::{Environment, InputType, Inputs, MaxSize, Registries};
+use crate::source::{InputType, Inputs, Registries};
+use crate::vfs::{Environment, MaxSize};
 
 /// The options of all commands that compare.
 #[derive(Debug, Args)]

@@ -11,14 +11,16 @@ use crate::cli::args::{AcceptArgs, CheckArgs, Denial};
 use crate::cli::files;
 use crate::cli::run::{self, Purpose, Run};
 use crate::cli::terminal::print_note;
+use crate::lang::is_schema;
+use crate::model::rules::settings_changed;
 use crate::model::{
-    AcceptedBreak, AcceptedChange, Decision, Finding, Footprint, Level, Report, Status, Verdict,
-    with_slashes,
+    AcceptedBreak, AcceptedChange, CheckReport, Decision, Finding, Footprint, Level, Status,
+    Verdict, with_slashes,
 };
 use crate::output::count;
-use crate::source::rules::settings_changed;
-use crate::source::{self, Source, is_schema, path_from_directory};
-use crate::wording;
+use crate::source::Source;
+use crate::vfs::path_from_directory;
+use crate::{source, wording};
 
 /// Runs `protoward accept`.
 pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
@@ -50,7 +52,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 }
 
 /// Says that no finding was chosen, and how to choose those that are left.
-fn why_nothing_is_accepted(report: &Report) -> String {
+fn why_nothing_is_accepted(report: &CheckReport) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
     let is_left =
@@ -116,10 +118,10 @@ fn only_folder(folders: &[PathBuf]) -> anyhow::Result<PathBuf> {
 ///
 /// `args.proposed` has the earlier arguments that name what to check. `report` is that of a check
 /// without arguments.
-fn is_element(argument: &Source, args: &CheckArgs, report: &Report) -> bool {
+fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool {
     let name = argument.to_string();
-    let mut outcomes = report.outcomes.iter();
-    let is_subject = outcomes.any(|outcome| outcome.name.as_ref() == Some(&name));
+    let mut results = report.subjects.iter();
+    let is_subject = results.any(|result| result.subject.name.as_ref() == Some(&name));
     if is_subject {
         return false;
     }
@@ -141,7 +143,7 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &Report) -> bool {
 }
 
 /// Fails unless each element matches an error or a warning.
-fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
+fn ensure_known(elements: &[String], report: &CheckReport) -> anyhow::Result<()> {
     let acceptable = report
         .findings()
         .filter(|finding| finding.level >= Level::Warning);
@@ -164,7 +166,11 @@ fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
 }
 
 /// Returns the chosen findings as breaks, with their paths from a `directory`.
-fn chosen_breaks(report: &Report, elements: &[String], directory: &Path) -> Vec<AcceptedBreak> {
+fn chosen_breaks(
+    report: &CheckReport,
+    elements: &[String],
+    directory: &Path,
+) -> Vec<AcceptedBreak> {
     let mut breaks = Vec::new();
     for finding in report.findings() {
         if is_chosen(finding, elements) {

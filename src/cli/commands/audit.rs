@@ -7,6 +7,6 @@ use crate::model::Verdict;
 
 /// Runs `protoward audit`.
 pub fn run(args: &AuditArgs) -> anyhow::Result<Verdict> {
-    let report = run::audit(args)?.report;
-    reports::write(report, args.format, &args.output, &args.report)
+    let report = run::audit(args)?;
+    reports::write_audit(report, run::audit_layout(args), args)
 }

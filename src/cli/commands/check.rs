@@ -9,9 +9,10 @@ use super::reports;
 use crate::cli::args::CheckArgs;
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::{Decision, Outcome, Profile, Verdict};
+use crate::model::{CheckResult, Decision, Profile, Verdict};
 use crate::output::Format;
-use crate::source::{Source, repository_top};
+use crate::source::Source;
+use crate::vfs::repository_top;
 
 /// Runs `protoward check`.
 pub fn run(args: &CheckArgs) -> anyhow::Result<Verdict> {
@@ -54,19 +55,19 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     let report = run.report;
     let wants_broker_report = args.report.iter().any(|file| file.format == Format::Broker);
-    if wants_broker_report && !report.outcomes.iter().all(is_about_topic) {
+    if wants_broker_report && !report.subjects.iter().all(is_about_topic) {
         bail!(
             "the broker only answers questions about topics: add `--root MESSAGE`, with the \
              profile `pulsar`"
         );
     }
 
-    reports::write(report, args.format, &args.output, &args.report)
+    reports::write_check(report, args)
 }
 
-/// Whether an outcome is about a topic: one root message, compared as Pulsar's broker does it.
-fn is_about_topic(outcome: &Outcome) -> bool {
+/// Whether a result is about a topic: one root message, compared as Pulsar's broker does it.
+fn is_about_topic(result: &CheckResult) -> bool {
     // Only a comparison of whole files records their size.
-    let compares_whole_files = outcome.size.is_some();
-    outcome.profile == Profile::Pulsar && !compares_whole_files
+    let compares_whole_files = result.subject.size.is_some();
+    result.subject.profile == Profile::Pulsar && !compares_whole_files
 }

@@ -8,7 +8,8 @@ use anyhow::bail;
 use crate::cli::files;
 use crate::output::escape;
 use crate::settings::{FILE_NAME, NEW_FILE, Translation};
-use crate::source::{Inputs, SettingsFile, absolute_path, repository_top};
+use crate::source::{Inputs, SettingsFile};
+use crate::vfs::{absolute_path, repository_top};
 use crate::wording;
 
 const BELOW_THE_TOP: &str =

@@ -1,79 +1,77 @@
 //! Writes the result of a check or an audit, in all formats that the user asks for.
 
+use std::env;
 use std::path::Path;
-use std::{env, mem};
 
 use anyhow::bail;
 
-use crate::cli::args::{OutputArgs, ReportFile};
+use crate::cli::args::{AuditArgs, CheckArgs, OutputArgs, ReportFile};
 use crate::cli::files;
 use crate::cli::terminal::{Stream, print_details};
-use crate::model::{ErrorKind, Report, Verdict};
-use crate::output::{self, AuditFormat, Destination, Format, Style};
-use crate::source::{Environment, RepoPaths};
+use crate::model::{AuditReport, CheckReport, ErrorKind, Verdict};
+use crate::output::{self, AuditLayout, Destination, Format, ReportView, Style};
+use crate::vfs::{Environment, RepoPaths};
 
-/// A format of `check`, or one of `audit`.
-pub trait ReportFormat: Copy {
-    fn render(self, report: &Report, style: Style, paths: &RepoPaths) -> String;
+/// Writes the reports of a check, and returns the verdict with which the process should end.
+pub fn write_check(report: CheckReport, args: &CheckArgs) -> anyhow::Result<Verdict> {
+    let view = ReportView::Check(leak(report));
+    ensure_no_usage_error(view)?;
+    ensure_nothing_overwritten(view, &args.output, &args.report)?;
 
-    /// Returns the format that decides what goes to standard error beside a result in this one.
-    fn for_details(self) -> Format;
+    print_report_details(view, args.format, &args.output);
+    let render = |format, style, paths: &RepoPaths| output::render(view, format, style, paths);
+    write_all(args.format, &args.output, &args.report, render)?;
+    Ok(view.verdict())
 }
 
-impl ReportFormat for Format {
-    fn render(self, report: &Report, style: Style, paths: &RepoPaths) -> String {
-        output::render_check(report, self, style, paths)
-    }
+/// Writes the reports of an audit, and returns the verdict with which the process should end.
+pub fn write_audit(
+    report: AuditReport,
+    layout: AuditLayout,
+    args: &AuditArgs,
+) -> anyhow::Result<Verdict> {
+    let report = leak(report);
+    let view = ReportView::Audit(report, layout);
+    ensure_no_usage_error(view)?;
+    ensure_nothing_overwritten(view, &args.output, &args.report)?;
 
-    fn for_details(self) -> Format {
-        self
-    }
+    // Standard error is the same in all formats of `audit`.
+    print_report_details(view, Format::Text, &args.output);
+    let render = |format, style, paths: &RepoPaths| {
+        output::render_audit(report, layout, format, style, paths)
+    };
+    write_all(args.format, &args.output, &args.report, render)?;
+    Ok(view.verdict())
 }
 
-impl ReportFormat for AuditFormat {
-    fn render(self, report: &Report, style: Style, paths: &RepoPaths) -> String {
-        output::render_audit(report, self, style, paths)
-    }
-
-    fn for_details(self) -> Format {
-        // No format of `audit` changes what goes to standard error.
-        Format::Text
-    }
+/// The process is about to end, which frees a large report faster than dropping it.
+fn leak<R>(report: R) -> &'static R {
+    Box::leak(Box::new(report))
 }
 
-/// Writes the main result in `format`, and then a file for each `--report`. Returns the verdict,
-/// with which the process should end.
-pub fn write<F: ReportFormat>(
-    report: Report,
+/// Writes the main result in `format`, and then a file for each `--report`.
+fn write_all<F: Copy>(
     format: F,
     args: &OutputArgs,
     report_files: &[ReportFile<F>],
-) -> anyhow::Result<Verdict> {
-    ensure_no_usage_error(&report)?;
-    ensure_nothing_overwritten(&report, args, report_files)?;
-    print_report_details(&report, format.for_details(), args);
-
+    render: impl Fn(F, Style, &RepoPaths) -> String,
+) -> anyhow::Result<()> {
     let paths = RepoPaths::here(&Environment::new(env::vars_os()));
-    let result = format.render(&report, args.result_style(), &paths);
+    let result = render(format, args.result_style(), &paths);
     files::write(args.file.as_deref(), &result)?;
+
     for file in report_files {
-        let text = file
-            .format
-            .render(&report, args.style(Stream::File), &paths);
+        let text = render(file.format, args.style(Stream::File), &paths);
         files::write(Some(&file.path), &text)?;
     }
-
-    let verdict = report.verdict();
-    // The process ends, which frees a large report faster than dropping it.
-    mem::forget(report);
-    Ok(verdict)
+    Ok(())
 }
 
 /// Fails if nothing was checked because of a mistake on the command line. As after the mistakes
 /// that clap finds, no report is written then, so the reports of earlier runs stay as they are.
-fn ensure_no_usage_error(report: &Report) -> anyhow::Result<()> {
-    let mut errors = report.errors.iter();
-    if report.outcomes.is_empty()
+fn ensure_no_usage_error(report: ReportView<'_>) -> anyhow::Result<()> {
+    let mut errors = report.run_diagnostics().errors();
+    if report.results().next().is_none()
         && let Some(mistake) = errors.find(|error| error.kind == ErrorKind::Usage)
     {
         match &mistake.help {
@@ -86,18 +84,18 @@ fn ensure_no_usage_error(report: &Report) -> anyhow::Result<()> {
 
 /// Fails if `--output` or a `--report` would overwrite an input or another report.
 fn ensure_nothing_overwritten<F>(
-    report: &Report,
+    report: ReportView<'_>,
     args: &OutputArgs,
     report_files: &[ReportFile<F>],
 ) -> anyhow::Result<()> {
     let mut outputs: Vec<&Path> = Vec::new();
     outputs.extend(args.file.as_deref());
     outputs.extend(report_files.iter().map(|file| file.path.as_path()));
-    files::refuse_overwrite(&outputs, &report.files)
+    files::refuse_overwrite(&outputs, &report.inputs().files)
 }
 
 /// Prints to standard error what a result in this format does not show.
-fn print_report_details(report: &Report, format: Format, args: &OutputArgs) {
+fn print_report_details(report: ReportView<'_>, format: Format, args: &OutputArgs) {
     let style = args.style(Stream::Stderr);
     let destination = match args.file {
         Some(_) => Destination::File,

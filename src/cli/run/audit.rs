@@ -3,13 +3,13 @@
 use anyhow::Error;
 use itertools::Itertools;
 
-use super::Run;
 use super::batch::run_all;
 use super::projects::Project;
-use super::setup::{named_files, with_settings};
+use super::setup::{RunReport, named_files, with_settings};
 use crate::check;
 use crate::cli::args::AuditArgs;
-use crate::output::{self, AuditFormat, Verbosity};
+use crate::model::AuditReport;
+use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::settings::{Selection, Settings};
 use crate::source::{self, Locator, Source};
 
@@ -18,7 +18,7 @@ use crate::source::{self, Locator, Source};
 /// # Errors
 ///
 /// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
-pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
+pub fn audit(args: &AuditArgs) -> anyhow::Result<AuditReport> {
     let command_line = Settings {
         against: args.history.clone(),
         ..args.comparison.settings()
@@ -26,13 +26,21 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
 
     // No report may overwrite an input, even if the run ends before it reads that input.
     let input_paths = named_files(&command_line);
-    let mut run = audit_in_project(args, command_line)?;
-    run.report.files.extend(input_paths);
-    Ok(run)
+    let mut report = audit_in_project(args, command_line)?;
+    report.inputs.files.extend(input_paths);
+    Ok(report)
+}
+
+/// Chooses the overview if the arguments name several topics or subjects, or a pattern.
+pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
+    match separate_histories(&args.history) {
+        Some(_) => AuditLayout::Overview,
+        None => AuditLayout::Detailed,
+    }
 }
 
 /// Runs the audit with the settings and the accepted breaks of the working directory.
-fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<Run> {
+fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<AuditReport> {
     let mut template = args.comparison.template();
     // Only the HTML page shows why each pair of versions is incompatible.
     if args.writes(AuditFormat::Html) {
@@ -41,11 +49,11 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
 
     let project = match Project::here(&args.comparison, &template.inputs) {
         Ok(project) => project,
-        Err(error) => return Ok(Run::failed(error)),
+        Err(error) => return Ok(AuditReport::failed(error)),
     };
     match project.decisions(&args.comparison, &template.inputs) {
         Ok(decisions) => template.inputs.decisions = decisions,
-        Err(error) => return Ok(Run::failed(error)),
+        Err(error) => return Ok(AuditReport::failed(error)),
     }
 
     let path = project.settings.as_deref();
@@ -55,12 +63,12 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
 }
 
 /// Audits the histories on the command line, with these settings.
-fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<Run> {
+fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<AuditReport> {
     if let Some(locators) = separate_histories(&args.history) {
         return audit_each(&locators, selection, args.output.verbosity());
     }
     let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-    Ok(Run::from(check::audit(&subject)))
+    Ok(check::audit(&subject))
 }
 
 /// Returns the topics or subjects to audit one by one, if the sources are several of them or a
@@ -82,7 +90,7 @@ fn audit_each(
     locators: &[&Locator],
     selection: &Selection,
     verbosity: Verbosity,
-) -> anyhow::Result<Run> {
+) -> anyhow::Result<AuditReport> {
     // A pattern that cannot be expanded does not keep the others from being audited.
     let mut histories = Vec::new();
     let mut errors = Vec::new();
@@ -98,8 +106,7 @@ fn audit_each(
         subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
     }
 
-    let mut report = run_all(&subjects, |_, subject| check::audit(subject), verbosity);
-    report.is_overview = true;
-    report.errors.extend(errors);
-    Ok(Run::from(report))
+    let mut report = run_all(&subjects, check::audit, verbosity);
+    report.diagnostics.extend(errors);
+    Ok(report)
 }

@@ -3,7 +3,6 @@
 use indicatif::ProgressBar;
 
 use crate::check::Subject;
-use crate::model::Report;
 use crate::output::Verbosity;
 use crate::parallel;
 
@@ -11,19 +10,19 @@ use crate::parallel;
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
 /// Checks or audits subjects in parallel, and joins their reports. A terminal shows the progress if
-/// there are several. `run` also gets the index of the subject.
-pub(super) fn run_all(
+/// there are several.
+pub(super) fn run_all<R: FromIterator<R> + Send>(
     subjects: &[Subject],
-    run: impl Fn(usize, &Subject) -> Report + Sync,
+    run: impl Fn(&Subject) -> R + Sync,
     verbosity: Verbosity,
-) -> Report {
+) -> R {
     let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
         ProgressBar::new(subjects.len() as u64)
     } else {
         ProgressBar::hidden()
     };
-    let run_and_count = |(index, subject)| {
-        let report = run(index, subject);
+    let run_and_count = |subject| {
+        let report = run(subject);
         progress.inc(1);
         report
     };
@@ -32,7 +31,7 @@ pub(super) fn run_all(
     let asks_registry = subjects
         .iter()
         .any(|subject| subject.inputs.live().is_some());
-    let subjects = subjects.iter().enumerate().collect();
+    let subjects = subjects.iter().collect();
     let reports = if asks_registry {
         parallel::map_requests(subjects, run_and_count)
     } else {

@@ -1,47 +1,52 @@
 //! Finds what the current branch has changed outside of the subjects: settings files, and schemas
 //! that belong to no subject. Either could make a break pass unnoticed.
 
-use super::setup::named_inputs;
-use crate::check::Subject;
-use crate::model::{InputError, Level};
-use crate::settings::{FILE_NAME, Selection};
-use crate::source::rules::settings_changed;
-use crate::source::{
-    Branch, BranchChanges, BranchSearch, Inputs, SettingsFile, SettingsScope, Source,
-};
+use foldhash::HashSet;
 
-/// Returns the changes outside of the `subjects`, or else the reason why the clone hides them.
-pub(super) fn changes_outside_subjects(
+use super::setup::named_inputs;
+use crate::check::{Subject, check_branch, report_incomplete_branch};
+use crate::model::rules::settings_changed;
+use crate::model::{CheckReport, InputError, Level};
+use crate::settings::{FILE_NAME, Selection};
+use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, SettingsScope, Source};
+
+/// Reports the changes outside the `subjects`, with the settings of the first one. Files in
+/// `reported` are skipped, and the others are added to it.
+pub(super) fn check_outside_subjects(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
-) -> Result<BranchChanges, InputError> {
+    reported: &mut HashSet<String>,
+) -> Result<CheckReport, InputError> {
     let inputs = named_inputs(&selection.command_line, &selection.template);
-    let mut changes = BranchChanges::default();
+    let first = subjects.first().unwrap_or(&selection.template);
 
     // Where no settings file was found, the branch may have deleted it, or added one elsewhere.
     // Unless the user asks for it, that is only looked into if the check runs git anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
     let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
     if !settings_matter && !runs_git_anyway {
-        return Ok(changes);
+        return Ok(CheckReport::default());
     }
 
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            changes.claims = branch.changed_settings(FILE_NAME, scope)?;
+            let mut claims = branch.changed_settings(FILE_NAME, scope)?;
 
             if may_miss_schemas(selection, subjects) {
                 let checked: Vec<&Inputs> =
                     subjects.iter().map(|subject| &subject.inputs).collect();
-                changes.claims.extend(branch.uncovered(&checked)?);
+                claims.extend(branch.uncovered(&checked)?);
             }
+            claims.retain(|claim| reported.insert(claim.element.clone()));
+            Ok(check_branch(first, &branch.base(), claims))
         }
-        BranchSearch::Hidden(unseen) if settings_matter => changes.unseen.push(unseen),
-        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
+        BranchSearch::Hidden(unseen) if settings_matter => {
+            Ok(report_incomplete_branch(first, unseen))
+        }
+        BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(CheckReport::default()),
     }
-    Ok(changes)
 }
 
 /// Whether the command line has `--deny SETTINGS_CHANGED`.

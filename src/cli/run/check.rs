@@ -1,22 +1,28 @@
 //! One run of `check`: the arguments are sorted into projects, and each is checked with its own
 //! settings.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail};
 use foldhash::HashSet;
 
-use super::Run;
 use super::batch::run_all;
-use super::branch::changes_outside_subjects;
+use super::branch::check_outside_subjects;
 use super::projects::{self, Project};
-use super::setup::{named_files, named_inputs, with_settings};
+use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::{self, Subject};
 use crate::cli::args::CheckArgs;
-use crate::model::{Broker, InputError};
+use crate::model::{Broker, CheckReport};
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
-use crate::source::{BranchChanges, Inputs, SettingsFile, Source};
+use crate::source::{Inputs, SettingsFile, Source};
+
+/// The result of checking all projects.
+pub struct Run {
+    pub report: CheckReport,
+    /// For each project that was checked, where its decisions belong.
+    pub decision_folders: Vec<PathBuf>,
+}
 
 /// What a check is run for.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,11 +49,17 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     let mut run = match projects::split(&args.proposed, &args.comparison, &checker.template.inputs)
     {
         Ok(projects) => checker.check_all(projects)?,
-        Err(error) => Run::failed(error),
+        Err(error) => Run {
+            report: CheckReport::failed(error),
+            decision_folders: Vec::new(),
+        },
     };
 
     // No report may overwrite an input, even if the run ends before it reads that input.
-    run.report.files.extend(named_files(&args.settings()));
+    run.report
+        .inputs
+        .files
+        .extend(named_files(&args.settings()));
     Ok(run)
 }
 
@@ -79,19 +91,22 @@ struct ProjectChecker<'a> {
 }
 
 impl ProjectChecker<'_> {
-    /// Checks each project, and joins the runs.
+    /// Checks each project, and joins the reports.
     fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
-        let mut runs = Vec::new();
+        let mut reports = Vec::new();
+        let mut decision_folders = Vec::new();
         for project in projects {
-            let mut run = self.check_project(&project)?;
-            run.decision_folders.push(project.decision_folder);
-            runs.push(run);
+            reports.push(self.check_project(&project)?);
+            decision_folders.push(project.decision_folder);
         }
-        Ok(runs.into_iter().collect())
+        Ok(Run {
+            report: reports.into_iter().collect(),
+            decision_folders,
+        })
     }
 
     /// Checks the arguments of a project, with its settings and its accepted breaks.
-    fn check_project(&mut self, project: &Project) -> anyhow::Result<Run> {
+    fn check_project(&mut self, project: &Project) -> anyhow::Result<CheckReport> {
         let command_line = Settings {
             proposed: project.arguments.clone(),
             ..self.args.settings()
@@ -101,7 +116,7 @@ impl ProjectChecker<'_> {
         let mut template = self.template.clone();
         match project.decisions(&self.args.comparison, &inputs) {
             Ok(decisions) => template.inputs.decisions = decisions,
-            Err(error) => return Ok(Run::failed(error)),
+            Err(error) => return Ok(CheckReport::failed(error)),
         }
 
         let path = project.settings.as_deref();
@@ -115,7 +130,7 @@ impl ProjectChecker<'_> {
         &mut self,
         selection: &Selection,
         settings_file: Option<&SettingsFile>,
-    ) -> anyhow::Result<Run> {
+    ) -> anyhow::Result<CheckReport> {
         let subjects = selection.to_check().map_err(Error::msg)?;
         if self.purpose == Purpose::Edit {
             for subject in &subjects {
@@ -127,39 +142,22 @@ impl ProjectChecker<'_> {
         }
 
         // If the branch cannot be examined, the subjects are still checked.
-        let (changes, branch_error) =
-            match self.take_branch_changes(selection, settings_file, &subjects) {
-                Ok(changes) => (changes, None),
-                Err(error) => (BranchChanges::default(), Some(error)),
-            };
-
-        // These changes have no subject of their own, so they are reported with the first one.
-        let check_subject = |index, subject: &Subject| match index {
-            0 => check::check_on_branch(subject, &changes),
-            _ => check::check(subject),
-        };
-        let mut report = run_all(&subjects, check_subject, self.args.output.verbosity());
-        report.errors.extend(branch_error);
-        Ok(Run::from(report))
-    }
-
-    /// Returns what the branch has changed outside of the `subjects`, and marks those files as
-    /// reported. Files that were reported before are left out.
-    fn take_branch_changes(
-        &mut self,
-        selection: &Selection,
-        settings_file: Option<&SettingsFile>,
-        subjects: &[Subject],
-    ) -> Result<BranchChanges, InputError> {
-        if self.args.comparison.no_config {
-            return Ok(BranchChanges::default());
+        let mut outside = CheckReport::default();
+        if !self.args.comparison.no_config {
+            match check_outside_subjects(
+                selection,
+                settings_file,
+                &subjects,
+                &mut self.reported_files,
+            ) {
+                Ok(report) => outside = report,
+                Err(error) => outside.diagnostics.push(error),
+            }
         }
 
-        let mut changes = changes_outside_subjects(selection, settings_file, subjects)?;
-        changes
-            .claims
-            .retain(|claim| self.reported_files.insert(claim.element.clone()));
-        Ok(changes)
+        let of_subjects = run_all(&subjects, check::check, self.args.output.verbosity());
+        let report = CheckReport::from_iter([of_subjects, outside]);
+        Ok(report)
     }
 }
 

@@ -9,9 +9,8 @@ use std::path::{Path, PathBuf};
 use crate::cli::args::{ComparisonArgs, Denial};
 use crate::model::{Decision, ErrorKind, InputError, Result, Unseen, UnseenPart};
 use crate::settings::{self, FILE_NAME, Settings};
-use crate::source::{
-    Branch, BranchSearch, Inputs, SettingsFile, Source, place_of, relative_to_here, repository_top,
-};
+use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, place_of};
+use crate::vfs::{relative_to_here, repository_top};
 
 /// The arguments that have the same settings.
 pub struct Project {

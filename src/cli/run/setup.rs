@@ -2,23 +2,57 @@
 
 use std::path::{Path, PathBuf};
 
-use super::Run;
 use crate::check::Subject;
-use crate::model::InputError;
+use crate::model::{AuditReport, CheckReport, Diagnostic, Diagnostics, InputError, InputLog};
 use crate::settings::{self, Selection, Settings};
-use crate::source::{Inputs, SettingsFile, Source, reject_secret, repository_top};
+use crate::source::{Inputs, SettingsFile, Source, is_input_name};
+use crate::vfs::{reject_secret, repository_top};
+
+/// The run-level parts of a report, which record the loading of the settings.
+pub(super) trait RunReport: Default {
+    fn diagnostics_mut(&mut self) -> &mut Diagnostics;
+
+    fn inputs_mut(&mut self) -> &mut InputLog;
+
+    /// Returns the report of a run that ended before it checked anything.
+    fn failed(error: InputError) -> Self {
+        let mut report = Self::default();
+        report.diagnostics_mut().push(error);
+        report
+    }
+}
+
+impl RunReport for CheckReport {
+    fn diagnostics_mut(&mut self) -> &mut Diagnostics {
+        &mut self.diagnostics
+    }
+
+    fn inputs_mut(&mut self) -> &mut InputLog {
+        &mut self.inputs
+    }
+}
+
+impl RunReport for AuditReport {
+    fn diagnostics_mut(&mut self) -> &mut Diagnostics {
+        &mut self.diagnostics
+    }
+
+    fn inputs_mut(&mut self) -> &mut InputLog {
+        &mut self.inputs
+    }
+}
 
 /// Reads the settings file at `path`, if there is one, and runs a `command` with it.
 ///
 /// `command_line` and `template` become part of the [`Selection`] that the command gets. If the
 /// settings file is unreadable or invalid, the command does not run. The error is then returned in
 /// a report, so that every output format shows it.
-pub(super) fn with_settings(
+pub(super) fn with_settings<R: RunReport>(
     path: Option<&Path>,
     command_line: Settings,
     mut template: Subject,
-    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
-) -> anyhow::Result<Run> {
+    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<R>,
+) -> anyhow::Result<R> {
     let Some(path) = path else {
         let selection = Selection {
             command_line,
@@ -29,7 +63,7 @@ pub(super) fn with_settings(
     };
     let file = match SettingsFile::read(path, &template.inputs) {
         Ok(file) => file,
-        Err(error) => return Ok(Run::failed(error)),
+        Err(error) => return Ok(R::failed(error)),
     };
 
     // Paths in the file are relative to its directory.
@@ -37,7 +71,7 @@ pub(super) fn with_settings(
         template.inputs.base = PathBuf::from(directory);
     }
 
-    let mut run = match parse_settings(&file) {
+    let mut report = match parse_settings(&file) {
         Ok(top_level) => {
             let selection = Selection {
                 command_line,
@@ -46,13 +80,15 @@ pub(super) fn with_settings(
             };
             command(&selection, Some(&file))?
         }
-        Err(error) => Run::failed(error),
+        Err(error) => R::failed(error),
     };
 
     // The file is an input, too, which no report may overwrite.
-    run.report.files.push(file.path);
-    run.report.notices.extend(file.notice);
-    Ok(run)
+    report.inputs_mut().files.push(file.path);
+    report
+        .diagnostics_mut()
+        .extend(file.notice.map(Diagnostic::Note));
+    Ok(report)
 }
 
 /// Parses a settings file. One in a repository is untrusted, and must not name a possible secret.
@@ -64,7 +100,7 @@ fn parse_settings(file: &SettingsFile) -> Result<Settings, InputError> {
             .chain([&top_level])
             .flat_map(named_files)
         {
-            reject_secret(&path)?;
+            reject_secret(&path, is_input_name)?;
         }
     }
     Ok(top_level)

@@ -126,7 +126,7 @@ pub struct Exception {
     pub reason: String,
 }
 
-/// What a Protobuf declaration is. Its full name does not tell a field from an enum value.
+/// The kind of a declaration. An Avro record counts as a message, and a symbol as a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]

@@ -38,9 +38,9 @@ pub struct Claim<S> {
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
     /// What Pulsar's broker logs, if it is asked and rejects the change. Only `pulsar` sets this.
-    pub pulsar_rejection: Option<Box<BrokerFacts>>,
+    pub broker_rejection: Option<Box<BrokerFacts>>,
     /// Set if the claim is that a registry with Confluent's interface refuses the change.
-    pub confluent_refusal: Option<Box<RegistryRefusal>>,
+    pub registry_refusal: Option<Box<RegistryRefusal>>,
     /// Where the declaration is, and how to describe the claim.
     pub site: S,
 }
@@ -63,8 +63,8 @@ impl<S> Claim<S> {
             direction: None,
             is_in_response: false,
             impact: None,
-            pulsar_rejection: None,
-            confluent_refusal: None,
+            broker_rejection: None,
+            registry_refusal: None,
             site,
         }
     }
@@ -73,7 +73,7 @@ impl<S> Claim<S> {
     #[must_use]
     pub fn refused_as(mut self, name: Option<&str>) -> Self {
         let name = name.map(str::to_owned);
-        self.confluent_refusal = Some(Box::new(RegistryRefusal { name }));
+        self.registry_refusal = Some(Box::new(RegistryRefusal { name }));
         self
     }
 
@@ -97,15 +97,15 @@ impl<S> Claim<S> {
             direction: self.direction,
             is_in_response: self.is_in_response,
             impact: self.impact,
-            pulsar_rejection: self.pulsar_rejection,
-            confluent_refusal: self.confluent_refusal,
+            broker_rejection: self.broker_rejection,
+            registry_refusal: self.registry_refusal,
             site: convert(self.site),
         }
     }
 
     /// Whether the rules of Pulsar's broker or of Confluent's registry object to the change.
     pub fn is_refused_by_server(&self) -> bool {
-        self.pulsar_rejection.is_some() || self.confluent_refusal.is_some()
+        self.broker_rejection.is_some() || self.registry_refusal.is_some()
     }
 
     /// Whether the claim counts for a strategy that asks about this direction.

@@ -25,7 +25,7 @@ pub struct Finding {
     /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is
     /// rejected as a whole.
     pub element: String,
-    /// The Protobuf package of the element, which may be empty. Only known if whole files are
+    /// The package or namespace, which may be empty. Only known if whole files are
     /// compared.
     pub package: Option<Arc<str>>,
     /// The part of a `KEY_VALUE` schema that it is in.
@@ -191,7 +191,7 @@ pub struct UsedBy {
 }
 
 /// An existing version and a direction in which a rule applies.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Occurrence {
     /// The existing version. `None` if the proposed schema is rejected whatever exists.

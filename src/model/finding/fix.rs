@@ -24,3 +24,13 @@ pub struct Fix {
     /// The content of the file when it was checked.
     pub original: Arc<[u8]>,
 }
+
+/// What becomes of a finding once its fix is applied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FixEffect {
+    /// The finding is gone.
+    RemovesFinding,
+    /// The finding stays. For example, if removing a field is a breaking change, reserving its
+    /// number does not undo that.
+    LeavesFinding,
+}

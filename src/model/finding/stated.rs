@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::change::{Change, Property};
 use super::claim::Claim;
 use super::described::Description;
+use crate::model::layout::SourceFile;
 use crate::model::{Location, OldNew, Origin, Rule, Version};
 
 /// A claim that is already put into words. Its element is usually a path.
@@ -23,6 +24,8 @@ pub struct StatedSite {
     /// The existing version that it is about. If there is one, the claim only counts for a strategy
     /// that selects it.
     pub existing: Option<Arc<Version>>,
+    /// The files that declare or use the element. Empty if they are unknown.
+    pub affected_files: Vec<SourceFile>,
 }
 
 impl StatedClaim {
@@ -36,6 +39,7 @@ impl StatedClaim {
             description,
             location: None,
             existing: None,
+            affected_files: Vec::new(),
         };
         Self::new(rule, element.into(), Vec::new(), site)
     }
@@ -56,6 +60,12 @@ impl StatedClaim {
             end_column: 1,
             text: None,
         }))
+    }
+
+    /// Records all files that declare or use the element.
+    pub(crate) fn affecting(mut self, files: impl IntoIterator<Item = SourceFile>) -> Self {
+        self.site.affected_files.extend(files);
+        self
     }
 
     /// Says which existing version the claim is about, if any.

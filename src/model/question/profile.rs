@@ -56,6 +56,11 @@ impl Choice for Profile {}
 parse_by_name!(Profile);
 
 impl Profile {
+    /// Whether errors are exactly the changes that a broker rejects.
+    pub(crate) fn mirrors_broker(self) -> bool {
+        self == Self::Pulsar
+    }
+
     /// Returns the strategy that applies if neither the user nor a live registry names one:
     /// `BACKWARD` for [`Self::Confluent`], as in its registry, and otherwise `FULL`.
     pub fn default_strategy(self) -> Strategy {

@@ -71,3 +71,7 @@ impl Admission {
         self.rejections().any(|rejection| rejection.is_new)
     }
 }
+
+/// The notice for an answer that a broker with its default settings would not give.
+pub const ASSUMES_PIP_246: &str = "this assumes a broker with PIP-246, which is not on by default: \
+                                   without it, only the names of root messages are compared";

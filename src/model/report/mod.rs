@@ -1,7 +1,11 @@
-//! What a run comes to. Start with `outcome`, which has the report itself.
+//! Report types. Start with `check` or `audit`.
 
-pub mod verdict;
 pub mod unseen;
+pub mod diagnostic;
+pub mod verdict;
+pub mod input_log;
 pub mod matrix;
 pub mod admission;
-pub mod outcome;
+pub mod subject;
+pub mod check;
+pub mod audit;

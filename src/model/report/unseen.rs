@@ -46,6 +46,11 @@ pub enum UnseenCause {
 }
 
 impl Unseen {
+    pub(crate) fn in_partial_clone(what: UnseenPart) -> Self {
+        let why = UnseenCause::PartialClone("git fetch --refetch --no-filter".to_owned());
+        Self { what, why }
+    }
+
     /// Says what was not seen and why. Lowercase, without a period.
     pub fn message(&self) -> String {
         let clone = match self.why {

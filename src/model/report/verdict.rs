@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::model::{Finding, InputError, Status};
+use crate::model::{Diagnostics, Finding, Status};
 
 /// The result of a comparison, a subject or a run, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,11 +21,14 @@ impl Verdict {
     /// Returns the worst verdict that any of the findings and errors calls for.
     ///
     /// All formats and the exit code get their verdict from here.
-    pub fn of<'f>(findings: impl IntoIterator<Item = &'f Finding>, errors: &[InputError]) -> Self {
-        let mut worst = if errors.is_empty() {
-            Self::Compatible
-        } else {
+    pub fn of<'f>(
+        findings: impl IntoIterator<Item = &'f Finding>,
+        diagnostics: &Diagnostics,
+    ) -> Self {
+        let mut worst = if diagnostics.has_errors() {
             Self::Invalid
+        } else {
+            Self::Compatible
         };
 
         for finding in findings {

@@ -1,7 +1,7 @@
 //! What all formats say about the consumers and new versions of a topic that Pulsar's broker
 //! refuses.
 
-use crate::model::{Outcome, Rejection, Verdict};
+use crate::model::{AuditResult, Rejection, Verdict};
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
@@ -9,14 +9,14 @@ use crate::output::parts::words;
 const MAX_LISTED_CONSUMERS: usize = 8;
 
 /// Says which consumers and new versions of a topic the broker refuses, or that it accepts all of
-/// them. Returns no sentence unless the outcome is the audit of a topic.
+/// them. Returns no sentence unless the result is the audit of a topic.
 ///
 /// ```text
 /// refused by the broker with PIP-246: consumers with v0, v1: TYPE_CHANGED at shop.Key.id
 /// blocked by the broker: new versions that resemble the latest (not new): ALWAYS_INCOMPATIBLE
 /// ```
-pub fn describe(outcome: &Outcome) -> Vec<VerdictSentence> {
-    let Some(admission) = &outcome.admission else {
+pub fn describe(result: &AuditResult) -> Vec<VerdictSentence> {
+    let Some(admission) = &result.admission else {
         return Vec::new();
     };
     if admission.refused_consumers.is_empty() && admission.blocked.is_none() {

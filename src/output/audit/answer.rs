@@ -1,16 +1,16 @@
 //! The answer of an audit, for all formats: since which version everything is compatible, and
 //! which packages have the breaks.
 //!
-//! The answer is about all outcomes together, because a repository with Avro schemas has one for
-//! each type. A *position* is an index into [`Report::versions`], which they all share.
+//! The answer covers all root messages together. A *position* is an index into
+//! [`AuditResult::versions`], which they share.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use itertools::Itertools;
+use foldhash::HashMap;
 
-use crate::model::{Direction, Finding, Level, Outcome, Report, Status, Verdict, Version};
-use crate::output::parts::entry::{self, Entry, EntrySource};
+use crate::model::{AuditReport, AuditResult, Direction, Finding, Level, Status, Verdict, Version};
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 use crate::wording;
@@ -20,7 +20,8 @@ const MAX_NAMED_PARTS: usize = 3;
 
 /// The answer of an audit.
 pub struct AuditAnswer<'a> {
-    report: &'a Report,
+    report: &'a AuditReport,
+    pub versions: &'a [Arc<Version>],
     /// `None` if all versions are compatible.
     latest_problem: Option<LatestProblem>,
     /// The packages and types with breaks. The one with the latest break comes first.
@@ -28,17 +29,23 @@ pub struct AuditAnswer<'a> {
 }
 
 impl<'a> AuditAnswer<'a> {
-    /// Returns `None` for a check, for an overview, and for an audit that has compared nothing.
-    pub fn new(report: &'a Report) -> Option<Self> {
-        let mut outcomes = report.outcomes.iter();
-        let has_compared = outcomes.any(|outcome| !outcome.comparisons.is_empty());
-        if report.is_overview || report.versions.len() < 2 || !has_compared {
+    /// Returns `None` if nothing was compared, or if the histories have different versions.
+    pub fn new(report: &'a AuditReport) -> Option<Self> {
+        let versions = report.shared_versions()?;
+        let mut results = report.histories.iter();
+        let has_compared = results.any(|result| !result.subject.comparisons.is_empty());
+        if versions.len() < 2 || !has_compared {
             return None;
         }
 
         Some(Self {
             report,
-            latest_problem: report.outcomes.iter().filter_map(LatestProblem::find).max(),
+            versions,
+            latest_problem: report
+                .histories
+                .iter()
+                .filter_map(LatestProblem::find)
+                .max(),
             parts: broken_parts(report),
         })
     }
@@ -53,7 +60,7 @@ impl<'a> AuditAnswer<'a> {
 
     /// Says since which version everything is compatible, or that not even the last two are.
     fn describe_compatibility(&self) -> VerdictSentence {
-        let latest_position = self.report.versions.len() - 1;
+        let latest_position = self.versions.len() - 1;
         match self.latest_problem {
             None => self.describe_compatible_since(0),
             Some(problem) if problem.compatible_since == latest_position => {
@@ -65,7 +72,7 @@ impl<'a> AuditAnswer<'a> {
 
     /// Returns a sentence such as `the latest version, v9, is not compatible with v8`.
     fn describe_problem_of_latest_version(&self, verdict: Verdict) -> VerdictSentence {
-        let total = self.report.versions.len();
+        let total = self.versions.len();
         let latest = self.version_name(total - 1);
         let previous = self.version_name(total - 2);
         let relation = match verdict {
@@ -82,18 +89,15 @@ impl<'a> AuditAnswer<'a> {
     /// Says that the versions from `position` on are compatible with each other: `compatible since
     /// v7: the last 3 of 9 versions`.
     fn describe_compatible_since(&self, position: usize) -> VerdictSentence {
-        let total = self.report.versions.len();
+        let total = self.versions.len();
         let versions = if position > 0 {
             format!("the last {} of {total} versions", total - position)
-        } else if self.parts.is_empty() {
-            format!("all {total} versions")
         } else {
-            // One commit can have several versions of an Avro type, which can break each other.
-            "all breaks are within that version".to_owned()
+            format!("all {total} versions")
         };
 
         // An error need not belong to a version, so it may hide a break anywhere.
-        let (verdict, caveat) = if entry::has_errors(self.report) {
+        let (verdict, caveat) = if self.report.all_errors().next().is_some() {
             (Verdict::Undecided, ", as far as they could be read")
         } else {
             (Verdict::Compatible, "")
@@ -109,8 +113,8 @@ impl<'a> AuditAnswer<'a> {
 
     /// Returns `compatible`, with the direction if the strategy checks only one.
     fn name_compatibility(&self) -> &'static str {
-        let outcome = self.report.outcomes.first();
-        match outcome.map(|outcome| outcome.strategy.directions()) {
+        let result = self.report.histories.first();
+        match result.map(|result| result.subject.strategy.directions()) {
             Some([Direction::Backward]) => "backward compatible",
             Some([Direction::Forward]) => "forward compatible",
             _ => "compatible",
@@ -177,19 +181,24 @@ impl<'a> AuditAnswer<'a> {
 
     /// Returns the name of the version at a position.
     pub fn version_name(&self, position: usize) -> String {
-        self.report.versions[position].name()
+        self.versions[position].name()
     }
 }
 
-/// Says what was audited, and how: `40 schemas, 32 versions, FULL, standard profile`.
-pub fn describe_scope(report: &Report) -> String {
+/// Says what was audited, and how: `2 schemas, 32 versions, FULL, standard profile`.
+pub fn describe_scope(report: &AuditReport) -> String {
     let mut items = Vec::new();
-    if report.outcomes.len() > 1 {
-        items.push(words::count(report.outcomes.len(), "schema"));
+    if report.histories.len() > 1 {
+        items.push(words::count(report.histories.len(), "schema"));
     }
-    items.push(words::count(report.versions.len(), "version"));
-    if let Some(outcome) = report.outcomes.first() {
-        items.push(format!("{}, {} profile", outcome.strategy, outcome.profile));
+    if let Some(versions) = report.shared_versions() {
+        items.push(words::count(versions.len(), "version"));
+    }
+    if let Some(result) = report.histories.first() {
+        items.push(format!(
+            "{}, {} profile",
+            result.subject.strategy, result.subject.profile
+        ));
     }
     words::commas(items)
 }
@@ -203,27 +212,29 @@ pub struct LatestProblem {
 }
 
 impl LatestProblem {
-    /// Returns `None` if all versions of an outcome are compatible.
+    /// Returns `None` if all versions of a result are compatible.
     ///
     /// Accepted breaks count, because they hurt old programs like any other.
-    pub fn find(outcome: &Outcome) -> Option<Self> {
-        let errors = outcome
+    pub fn find(result: &AuditResult) -> Option<Self> {
+        let positions = VersionPositions::new(&result.versions);
+        let errors = result
+            .subject
             .findings
             .iter()
             .filter(|finding| finding.level == Level::Error);
         errors
-            .map(|finding| Self::from_finding(outcome, finding))
-            .chain(Self::from_matrix(outcome))
+            .map(|finding| Self::from_finding(&positions, finding))
+            .chain(Self::from_matrix(result))
             .max()
     }
 
     /// Returns the problem that a finding with the level of an error stands for.
-    fn from_finding(outcome: &Outcome, finding: &Finding) -> Self {
-        let introduced = introduced_at(outcome, finding);
-        // The problem is over after the newest version that it affects. But that may be in the same
-        // commit as the edit, because one commit can have several versions of an Avro type.
+    fn from_finding(positions: &VersionPositions<'_>, finding: &Finding) -> Self {
+        let introduced = positions.introducing(finding);
+        // The problem is over after the newest version that it affects. If the user named that
+        // version twice, its position may be after the edit.
         let compatible_since = match &finding.newest().existing {
-            Some(existing) => introduced.min(position(outcome, existing) + 1),
+            Some(existing) => introduced.min(positions.of(existing) + 1),
             None => introduced,
         };
         let verdict = match finding.status {
@@ -238,16 +249,12 @@ impl LatestProblem {
 
     /// Returns the latest conflict between any two versions. The findings do not always have it,
     /// because they may only be about neighbors.
-    fn from_matrix(outcome: &Outcome) -> Option<Self> {
-        let matrix = outcome.matrix.as_ref()?;
-        let pair = matrix.latest_conflict(outcome.strategy)?;
+    fn from_matrix(result: &AuditResult) -> Option<Self> {
+        let matrix = result.matrix.as_ref()?;
+        let pair = matrix.latest_conflict(result.subject.strategy)?;
 
-        let writer = position(outcome, &matrix.versions[pair.writer]);
-        let reader = position(outcome, &matrix.versions[pair.reader]);
-        let (older, newer) = (writer.min(reader), writer.max(reader));
         Some(Self {
-            // One commit can have several versions of an Avro type.
-            compatible_since: newer.min(older + 1),
+            compatible_since: pair.writer.min(pair.reader) + 1,
             verdict: matrix.cells[pair.writer][pair.reader].verdict,
         })
     }
@@ -281,15 +288,15 @@ impl BrokenPart<'_> {
 /// What a break is counted for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PartName<'a> {
-    /// Its package, if whole files are compared. That may be empty.
+    /// Its package or Avro namespace, if whole files are compared. That may be empty.
     Package(&'a str),
-    /// The root message or the Avro type, wherever the edited declaration is.
+    /// The root message or record, wherever the edited declaration is.
     Type(&'a str),
 }
 
 impl<'a> PartName<'a> {
-    fn new(outcome: &'a Outcome, finding: &'a Finding) -> Self {
-        match &outcome.root {
+    fn new(result: &'a AuditResult, finding: &'a Finding) -> Self {
+        match &result.subject.root {
             Some(root) => Self::Type(root),
             None => Self::Package(finding.package.as_deref().unwrap_or_default()),
         }
@@ -311,16 +318,17 @@ impl<'a> PartName<'a> {
 }
 
 /// Groups all breaks by their package or type, with the latest break first.
-fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
+fn broken_parts(report: &AuditReport) -> Vec<BrokenPart<'_>> {
     let mut parts = BTreeMap::new();
-    for outcome in &report.outcomes {
-        for finding in &outcome.findings {
+    for result in &report.histories {
+        let positions = VersionPositions::new(&result.versions);
+        for finding in &result.subject.findings {
             let is_break = finding.level == Level::Error && finding.status != Status::Undecided;
             if !is_break {
                 continue;
             }
 
-            let name = PartName::new(outcome, finding);
+            let name = PartName::new(result, finding);
             let part = parts.entry(name).or_insert_with(|| BrokenPart {
                 name,
                 breaks: 0,
@@ -329,7 +337,7 @@ fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
             });
             part.breaks += 1;
             part.accepted += usize::from(finding.accepted().is_some());
-            part.break_positions.insert(introduced_at(outcome, finding));
+            part.break_positions.insert(positions.introducing(finding));
         }
     }
 
@@ -338,27 +346,34 @@ fn broken_parts(report: &Report) -> Vec<BrokenPart<'_>> {
     parts
 }
 
-/// Returns `package` or `type` if that is what all of these parts are, or else `schema`.
+/// Returns `type` if the audit has root messages, or else `package`.
 fn noun(parts: &[BrokenPart<'_>]) -> &'static str {
-    let mut nouns = parts.iter().map(|part| part.name.noun());
-    nouns.all_equal_value().unwrap_or("schema")
+    parts.first().map_or("package", |part| part.name.noun())
 }
 
-/// Returns the position of the version that introduced a finding, or `None` for any other entry.
-pub fn entry_introduced_at(entry: &Entry<'_>) -> Option<usize> {
-    match entry.source {
-        EntrySource::Finding(outcome, finding) => Some(introduced_at(outcome, finding)),
-        EntrySource::Error(_) | EntrySource::Notice => None,
+/// Looks up positions without searching a long history for each finding.
+pub struct VersionPositions<'a> {
+    by_version: HashMap<&'a Version, usize>,
+    latest: usize,
+}
+
+impl<'a> VersionPositions<'a> {
+    pub fn new(versions: &'a [Arc<Version>]) -> Self {
+        Self {
+            by_version: versions.iter().map(Arc::as_ref).zip(0..).collect(),
+            latest: versions.len().saturating_sub(1),
+        }
     }
-}
 
-/// Returns the position of the version that introduced a finding.
-fn introduced_at(outcome: &Outcome, finding: &Finding) -> usize {
-    let proposed = finding.newest().proposed.as_ref();
-    position(outcome, proposed.unwrap_or(&outcome.proposed))
-}
+    /// Returns the position of the version that introduced a finding.
+    pub fn introducing(&self, finding: &Finding) -> usize {
+        match &finding.newest().proposed {
+            Some(version) => self.of(version),
+            None => self.latest,
+        }
+    }
 
-/// Returns the position of one of the versions of an outcome.
-fn position(outcome: &Outcome, version: &Version) -> usize {
-    outcome.positions.get(version).copied().unwrap_or(0)
+    fn of(&self, version: &Version) -> usize {
+        self.by_version.get(version).copied().unwrap_or(0)
+    }
 }

@@ -7,18 +7,19 @@ use std::cmp::Reverse;
 
 use super::answer::LatestProblem;
 use super::history::{AuditedHistory, TimelineStep};
-use crate::model::{Level, Outcome, Report, Verdict};
+use crate::model::{AuditReport, AuditResult, Level, Verdict};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::Style;
 use crate::output::parts::summary::PassingCounts;
 use crate::output::parts::verdict::VerdictSentence;
+use crate::output::parts::view::ResultView;
 use crate::output::parts::words;
 
 /// How much a format shows of an audit, at most.
 #[derive(Clone, Copy)]
 pub struct AuditRoom {
-    /// The outcomes that get a timeline and a grid.
-    pub outcomes: usize,
+    /// The results that get a timeline and a grid.
+    pub results: usize,
     /// The rows of a timeline, without those of changes.
     pub versions: usize,
     /// The changes in a timeline.
@@ -34,7 +35,7 @@ pub struct AuditRoom {
 impl AuditRoom {
     /// Room for everything.
     const UNLIMITED: Self = Self {
-        outcomes: usize::MAX,
+        results: usize::MAX,
         versions: usize::MAX,
         changes: usize::MAX,
         grid_versions: usize::MAX,
@@ -63,28 +64,28 @@ impl AuditRoom {
     }
 }
 
-/// The outcomes of an audit, divided into those that are shown and those that are only counted.
+/// The results of an audit, divided into those that are shown and those that are only counted.
 pub struct AuditExcerpt<'a> {
-    /// The outcomes that get a timeline and a grid.
-    pub shown: Vec<&'a Outcome>,
-    /// The outcomes with a problem for which there is no room.
-    left_out: Vec<&'a Outcome>,
-    /// The outcomes without any problem.
-    pub unbroken: Vec<&'a Outcome>,
+    /// The results that get a timeline and a grid.
+    pub shown: Vec<&'a AuditResult>,
+    /// The results with a problem for which there is no room.
+    left_out: Vec<&'a AuditResult>,
+    /// The results without any problem.
+    pub unbroken: Vec<&'a AuditResult>,
 }
 
 impl<'a> AuditExcerpt<'a> {
-    /// Shows the `max_shown` outcomes with the latest problems. A single outcome is always shown.
-    pub fn new(report: &'a Report, max_shown: usize) -> Self {
-        if report.outcomes.len() == 1 {
-            return Self::showing(&report.outcomes);
+    /// Shows the `max_shown` results with the latest problems. A single result is always shown.
+    pub fn new(report: &'a AuditReport, max_shown: usize) -> Self {
+        if report.histories.len() == 1 {
+            return Self::showing(&report.histories);
         }
 
-        let (mut shown, unbroken): (Vec<&Outcome>, Vec<&Outcome>) = report
-            .outcomes
+        let (mut shown, unbroken): (Vec<&AuditResult>, Vec<&AuditResult>) = report
+            .histories
             .iter()
-            .partition(|outcome| has_problem(outcome));
-        shown.sort_by_cached_key(|outcome| Reverse(LatestProblem::find(outcome)));
+            .partition(|result| has_problem(result));
+        shown.sort_by_cached_key(|result| Reverse(LatestProblem::find(result)));
         let left_out = shown.split_off(max_shown.min(shown.len()));
         Self {
             shown,
@@ -93,24 +94,24 @@ impl<'a> AuditExcerpt<'a> {
         }
     }
 
-    /// Does the same as [`Self::new`], but with `--verbose` it shows all outcomes.
-    pub fn in_style(report: &'a Report, max_shown: usize, style: Style) -> Self {
+    /// Does the same as [`Self::new`], but with `--verbose` it shows all results.
+    pub fn in_style(report: &'a AuditReport, max_shown: usize, style: Style) -> Self {
         if style.is_verbose() {
-            return Self::showing(&report.outcomes);
+            return Self::showing(&report.histories);
         }
         Self::new(report, max_shown)
     }
 
-    /// Shows exactly these outcomes, and counts no others.
-    pub fn showing(outcomes: impl IntoIterator<Item = &'a Outcome>) -> Self {
+    /// Shows exactly these results, and counts no others.
+    pub fn showing(results: impl IntoIterator<Item = &'a AuditResult>) -> Self {
         Self {
-            shown: outcomes.into_iter().collect(),
+            shown: results.into_iter().collect(),
             left_out: Vec::new(),
             unbroken: Vec::new(),
         }
     }
 
-    /// Counts the outcomes that are not shown, with a sentence for each reason.
+    /// Counts the results that are not shown, with a sentence for each reason.
     ///
     /// ```text
     /// 2 more schemas with problems
@@ -124,25 +125,28 @@ impl<'a> AuditExcerpt<'a> {
         }
         if !self.unbroken.is_empty() {
             let schemas = words::count(self.unbroken.len(), "schema");
-            let findings = self.unbroken.iter().flat_map(|outcome| &outcome.findings);
+            let findings = self
+                .unbroken
+                .iter()
+                .flat_map(|result| &result.subject.findings);
             let passing = PassingCounts::new(findings).describe();
             sentences.push(format!("{schemas} without breaks{passing}"));
         }
         sentences
     }
 
-    /// Returns the warnings in the timelines of the outcomes without any problem.
+    /// Returns the warnings in the timelines of the results without any problem.
     pub fn other_warnings(&self) -> impl Iterator<Item = Entry<'a>> {
         self.unbroken
             .iter()
-            .flat_map(|outcome| entry::findings(outcome))
+            .flat_map(|result| entry::findings(ResultView::Audit(result)))
             .filter(|entry| entry.severity == Severity::Warning && entry.is_in_timeline())
     }
 }
 
-/// Returns whether an outcome fails the audit, or has a break that does not, as an accepted one.
-fn has_problem(outcome: &Outcome) -> bool {
-    outcome.verdict() != Verdict::Compatible || LatestProblem::find(outcome).is_some()
+/// Returns whether a result fails the audit, or has a break that does not, as an accepted one.
+fn has_problem(result: &AuditResult) -> bool {
+    result.verdict() != Verdict::Compatible || LatestProblem::find(result).is_some()
 }
 
 /// One version in a timeline, or several that follow each other.

@@ -19,7 +19,7 @@ use crate::output::text;
 /// . can read   X cannot read
 /// ```
 pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
-    if let Some(root) = &history.outcome.root {
+    if let Some(root) = &history.result.subject.root {
         out.paint(Color::Bold, root).put(": ");
     }
     out.put("rows are writers, columns are readers")

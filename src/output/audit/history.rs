@@ -4,15 +4,18 @@
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict, WriterReader};
+use crate::model::{
+    AuditResult, Cell, Diagnostics, Finding, Impact, Matrix, Strategy, Verdict, WriterReader,
+};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
 use crate::output::parts::verdict::VerdictSentence;
+use crate::output::parts::view::ResultView;
 use crate::output::parts::words;
 
 /// The audit of one history of versions.
 pub struct AuditedHistory<'a> {
-    pub outcome: &'a Outcome,
+    pub result: &'a AuditResult,
     pub matrix: &'a Matrix,
     /// The timeline: a step for each version, oldest first.
     pub steps: Vec<TimelineStep<'a>>,
@@ -21,11 +24,10 @@ pub struct AuditedHistory<'a> {
 impl<'a> AuditedHistory<'a> {
     /// Arranges the findings of an audit by version.
     ///
-    /// Returns `None` if the outcome has no matrix, because it is that of a check or its history
-    /// is too large. Also returns `None` if no version could be read, because the input errors
-    /// then say all there is to say.
-    pub fn new(outcome: &'a Outcome) -> Option<Self> {
-        let matrix = outcome.matrix.as_ref()?;
+    /// Returns `None` if the result has no matrix, because its history is too large. Also returns
+    /// `None` if no version could be read, because the input errors then say all there is to say.
+    pub fn new(result: &'a AuditResult) -> Option<Self> {
+        let matrix = result.matrix.as_ref()?;
         let any_was_read = (0..matrix.versions.len()).any(|index| was_read(matrix, index));
         if !any_was_read {
             return None;
@@ -37,20 +39,20 @@ impl<'a> AuditedHistory<'a> {
             .all(|version| version.number.is_some());
 
         let mut steps = Vec::new();
-        for (index, finding_indices) in outcome.timeline().into_iter().enumerate() {
+        for (index, finding_indices) in result.timeline().into_iter().enumerate() {
             let number = match matrix.versions[index].number {
                 Some(number) if all_are_numbered => number,
                 _ => index as u64 + 1,
             };
             let findings: Vec<&Finding> = finding_indices
                 .into_iter()
-                .map(|finding_index| &outcome.findings[finding_index])
+                .map(|finding_index| &result.subject.findings[finding_index])
                 .collect();
-            steps.push(TimelineStep::new(outcome, matrix, index, number, &findings));
+            steps.push(TimelineStep::new(result, matrix, index, number, &findings));
         }
 
         Some(Self {
-            outcome,
+            result,
             matrix,
             steps,
         })
@@ -192,17 +194,17 @@ pub struct TimelineStep<'a> {
 impl<'a> TimelineStep<'a> {
     /// Makes the step for the version at `index` in the matrix, which introduced `findings`.
     fn new(
-        outcome: &'a Outcome,
+        result: &'a AuditResult,
         matrix: &Matrix,
         index: usize,
         number: u64,
         findings: &[&'a Finding],
     ) -> Self {
-        let (verdict, effect) = describe_effect(outcome, matrix, index, findings);
+        let (verdict, effect) = describe_effect(result, matrix, index, findings);
         let passing = PassingCounts::new(findings.iter().copied()).describe();
         let entries = findings
             .iter()
-            .map(|finding| Entry::from_finding(outcome, finding))
+            .map(|finding| Entry::from_finding(Some(ResultView::Audit(result)), finding))
             .collect();
 
         Self {
@@ -228,7 +230,7 @@ fn was_read(matrix: &Matrix, index: usize) -> bool {
 /// introduced: `2 changes break v1.proto`, `no new breaks`. Also returns the verdict that goes with
 /// these words.
 fn describe_effect(
-    outcome: &Outcome,
+    result: &AuditResult,
     matrix: &Matrix,
     index: usize,
     findings: &[&Finding],
@@ -237,8 +239,7 @@ fn describe_effect(
         return (Verdict::Invalid, "could not be read".to_owned());
     }
 
-    let no_input_errors = &[];
-    let verdict = Verdict::of(findings.iter().copied(), no_input_errors);
+    let verdict = Verdict::of(findings.iter().copied(), &Diagnostics::default());
     if verdict == Verdict::Incompatible {
         let breaks = with_severity(findings, Severity::Error);
         let affected = list_affected_versions(matrix, &breaks);
@@ -259,7 +260,8 @@ fn describe_effect(
 
     // Nothing fails, but that proves nothing if the previous version is unreadable, or if the
     // strategy asks for no comparison, as `ALWAYS_COMPATIBLE` does.
-    let was_compared = was_read(matrix, index - 1) && !outcome.strategy.directions().is_empty();
+    let was_compared =
+        was_read(matrix, index - 1) && !result.subject.strategy.directions().is_empty();
     if !was_compared {
         let previous = matrix.versions[index - 1].name();
         return (Verdict::Undecided, format!("not compared with {previous}"));

@@ -6,10 +6,11 @@ use itertools::Itertools;
 
 use super::admission;
 use super::table::TableLayout;
-use crate::model::{Admission, Outcome, Remark, Report, Verdict};
+use crate::model::{Admission, AuditReport, AuditResult, Summary, Verdict};
 use crate::output::parts::entry::Severity;
 use crate::output::parts::printer::Printer;
 use crate::output::parts::verdict::verdict_color;
+use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::words;
 use crate::output::text;
 
@@ -24,20 +25,20 @@ const NO_VALUE: &str = "-";
 ///
 /// 1 of 140 subjects is affected. Details: protoward audit …
 /// ```
-pub fn print(out: &mut Printer, report: &Report) {
+pub fn print(out: &mut Printer, report: &AuditReport) {
     let table = OverviewTable::new(report);
 
     if !table.rows.is_empty() {
         let layout = TableLayout::new(&table.head, table.rows.iter().map(|row| &row.cells));
         layout.print_head(out);
         for row in &table.rows {
-            layout.print_row(out, &row.cells, verdict_color(row.outcome.verdict()));
+            layout.print_row(out, &row.cells, verdict_color(row.result.verdict()));
         }
         out.end_line();
     }
 
-    if !out.style.is_quiet() && !report.outcomes.is_empty() {
-        text::print_notices(out, report);
+    if !out.style.is_quiet() && !report.histories.is_empty() {
+        text::print_notices(out, ReportView::Audit(report, AuditLayout::Overview));
         out.line(table.summary);
     }
 }
@@ -54,26 +55,26 @@ pub struct OverviewTable<'a> {
 
 /// A topic or subject that has a problem.
 pub struct OverviewRow<'a> {
-    pub outcome: &'a Outcome,
+    pub result: &'a AuditResult,
     /// A text for each column. The first one is the name.
     pub cells: Vec<String>,
 }
 
 impl<'a> OverviewTable<'a> {
     /// Makes the table for the audit of many topics or subjects.
-    pub fn new(report: &'a Report) -> Self {
+    pub fn new(report: &'a AuditReport) -> Self {
         let kind = OverviewKind::from_report(report);
 
         let rows: Vec<OverviewRow<'a>> = report
-            .outcomes
+            .histories
             .iter()
-            .filter(|outcome| SubjectHealth::from_outcome(outcome).has_row())
-            .sorted_by_key(|outcome| SubjectHealth::from_outcome(outcome))
-            .map(|outcome| OverviewRow::new(outcome, kind))
+            .filter(|result| SubjectHealth::from_result(result).has_row())
+            .sorted_by_key(|result| SubjectHealth::from_result(result))
+            .map(|result| OverviewRow::new(result, kind))
             .collect();
 
         let counts = describe_counts(report, kind);
-        let command = rows.first().and_then(|row| audit_command(row.outcome));
+        let command = rows.first().and_then(|row| audit_command(row.result));
         let summary = match command {
             Some(command) => format!("{counts}. Details: {command}"),
             None => counts,
@@ -88,15 +89,15 @@ impl<'a> OverviewTable<'a> {
 }
 
 impl<'a> OverviewRow<'a> {
-    /// Makes the row of an outcome: its name, strategy and versions, for a topic also the refused
+    /// Makes the row of a result: its name, strategy and versions, for a topic also the refused
     /// consumers and whether new versions are possible, and finally the cause of its problem.
     ///
     /// The cells must be in the order of [`OverviewKind::head`].
-    fn new(outcome: &'a Outcome, kind: OverviewKind) -> Self {
-        let mut cells = vec![outcome.name.clone().unwrap_or_default()];
+    fn new(result: &'a AuditResult, kind: OverviewKind) -> Self {
+        let mut cells = vec![result.subject.name.clone().unwrap_or_default()];
 
-        if let Some(versions) = describe_version_range(outcome) {
-            cells.push(outcome.strategy.to_string());
+        if let Some(versions) = describe_version_range(result) {
+            cells.push(result.subject.strategy.to_string());
             cells.push(versions);
         } else {
             cells.push(NO_VALUE.to_owned());
@@ -104,7 +105,7 @@ impl<'a> OverviewRow<'a> {
         }
 
         if kind == OverviewKind::Topics {
-            if let Some(admission) = &outcome.admission {
+            if let Some(admission) = &result.admission {
                 cells.push(describe_refused_consumers(admission));
                 cells.push(describe_new_versions(admission));
             } else {
@@ -113,10 +114,10 @@ impl<'a> OverviewRow<'a> {
             }
         }
 
-        if let Some(cause) = describe_cause(outcome) {
+        if let Some(cause) = describe_cause(result) {
             cells.push(cause);
         }
-        Self { outcome, cells }
+        Self { result, cells }
     }
 }
 
@@ -130,11 +131,11 @@ enum OverviewKind {
 }
 
 impl OverviewKind {
-    fn from_report(report: &Report) -> Self {
+    fn from_report(report: &AuditReport) -> Self {
         let has_topics = report
-            .outcomes
+            .histories
             .iter()
-            .any(|outcome| outcome.admission.is_some() || outcome.broker.is_some());
+            .any(|result| result.admission.is_some() || result.subject.broker.is_some());
         if has_topics {
             Self::Topics
         } else {
@@ -180,15 +181,15 @@ enum SubjectHealth {
 }
 
 impl SubjectHealth {
-    fn from_outcome(outcome: &Outcome) -> Self {
-        if outcome.rejections().next().is_some() {
+    fn from_result(result: &AuditResult) -> Self {
+        if result.rejections().next().is_some() {
             return Self::Affected;
         }
-        match outcome.verdict() {
-            Verdict::Incompatible if outcome.admission.is_some() => Self::BrokenEarlier,
+        match result.verdict() {
+            Verdict::Incompatible if result.admission.is_some() => Self::BrokenEarlier,
             Verdict::Incompatible => Self::Affected,
             Verdict::Invalid | Verdict::Undecided => Self::Unchecked,
-            Verdict::Compatible if outcome.remark == Some(Remark::RegistryAcceptsAll) => {
+            Verdict::Compatible if result.subject.summary == Some(Summary::RegistryAcceptsAll) => {
                 Self::AcceptsAll
             }
             Verdict::Compatible => Self::Fine,
@@ -205,15 +206,15 @@ impl SubjectHealth {
 /// ```text
 /// 2 of 140 topics are affected, 1 only had breaks in the past, 3 could not be checked
 /// ```
-fn describe_counts(report: &Report, kind: OverviewKind) -> String {
+fn describe_counts(report: &AuditReport, kind: OverviewKind) -> String {
     let counts = report
-        .outcomes
+        .histories
         .iter()
-        .counts_by(SubjectHealth::from_outcome);
+        .counts_by(SubjectHealth::from_result);
 
     let affected = counts.get(&SubjectHealth::Affected).copied().unwrap_or(0);
-    let total = words::count(report.outcomes.len(), kind.noun());
-    let is_singular = affected == 1 || report.outcomes.len() == 1;
+    let total = words::count(report.histories.len(), kind.noun());
+    let is_singular = affected == 1 || report.histories.len() == 1;
     let verb = if is_singular { "is" } else { "are" };
     let mut parts = vec![format!("{affected} of {total} {verb} affected")];
 
@@ -233,16 +234,16 @@ fn describe_counts(report: &Report, kind: OverviewKind) -> String {
 
 /// Returns the command that audits one topic or subject, or `None` if its name cannot be quoted
 /// for a shell.
-fn audit_command(outcome: &Outcome) -> Option<String> {
-    let argument = outcome.proposed.origin.argument();
+fn audit_command(result: &AuditResult) -> Option<String> {
+    let argument = result.subject.proposed.origin.argument();
     let quoted = shlex::try_quote(&argument).ok()?;
     Some(format!("protoward audit {quoted}"))
 }
 
 /// Returns the numbers of the first and the last version: `v0-v3`, or `v0` if there is only one.
-/// Returns `None` if the outcome has no history, or no version has a number.
-fn describe_version_range(outcome: &Outcome) -> Option<String> {
-    let versions = &outcome.matrix.as_ref()?.versions;
+/// Returns `None` if the result has no history, or no version has a number.
+fn describe_version_range(result: &AuditResult) -> Option<String> {
+    let versions = &result.matrix.as_ref()?.versions;
     let mut numbers = versions.iter().filter_map(|version| version.number);
 
     let first = numbers.next()?;
@@ -268,17 +269,18 @@ fn describe_new_versions(admission: &Admission) -> String {
     }
 }
 
-/// Says why an outcome has a row: the first thing that the broker refuses, or else the first input
+/// Says why a result has a row: the first thing that the broker refuses, or else the first input
 /// error, or else the most serious finding. Returns `None` if it has no problem.
-fn describe_cause(outcome: &Outcome) -> Option<String> {
-    if let Some(rejection) = outcome.rejections().next() {
+fn describe_cause(result: &AuditResult) -> Option<String> {
+    if let Some(rejection) = result.rejections().next() {
         return Some(admission::describe_cause(rejection));
     }
-    if let Some(error) = outcome.errors.first() {
+    if let Some(error) = result.subject.diagnostics.errors().next() {
         return Some(error.message.clone());
     }
 
-    let worst = outcome
+    let worst = result
+        .subject
         .findings
         .iter()
         .filter(|finding| finding.fails())

@@ -6,22 +6,23 @@
 
 use std::cmp::Reverse;
 
-use super::answer::{self, AuditAnswer};
+use super::answer::{self, AuditAnswer, VersionPositions};
 use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
 use super::history::AuditedHistory;
 use super::table::TableLayout;
 use super::{admission, grid};
-use crate::model::{Level, Outcome, Report, Verdict};
+use crate::model::{AuditReport, AuditResult, Level, Verdict};
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::listing::SEE_VERBOSE;
 use crate::output::parts::printer::{Color, HANGING_INDENT, Printer};
 use crate::output::parts::verdict::{VerdictSentence, verdict_color};
+use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::{diagnostic, summary, words};
 use crate::output::{short, text};
 
 /// What is printed without `--verbose`.
 const ROOM: AuditRoom = AuditRoom {
-    outcomes: 5,
+    results: 5,
     versions: 25,
     changes: 40,
     grid_versions: 40,
@@ -34,20 +35,21 @@ const MAX_IN_FULL: usize = 3;
 const MAX_OTHER_WARNINGS: usize = 5;
 
 /// Prints the result of an audit. With `--quiet`, that is only what fails it.
-pub fn print(out: &mut Printer, report: &Report) {
-    let findings = entry::distinct_findings(report);
+pub fn print(out: &mut Printer, report: &AuditReport) {
+    let view = ReportView::Audit(report, AuditLayout::Detailed);
+    let findings = entry::distinct_findings(view);
     if out.style.is_quiet() {
         text::print_findings(out, &findings);
         print_refusals(out, report);
         return;
     }
 
-    let excerpt = AuditExcerpt::in_style(report, ROOM.outcomes, out.style);
+    let excerpt = AuditExcerpt::in_style(report, ROOM.results, out.style);
     let room = ROOM
         .unless_verbose(out.style)
         .shared_by(excerpt.shown.len());
 
-    // An outcome that is shown may have no history, for example if no version could be read.
+    // A result that is shown may have no history, for example if no version could be read.
     let histories: Vec<Option<AuditedHistory<'_>>> = excerpt
         .shown
         .iter()
@@ -58,25 +60,25 @@ pub fn print(out: &mut Printer, report: &Report) {
         print_timeline(out, history, room);
     }
 
-    print_findings_in_full(out, &findings);
+    print_findings_in_full(out, report, &findings);
 
-    for (outcome, history) in excerpt.shown.iter().zip(&histories) {
+    for (result, history) in excerpt.shown.iter().zip(&histories) {
         if let Some(history) = history {
             grid::print(out, history, room);
         }
-        print_conclusions(out, outcome, history.as_ref());
+        print_conclusions(out, result, history.as_ref());
     }
-    print_other_outcomes(out, &excerpt);
+    print_other_results(out, &excerpt);
 
     if let Some(answer) = AuditAnswer::new(report) {
         print_answer(out, &answer, room);
     }
-    text::print_notices(out, report);
+    text::print_notices(out, view);
     print_summary(out, report);
 }
 
-/// Counts the outcomes that are not shown, and lists their first warnings.
-fn print_other_outcomes(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
+/// Counts the results that are not shown, and lists their first warnings.
+fn print_other_results(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
     let sentences = excerpt.describe_others();
     if sentences.is_empty() {
         return;
@@ -126,13 +128,14 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
     out.end_line();
 }
 
-/// Prints the totals. Many schemas share one line, because the answer names those with breaks.
-fn print_summary(out: &mut Printer, report: &Report) {
-    if report.outcomes.len() <= 1 || out.style.is_verbose() {
-        summary::print(out, report);
+/// Prints the totals. Several roots share one line, because the answer names those with breaks.
+fn print_summary(out: &mut Printer, report: &AuditReport) {
+    let view = ReportView::Audit(report, AuditLayout::Detailed);
+    if report.histories.len() <= 1 || out.style.is_verbose() {
+        summary::print(out, view);
         return;
     }
-    let headline = summary::headline(report);
+    let headline = summary::headline(view);
     let scope = answer::describe_scope(report);
     out.paint(verdict_color(report.verdict()), headline)
         .line(format!(" ({scope})"));
@@ -140,8 +143,8 @@ fn print_summary(out: &mut Printer, report: &Report) {
 
 /// Prints the consumers and new versions that Pulsar's broker refuses. Prints nothing for a topic
 /// of which it accepts everything.
-fn print_refusals(out: &mut Printer, report: &Report) {
-    for sentence in report.outcomes.iter().flat_map(admission::describe) {
+fn print_refusals(out: &mut Printer, report: &AuditReport) {
+    for sentence in report.histories.iter().flat_map(admission::describe) {
         if sentence.verdict != Verdict::Compatible {
             print_sentence(out, &sentence);
         }
@@ -157,7 +160,7 @@ fn print_refusals(out: &mut Printer, report: &Report) {
 ///   info[ADDED]: field `shop.Parcel.grams` was added
 /// ```
 fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
-    if let Some(root) = &history.outcome.root {
+    if let Some(root) = &history.result.subject.root {
         out.paint(Color::Bold, root).end_line();
     }
 
@@ -170,7 +173,7 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRo
     }
 
     let listed: usize = rows.iter().map(|row| row.entries.len()).sum();
-    let total = history.outcome.findings.len();
+    let total = history.result.subject.findings.len();
     if listed < total && !out.style.is_verbose() {
         let note = format!("{listed} of {total} changes are listed; `-v` shows all");
         text::print_aside(out, "note", &note);
@@ -198,7 +201,7 @@ fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usiz
 ///
 /// A timeline gives a finding one line, so only the latest errors are repeated in full, and with
 /// `--verbose` all errors and warnings. Findings that are in no timeline are printed as in a check.
-fn print_findings_in_full(out: &mut Printer, findings: &[Entry<'_>]) {
+fn print_findings_in_full(out: &mut Printer, report: &AuditReport, findings: &[Entry<'_>]) {
     let (mut in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
         findings.iter().partition(|entry| entry.is_in_timeline());
 
@@ -206,8 +209,12 @@ fn print_findings_in_full(out: &mut Printer, findings: &[Entry<'_>]) {
         in_timeline.retain(|entry| entry.severity.level() >= Level::Warning);
     } else {
         in_timeline.retain(|entry| entry.severity.level() == Level::Error);
+        let positions = VersionPositions::new(report.shared_versions().unwrap_or_default());
         in_timeline.sort_by_cached_key(|entry| {
-            (entry.severity, Reverse(answer::entry_introduced_at(entry)))
+            let introduced = entry
+                .finding()
+                .map(|finding| positions.introducing(finding));
+            (entry.severity, Reverse(introduced))
         });
         in_timeline.truncate(MAX_IN_FULL);
     }
@@ -220,12 +227,16 @@ fn print_findings_in_full(out: &mut Printer, findings: &[Entry<'_>]) {
 
 /// Prints which strategies a history satisfies and whom the broker refuses, followed by an empty
 /// line. Prints nothing if neither is known.
-fn print_conclusions(out: &mut Printer, outcome: &Outcome, history: Option<&AuditedHistory<'_>>) {
+fn print_conclusions(
+    out: &mut Printer,
+    result: &AuditResult,
+    history: Option<&AuditedHistory<'_>>,
+) {
     let mut sentences = match history {
         Some(history) => history.describe_strategies(),
         None => Vec::new(),
     };
-    sentences.extend(admission::describe(outcome));
+    sentences.extend(admission::describe(result));
     if sentences.is_empty() {
         return;
     }

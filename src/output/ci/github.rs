@@ -1,19 +1,20 @@
-//! Annotations for GitHub Actions: a workflow command for each entry, then a line for each outcome.
+//! Annotations for GitHub Actions: a workflow command for each entry, then a line for each result.
 
 use itertools::Itertools;
 
-use crate::model::{Level, Location, Report};
+use crate::model::{Level, Location};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::{Printer, escape};
 use crate::output::parts::summary;
-use crate::source::RepoPaths;
+use crate::output::parts::view::ReportView;
+use crate::vfs::RepoPaths;
 use crate::wording::cut_utf16;
 
 /// The longest message that GitHub takes, in UTF-16 units.
 const MAX_MESSAGE_LENGTH: usize = 4_096;
 
 /// Prints an annotation for each entry except harmless changes, and then the summaries.
-pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
+pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     // The most serious entries come first, since GitHub shows only some of them.
     for error in entry::errors(report) {
         print_annotation(out, &error, paths);
@@ -23,14 +24,13 @@ pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
             print_annotation(out, &finding, paths);
         }
     }
-    for notice in entry::notices(report) {
+    for notice in entry::notices(&report.all_notes()) {
         print_annotation(out, &notice, paths);
     }
 
     // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
-    let worst_last =
-        summary::for_each_outcome(report).sorted_by_key(|(_, summary)| summary.verdict);
-    for (_, summary) in worst_last {
+    let worst_last = summary::all(report).sorted_by_key(|summary| summary.verdict);
+    for summary in worst_last {
         // The runner takes `##[` for a command even in the middle of a line, so break it up.
         let summary = summary.to_string().replace("##[", "# #[");
         out.put("protoward: ").line(summary);

@@ -3,15 +3,16 @@
 use serde::Serialize;
 
 use super::tracking::{self, TrackedEntry};
-use crate::model::Report;
 use crate::output::parts::document::{self, array, object};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::printer::escape;
-use crate::source::RepoPaths;
+use crate::output::parts::view::ReportView;
+use crate::vfs::RepoPaths;
 
 /// Renders a report as JSON, with an issue for each entry except harmless changes.
-pub fn render(report: &Report, paths: &RepoPaths) -> String {
-    let entries = tracking::tracked_entries(report);
+pub fn render(report: ReportView<'_>, paths: &RepoPaths) -> String {
+    let notes = report.all_notes();
+    let entries = tracking::tracked_entries(report, &notes);
     let issues = array(&entries, |tracked| issue(tracked, paths));
     document::to_string(&issues)
 }

@@ -1,4 +1,4 @@
-//! JUnit's XML: a suite for each outcome, and one for what belongs to none.
+//! JUnit's XML: a suite for each result, and one for what belongs to none.
 //!
 //! A breaking change is a failure, an undecided finding or an input error is an error, and an
 //! accepted finding is skipped. A suite without any of them has one case that passes. Warnings and
@@ -6,22 +6,26 @@
 
 use itertools::Itertools;
 
-use crate::model::{InputError, Outcome, Report};
+use crate::model::Diagnostics;
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::printer::{Printer, escape};
 use crate::output::parts::summary;
 use crate::output::parts::verdict::VerdictSentence;
-use crate::source::RepoPaths;
+use crate::output::parts::view::{ReportView, ResultView};
+use crate::vfs::RepoPaths;
 
 /// Prints a report as an XML document.
-pub fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
+pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     let mut suites = Vec::new();
-    for (outcome, summary) in summary::for_each_outcome(report) {
-        suites.push(TestSuite::from_outcome(outcome, &summary, paths));
+    for (result, summary) in summary::for_each_result(report) {
+        suites.push(TestSuite::from_result(result, &summary, paths));
     }
-    if !report.errors.is_empty() || !report.notices.is_empty() {
+    if !report.run_findings().is_empty() || !report.run_diagnostics().is_empty() {
         let mut suite = TestSuite::new("protoward".to_owned());
-        suite.add_errors_and_notices(&report.errors, &report.notices);
+        for finding in entry::run_findings(report) {
+            suite.add(finding);
+        }
+        suite.add_diagnostics(report.run_diagnostics());
         suites.push(suite);
     }
 
@@ -71,11 +75,15 @@ impl<'a> TestSuite<'a> {
         }
     }
 
-    /// Makes the suite of an outcome. Its output starts with the summary.
-    fn from_outcome(outcome: &'a Outcome, summary: &VerdictSentence, paths: &RepoPaths) -> Self {
-        let proposed = &outcome.proposed.origin;
-        let subject = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
-        let name = match &outcome.root {
+    /// Makes the suite of a result. Its output starts with the summary.
+    fn from_result(result: ResultView<'a>, summary: &VerdictSentence, paths: &RepoPaths) -> Self {
+        let proposed = &result.subject().proposed.origin;
+        let subject = result
+            .subject()
+            .name
+            .clone()
+            .unwrap_or_else(|| proposed.to_string());
+        let name = match &result.subject().root {
             Some(root) => format!("{subject}: {root}"),
             None => subject,
         };
@@ -84,19 +92,19 @@ impl<'a> TestSuite<'a> {
         suite.file = paths.path(proposed).filter(|path| !path.is_empty());
         suite.output.push(summary.to_string());
 
-        for finding in entry::findings(outcome) {
+        for finding in entry::findings(result) {
             suite.add(finding);
         }
-        suite.add_errors_and_notices(&outcome.errors, &outcome.notices);
+        suite.add_diagnostics(&result.subject().diagnostics);
         suite
     }
 
-    fn add_errors_and_notices(&mut self, errors: &'a [InputError], notices: &'a [String]) {
-        for error in errors {
+    fn add_diagnostics(&mut self, diagnostics: &'a Diagnostics) {
+        for error in diagnostics.errors() {
             self.add(Entry::from_error(error));
         }
-        for notice in notices {
-            self.add(Entry::from_notice(notice));
+        for notice in diagnostics.notes() {
+            self.add_output(&Entry::from_notice(&notice));
         }
     }
 

@@ -7,29 +7,31 @@ use itertools::Itertools;
 use serde_json::{Value, json};
 
 use super::tracking::{self, TrackedEntry};
-use crate::model::{Finding, Fix, Level, Location, Profile, Report, Rule};
+use crate::model::{Finding, Fix, Level, Location, Profile, Rule};
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
+use crate::output::parts::view::ReportView;
 use crate::output::parts::{document, summary, words};
 use crate::rules;
-use crate::source::RepoPaths;
+use crate::vfs::RepoPaths;
 
 const SCHEMA: &str =
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
 /// Renders a report as a SARIF log with one run.
-pub fn render(report: &Report, paths: &RepoPaths) -> String {
+pub fn render(report: ReportView<'_>, paths: &RepoPaths) -> String {
+    let notes = report.all_notes();
     let mut results = Vec::new();
     let mut notifications = Vec::new();
-    for TrackedEntry { entry, fingerprint } in tracking::tracked_entries(report) {
+    for TrackedEntry { entry, fingerprint } in tracking::tracked_entries(report, &notes) {
         match entry.finding() {
             Some(finding) => results.push(result(&entry, finding, &fingerprint, paths)),
             None => notifications.push(notification(&entry, paths)),
         }
     }
 
-    let summaries: Vec<String> = summary::for_each_outcome(report)
-        .map(|(_, summary)| summary.to_string())
+    let summaries: Vec<String> = summary::all(report)
+        .map(|summary| summary.to_string())
         .collect();
 
     document::to_string(&json!({

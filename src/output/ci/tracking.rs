@@ -5,8 +5,9 @@
 use foldhash::HashMap;
 use sha2::{Digest as _, Sha256};
 
-use crate::model::{Fingerprint, Report};
+use crate::model::Fingerprint;
 use crate::output::parts::entry::{self, Entry, EntrySource, Severity};
+use crate::output::parts::view::ReportView;
 
 /// An entry with a fingerprint that no other entry of the run has.
 pub struct TrackedEntry<'a> {
@@ -15,15 +16,12 @@ pub struct TrackedEntry<'a> {
 }
 
 /// Returns all entries except harmless changes, each with its fingerprint: first the findings,
-/// then the input errors, then the notices.
-pub fn tracked_entries(report: &Report) -> Vec<TrackedEntry<'_>> {
-    let entries = report
-        .outcomes
-        .iter()
-        .flat_map(entry::findings)
+/// then the input errors, then the `notes`.
+pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<TrackedEntry<'a>> {
+    let entries = entry::all_findings(report)
         .filter(|entry| entry.severity != Severity::Info)
         .chain(entry::errors(report))
-        .chain(entry::notices(report));
+        .chain(entry::notices(notes));
 
     let mut uses_by_key: HashMap<String, usize> = HashMap::default();
     let mut tracked = Vec::new();
@@ -47,9 +45,9 @@ fn tracking_key(entry: &Entry<'_>) -> String {
     let mut subject = "";
     let mut root = "";
     let mut component = String::new();
-    if let EntrySource::Finding(outcome, finding) = entry.source {
-        subject = outcome.name.as_deref().unwrap_or_default();
-        root = outcome.root.as_deref().unwrap_or_default();
+    if let EntrySource::Finding(Some(result), finding) = entry.source {
+        subject = result.subject().name.as_deref().unwrap_or_default();
+        root = result.subject().root.as_deref().unwrap_or_default();
         if let Some(key_or_value) = finding.component {
             component = key_or_value.to_string();
         }

@@ -8,7 +8,7 @@ use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::model::{Level, Matrix, Obstacle, Outcome, Report, WriterReader};
+use crate::model::{AuditReport, AuditResult, Level, Matrix, Obstacle, WriterReader};
 use crate::output::audit::admission;
 use crate::output::audit::answer::{self, AuditAnswer};
 use crate::output::audit::excerpt::AuditExcerpt;
@@ -17,8 +17,9 @@ use crate::output::audit::overview::OverviewTable;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
 use crate::output::parts::summary::{self, UpgradeAdvice};
+use crate::output::parts::view::{AuditLayout, ReportView, ResultView};
 use crate::output::parts::words;
-use crate::source::RepoPaths;
+use crate::vfs::RepoPaths;
 
 /// How many of the latest versions the grid has. Browsers get slow with more.
 pub const MAX_HTML_VERSIONS: usize = 150;
@@ -37,12 +38,15 @@ const MAX_PACKAGE_VERSIONS: usize = 6;
 /// How many of the audited sources the title names.
 const MAX_NAMED_SOURCES: usize = 2;
 
-/// Renders the result of an audit: its answer, and a section for each outcome. Of many schemas,
+/// Renders the result of an audit: its answer, and a section for each result. Of many schemas,
 /// topics or subjects, only those with a problem have a section.
-pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
-    let table = report.is_overview.then(|| OverviewTable::new(report));
+pub(super) fn render(report: &AuditReport, layout: AuditLayout, paths: &RepoPaths) -> String {
+    let view = ReportView::Audit(report, layout);
+    let notes = view.all_notes();
+
+    let table = view.is_overview().then(|| OverviewTable::new(report));
     let excerpt = match &table {
-        Some(table) => AuditExcerpt::showing(table.rows.iter().map(|row| row.outcome)),
+        Some(table) => AuditExcerpt::showing(table.rows.iter().map(|row| row.result)),
         None => AuditExcerpt::new(report, usize::MAX),
     };
     let shown = excerpt.shown.iter().copied();
@@ -50,12 +54,14 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
 
     let page = HtmlPage {
         report,
+        headline: summary::headline(view),
         repository: repository_name(report, paths),
         sources: describe_sources(report),
-        answer: AuditAnswer::new(report),
-        errors_and_notices: entry::errors(report)
-            .chain(entry::notices(report))
-            .collect(),
+        answer: match layout {
+            AuditLayout::Detailed => AuditAnswer::new(report),
+            AuditLayout::Overview => None,
+        },
+        errors_and_notices: entry::errors(view).chain(entry::notices(&notes)).collect(),
         table,
         sections,
         excerpt,
@@ -65,8 +71,8 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
 
 /// Returns the name of the repository's directory if versions are from git, because `git:v*` alone
 /// tells a colleague nothing.
-fn repository_name(report: &Report, paths: &RepoPaths) -> Option<String> {
-    let mut versions = report.versions.iter();
+fn repository_name(report: &AuditReport, paths: &RepoPaths) -> Option<String> {
+    let mut versions = report.histories.iter().flat_map(|result| &result.versions);
     if !versions.any(|version| version.origin.is_in_git()) {
         return None;
     }
@@ -75,16 +81,21 @@ fn repository_name(report: &Report, paths: &RepoPaths) -> Option<String> {
 }
 
 /// Names what the user asked to audit: `git:v*`, `v1.proto, v2.proto and 7 other inputs`.
-fn describe_sources(report: &Report) -> String {
-    let first = report.sources.iter().take(MAX_NAMED_SOURCES).cloned();
-    words::abridged_list(first, report.sources.len(), "input")
+fn describe_sources(report: &AuditReport) -> String {
+    // The results of several roots repeat the same sources.
+    let lists = report.histories.iter().map(|result| &result.sources);
+    let sources: Vec<&String> = lists.dedup().flatten().collect();
+
+    let first = sources.iter().copied().take(MAX_NAMED_SOURCES).cloned();
+    words::abridged_list(first, sources.len(), "input")
 }
 
 /// The data of the template.
 #[derive(Template)]
 #[template(path = "page.html", config = "src/output/html/askama.toml")]
 struct HtmlPage<'a> {
-    report: &'a Report,
+    report: &'a AuditReport,
+    headline: String,
     repository: Option<String>,
     sources: String,
     answer: Option<AuditAnswer<'a>>,
@@ -95,18 +106,18 @@ struct HtmlPage<'a> {
     excerpt: AuditExcerpt<'a>,
 }
 
-/// The part of the page that is about one outcome.
+/// The part of the page that is about one result.
 struct HtmlSection<'a> {
-    outcome: &'a Outcome,
+    result: &'a AuditResult,
     /// `None` if there is no history to show. The section then only lists the findings.
     grid: Option<HtmlGrid<'a>>,
 }
 
 impl<'a> HtmlSection<'a> {
-    fn new(outcome: &'a Outcome) -> Self {
+    fn new(result: &'a AuditResult) -> Self {
         Self {
-            outcome,
-            grid: AuditedHistory::new(outcome).map(HtmlGrid::new),
+            result,
+            grid: AuditedHistory::new(result).map(HtmlGrid::new),
         }
     }
 }
@@ -169,7 +180,7 @@ impl<'a> HtmlGrid<'a> {
         let first_shown = history.steps.len().saturating_sub(MAX_HTML_VERSIONS);
         let opening_cell = history
             .matrix
-            .latest_conflict(history.outcome.strategy)
+            .latest_conflict(history.result.subject.strategy)
             .filter(|pair| pair.writer.min(pair.reader) >= first_shown);
         let opening_step = latest_step_with_error(&history).unwrap_or(history.steps.len() - 1);
 

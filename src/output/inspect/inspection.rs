@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
-use crate::protobuf::FileSet;
-use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
-use crate::pulsar::native_checker::Scan;
-use crate::pulsar::{SchemaType, StoredSchema, Unreadable};
+use crate::registry::pulsar::native_checker::Scan;
+use crate::registry::pulsar::{SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
 /// Instead of the name of a root message: the only one that an input can have.

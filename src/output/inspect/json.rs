@@ -3,9 +3,10 @@
 use serde::Serialize;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
+use crate::lang::protobuf::descriptor::Kind;
+use crate::lang::protobuf::schema::{Enum, Field, File, Message, Oneof, Pool};
 use crate::output::json::{error, location, tool};
 use crate::output::parts::document::{self, array, object};
-use crate::protobuf::schema::{Enum, Field, File, Kind, Message, Oneof, Pool};
 
 /// Returns all inspections as one document. Within a `format_version`, keys are added, but never
 /// renamed or removed.

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
+use crate::lang::protobuf::descriptor::Kind;
+use crate::lang::protobuf::schema::{
+    DefaultValue, Enum, Field, File, FileId, ImportKind, Message, Pool,
+};
 use crate::output::parts::entry::Entry;
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::{diagnostic, words};
-use crate::protobuf::schema::{
-    DefaultValue, Enum, Field, File, FileId, ImportKind, Kind, Message, Pool,
-};
 
 /// The width at which lists are wrapped.
 const LINE_WIDTH: usize = 80;

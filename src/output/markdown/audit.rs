@@ -4,7 +4,7 @@ use super::comment::MarkdownComment;
 use super::markup::{
     LINE_BREAK, code, prose, prose_row, severity_prefix, table_head, table_row, verdict_icon,
 };
-use crate::model::{Cell, Report};
+use crate::model::{AuditReport, Cell};
 use crate::output::audit::admission;
 use crate::output::audit::answer::AuditAnswer;
 use crate::output::audit::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
@@ -17,7 +17,7 @@ use crate::output::parts::words;
 
 /// What is shown of an audit. A wider grid is hard to read.
 const ROOM: AuditRoom = AuditRoom {
-    outcomes: 5,
+    results: 5,
     versions: 50,
     changes: 200,
     grid_versions: 25,
@@ -26,7 +26,7 @@ const ROOM: AuditRoom = AuditRoom {
 };
 
 /// Adds the summary and the table of an audit of many topics or subjects.
-pub(super) fn add_overview(comment: &mut MarkdownComment, report: &Report) {
+pub(super) fn add_overview(comment: &mut MarkdownComment, report: &AuditReport) {
     let table = OverviewTable::new(report);
     comment.add_lines([prose(&table.summary)]);
 
@@ -34,9 +34,8 @@ pub(super) fn add_overview(comment: &mut MarkdownComment, report: &Report) {
     comment.add_block(&table_head(&table.head), rows);
 }
 
-/// Adds since which version everything is compatible, and a table of the packages with breaks. For
-/// a check, it adds nothing.
-pub(super) fn add_answer(comment: &mut MarkdownComment, report: &Report, style: Style) {
+/// Adds since which version everything is compatible, and a table of the packages with breaks.
+pub(super) fn add_answer(comment: &mut MarkdownComment, report: &AuditReport, style: Style) {
     let Some(answer) = AuditAnswer::new(report) else {
         return;
     };
@@ -54,17 +53,13 @@ pub(super) fn add_answer(comment: &mut MarkdownComment, report: &Report, style: 
     comment.add_lines(answer.describe_omitted(room.packages));
 }
 
-/// Adds the timeline, the grid and the conclusions of each outcome that has room, and counts the
-/// other outcomes. For a check, it adds nothing.
-pub(super) fn add_histories(comment: &mut MarkdownComment, report: &Report, style: Style) {
-    if !report.is_audit() {
-        return;
-    }
-
-    let excerpt = AuditExcerpt::in_style(report, ROOM.outcomes, style);
+/// Adds the timeline, the grid and the conclusions of each result that has room, and counts the
+/// other results.
+pub(super) fn add_histories(comment: &mut MarkdownComment, report: &AuditReport, style: Style) {
+    let excerpt = AuditExcerpt::in_style(report, ROOM.results, style);
     let room = ROOM.unless_verbose(style).shared_by(excerpt.shown.len());
-    for outcome in &excerpt.shown {
-        if let Some(history) = AuditedHistory::new(outcome) {
+    for result in &excerpt.shown {
+        if let Some(history) = AuditedHistory::new(result) {
             add_timeline(comment, &history, room);
             add_grid(comment, &history, room);
 
@@ -72,7 +67,7 @@ pub(super) fn add_histories(comment: &mut MarkdownComment, report: &Report, styl
             comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
         }
 
-        let admission = admission::describe(outcome);
+        let admission = admission::describe(result);
         comment.add_block("#### Pulsar\n\n", admission.iter().map(sentence_item));
     }
 
@@ -84,7 +79,7 @@ pub(super) fn add_histories(comment: &mut MarkdownComment, report: &Report, styl
 
 /// Adds a list of the versions with their changes.
 fn add_timeline(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: AuditRoom) {
-    let header = match &history.outcome.root {
+    let header = match &history.result.subject.root {
         Some(name) => format!("#### Timeline of {}\n\n", code(name)),
         None => "#### Timeline\n\n".to_owned(),
     };

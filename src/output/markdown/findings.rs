@@ -6,7 +6,7 @@ use crate::model::Origin;
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::listing::ReportSection;
 use crate::output::parts::words::{self, Detail};
-use crate::source::RepoPaths;
+use crate::vfs::RepoPaths;
 
 /// Adds a table of the errors and warnings, and another one of the accepted findings.
 pub(super) fn add_tables(

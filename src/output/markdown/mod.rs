@@ -12,29 +12,36 @@ use comment::MarkdownComment;
 use markup::{LINE_BREAK, prose, verdict_icon};
 
 use super::text;
-use crate::model::Report;
 use crate::output::audit::answer;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::listing;
 use crate::output::parts::printer::Style;
 use crate::output::parts::summary::{self, ShownSummaries};
-use crate::source::RepoPaths;
+use crate::output::parts::view::{AuditLayout, ReportView};
+use crate::vfs::RepoPaths;
 
 /// Renders the result of a check or an audit.
-pub(super) fn render(report: &Report, style: Style, paths: &RepoPaths) -> String {
+pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) -> String {
     let icon = verdict_icon(report.verdict());
     let headline = summary::headline(report);
     let mut comment = MarkdownComment::new(format!("### {icon} protoward: {headline}\n"));
 
     let sections = listing::sections(listed_entries(report), listing::ROOM_FOR_FINDINGS, style);
-    if report.is_overview {
-        audit::add_overview(&mut comment, report);
-        findings::add_tables(&mut comment, &sections, paths);
-    } else {
-        audit::add_answer(&mut comment, report, style);
-        add_summaries(&mut comment, report, style);
-        findings::add_tables(&mut comment, &sections, paths);
-        audit::add_histories(&mut comment, report, style);
+    match report {
+        ReportView::Check(_) => {
+            add_summaries(&mut comment, report, style);
+            findings::add_tables(&mut comment, &sections, paths);
+        }
+        ReportView::Audit(audit, AuditLayout::Detailed) => {
+            audit::add_answer(&mut comment, audit, style);
+            add_summaries(&mut comment, report, style);
+            findings::add_tables(&mut comment, &sections, paths);
+            audit::add_histories(&mut comment, audit, style);
+        }
+        ReportView::Audit(audit, AuditLayout::Overview) => {
+            audit::add_overview(&mut comment, audit);
+            findings::add_tables(&mut comment, &sections, paths);
+        }
     }
 
     add_notices_and_hints(&mut comment, report, style);
@@ -43,38 +50,41 @@ pub(super) fn render(report: &Report, style: Style, paths: &RepoPaths) -> String
 }
 
 /// Returns the input errors, and the findings that neither an overview nor a timeline stands for.
-fn listed_entries(report: &Report) -> Vec<Entry<'_>> {
+fn listed_entries(report: ReportView<'_>) -> Vec<Entry<'_>> {
     let mut entries: Vec<Entry<'_>> = entry::errors(report).collect();
-    if !report.is_overview {
+    if !report.is_overview() {
         let findings = entry::distinct_findings(report).into_iter();
         entries.extend(findings.filter(|entry| !entry.is_in_timeline()));
     }
     entries
 }
 
-/// Adds a line that sums up each outcome that has room.
-fn add_summaries(comment: &mut MarkdownComment, report: &Report, style: Style) {
+/// Adds a line that sums up each result that has room.
+fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
     // The answer of an audit has named the schemas that matter.
-    if report.is_audit() && report.outcomes.len() > 1 {
-        comment.add_lines([prose(&answer::describe_scope(report))]);
+    if let ReportView::Audit(audit, _) = report
+        && audit.histories.len() > 1
+    {
+        comment.add_lines([prose(&answer::describe_scope(audit))]);
         return;
     }
 
     let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, style);
+    let run_findings = summary::describe_run_findings(report);
     let sentences = summaries.iter().map(|(_, summary)| summary.to_string());
     comment.add_lines(
         sentences
             .chain(omitted)
+            .chain(run_findings.map(|summary| summary.to_string()))
             .map(|sentence| prose(&sentence) + LINE_BREAK),
     );
 }
 
 /// Adds a block quote with the notices and, for a check, the ways to make it pass.
-fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report, style: Style) {
-    let hints = if report.is_audit() {
-        Vec::new()
-    } else {
-        text::hints(report)
+fn add_notices_and_hints(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
+    let hints = match report {
+        ReportView::Check(check) => text::hints(check),
+        ReportView::Audit(..) => Vec::new(),
     };
 
     let lines = text::notices(report, style)

@@ -17,7 +17,7 @@ use crate::wording;
 pub const ROOM_FOR_FINDINGS: usize = 150;
 /// How many lines its input errors can take.
 pub const ROOM_FOR_ERRORS: usize = 26;
-/// How many of its outcomes get a summary.
+/// How many of its results get a summary.
 pub const MAX_SUMMARIES: usize = 10;
 /// How many of its notices are shown.
 pub const MAX_NOTICES: usize = 8;

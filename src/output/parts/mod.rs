@@ -2,12 +2,14 @@
 //!
 //! Start with `entry`: a finding, an error or a notice as all formats see it. `diagnostic` shows
 //! one in full, `listing` decides how many are shown, and `summary` sums them up. The files before
-//! `entry` are tools: `printer` builds lines for terminals, and `document` builds JSON.
+//! `entry` are tools: `printer` builds lines for terminals, `document` builds JSON, and `view`
+//! gives checks and audits one interface.
 
 pub mod printer;
 pub mod document;
 pub mod words;
 pub mod verdict;
+pub mod view;
 pub mod entry;
 pub mod diagnostic;
 pub mod listing;

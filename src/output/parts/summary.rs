@@ -1,54 +1,59 @@
-//! Sums up the result of each outcome, and of a whole run, in one sentence.
+//! Sums up each result, and a whole run, in one sentence.
 
 use std::cmp::Reverse;
+use std::iter;
 
 use foldhash::HashSet;
 
 use super::entry::{self, Entry, Severity};
 use super::printer::{Color, Printer, Style};
 use super::verdict::VerdictSentence;
+use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, SchemaSize,
-    Verdict,
+    Calls, Diagnostics, Direction, Finding, Level, Origin, Rejection, SchemaSize, Summary, Verdict,
 };
 
-/// Prints a line for each outcome that has room. A line with the totals follows if there are
-/// several outcomes, or if there is one outcome and an error that does not belong to it.
+/// Prints a line for each result that has room. A line with the totals follows if there are
+/// several results, or if a run-level finding or error would otherwise go uncounted.
 ///
 /// ```text
 /// orders: 1 breaking change (…). Details: protoward explain TYPE_CHANGED
 /// payments: compatible: 2 files, 5 messages (…), 1 warning
 /// 2 subjects: 1 incompatible, 1 compatible
 /// ```
-pub fn print(out: &mut Printer, report: &Report) {
+pub fn print(out: &mut Printer, report: ReportView<'_>) {
     let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, out.style);
-    for (outcome, summary) in summaries {
+    for (result, summary) in summaries {
         summary.paint(out);
-        if let Some(rule) = rule_to_explain(outcome) {
-            out.put(". Details: protoward explain ").put(rule);
-        }
-        out.end_line();
+        end_with_rule(out, &result.subject().findings);
     }
     if let Some(omitted) = omitted {
         out.line(omitted);
     }
 
-    let needs_total = match report.outcomes.len() {
+    let needs_total = match report.results().len() {
         0 => false,
-        1 => !report.errors.is_empty(),
+        1 => report.run_diagnostics().has_errors(),
         _ => true,
     };
-    if needs_total {
+    if needs_total || !report.run_findings().is_empty() {
         print_total(out, report);
     }
 }
 
+/// Ends a line with the command that explains the worst failing finding, if there is one.
+fn end_with_rule(out: &mut Printer, findings: &[Finding]) {
+    if let Some(rule) = rule_to_explain(findings) {
+        out.put(". Details: protoward explain ").put(rule);
+    }
+    out.end_line();
+}
+
 /// Returns the id of the rule with the most serious finding that fails the check. Of several such
 /// rules, it returns the first in the alphabet.
-fn rule_to_explain(outcome: &Outcome) -> Option<&'static str> {
-    let worst = outcome
-        .findings
+fn rule_to_explain(findings: &[Finding]) -> Option<&'static str> {
+    let worst = findings
         .iter()
         .filter(|finding| finding.fails())
         .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id))?;
@@ -57,15 +62,15 @@ fn rule_to_explain(outcome: &Outcome) -> Option<&'static str> {
 
 /// The summaries that a report for people has room for.
 pub struct ShownSummaries<'a> {
-    /// Those of all outcomes or, if there are many, of those with the worst verdicts.
-    pub summaries: Vec<(&'a Outcome, VerdictSentence)>,
+    /// Those of all results or, if there are many, of those with the worst verdicts.
+    pub summaries: Vec<(ResultView<'a>, VerdictSentence)>,
     /// A sentence that counts the others, if there are any.
     pub omitted: Option<String>,
 }
 
 impl<'a> ShownSummaries<'a> {
-    pub fn new(report: &'a Report, style: Style) -> Self {
-        let mut summaries: Vec<_> = for_each_outcome(report).collect();
+    pub fn new(report: ReportView<'a>, style: Style) -> Self {
+        let mut summaries: Vec<_> = for_each_result(report).collect();
         if summaries.len() > listing::MAX_SUMMARIES && !style.is_verbose() {
             summaries.sort_by_key(|(_, summary)| Reverse(summary.verdict));
         }
@@ -74,12 +79,13 @@ impl<'a> ShownSummaries<'a> {
     }
 }
 
-/// Prints how many outcomes have each verdict, and how many errors belong to no outcome.
+/// Prints how many results have each verdict, and counts the run-level errors and findings.
 ///
 /// ```text
 /// 3 subjects: 1 incompatible, 2 compatible, 1 other error
+/// 1 subject: 1 compatible; 1 breaking change outside of any subject
 /// ```
-fn print_total(out: &mut Printer, report: &Report) {
+fn print_total(out: &mut Printer, report: ReportView<'_>) {
     let worst_first = [
         Verdict::Incompatible,
         Verdict::Invalid,
@@ -90,9 +96,8 @@ fn print_total(out: &mut Printer, report: &Report) {
     let mut totals = Vec::new();
     for verdict in worst_first {
         let number = report
-            .outcomes
-            .iter()
-            .filter(|outcome| outcome.verdict() == verdict)
+            .results()
+            .filter(|result| result.verdict() == verdict)
             .count();
         if number == 0 {
             continue;
@@ -104,11 +109,39 @@ fn print_total(out: &mut Printer, report: &Report) {
         totals.push(format!("{number} {name}"));
     }
 
-    let other_errors = words::trailing_counts(&[(report.errors.len(), "other error")]);
-    out.paint(Color::Bold, words::count(report.outcomes.len(), "subject"))
-        .put(": ")
-        .put(words::commas(totals))
-        .line(other_errors);
+    out.paint(Color::Bold, words::count(report.results().len(), "subject"));
+    if !totals.is_empty() {
+        out.put(": ").put(words::commas(totals));
+    }
+
+    let run_errors = report.run_diagnostics().errors().count();
+    out.put(words::trailing_counts(&[(run_errors, "other error")]));
+    if let Some(sentence) = describe_run_findings(report) {
+        sentence.paint(out.put("; "));
+    }
+    end_with_rule(out, report.run_findings());
+}
+
+/// Counts the run-level findings, if there are any: `1 breaking change outside of any subject`.
+pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> {
+    let findings = report.run_findings();
+    let passing = PassingCounts::new(findings.iter());
+    let counts = match describe_problems(findings.iter(), iter::empty(), 0) {
+        Some(problems) => problems + &passing.describe(),
+        None => words::list_counts(&passing.with_nouns())?,
+    };
+    Some(VerdictSentence {
+        verdict: Verdict::of(findings, &Diagnostics::default()),
+        start: counts,
+        rest: " outside of any subject".to_owned(),
+    })
+}
+
+/// Returns the summary of each result, and then that of the run-level findings.
+pub fn all(report: ReportView<'_>) -> impl Iterator<Item = VerdictSentence> {
+    for_each_result(report)
+        .map(|(_, summary)| summary)
+        .chain(describe_run_findings(report))
 }
 
 /// Whether a summary may say in which order programs can be upgraded.
@@ -118,59 +151,60 @@ pub enum UpgradeAdvice {
     Withheld,
 }
 
-/// Returns each outcome of a report with its summary.
-pub fn for_each_outcome(report: &Report) -> impl Iterator<Item = (&Outcome, VerdictSentence)> {
+/// Returns each result of a report with its summary.
+pub fn for_each_result(
+    report: ReportView<'_>,
+) -> impl Iterator<Item = (ResultView<'_>, VerdictSentence)> {
     // A program uses several schemas. So "upgrade in any order" for one schema would mislead if
     // there is an error or a warning anywhere in the report.
-    let advice = if report.needs_attention() {
-        UpgradeAdvice::Withheld
-    } else {
-        UpgradeAdvice::Shown
+    let advice = match report {
+        ReportView::Check(check) if !check.needs_attention() => UpgradeAdvice::Shown,
+        _ => UpgradeAdvice::Withheld,
     };
     report
-        .outcomes
-        .iter()
-        .map(move |outcome| (outcome, describe(outcome, advice)))
+        .results()
+        .map(move |result| (result, describe(result, advice)))
 }
 
-/// Sums up one outcome: its result, what was compared, and what else is worth knowing. The
+/// Sums up one result: its verdict, its scope, and the counts of passing findings. The
 /// sentence has no period.
 ///
 /// ```text
 /// orders: compatible: shop.Order (order.proto compared with main, FULL, wire profile), 1 warning
 /// ```
-pub fn describe(outcome: &Outcome, advice: UpgradeAdvice) -> VerdictSentence {
-    let result = match &outcome.name {
-        Some(name) => format!("{name}: {}", describe_result(outcome)),
-        None => describe_result(outcome),
+pub fn describe(result: ResultView<'_>, advice: UpgradeAdvice) -> VerdictSentence {
+    let subject = result.subject();
+    let start = match &subject.name {
+        Some(name) => format!("{name}: {}", describe_result(result)),
+        None => describe_result(result),
     };
 
-    let scope = describe_scope(outcome);
-    let excluded_files = outcome.size.unwrap_or_default().excluded;
+    let scope = describe_scope(result);
+    let excluded_files = subject.size.unwrap_or_default().excluded;
     let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
-    let passing = PassingCounts::from_outcome(outcome).describe();
-    let fixable = match count_fixable(outcome) {
+    let passing = PassingCounts::from_result(result).describe();
+    let fixable = match count_fixable(result) {
         0 => String::new(),
         number => format!(", {number} fixable with `--fix`"),
     };
-    let remark = match outcome.remark {
+    let summary = match subject.summary {
         None => String::new(),
-        Some(Remark::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
-        Some(remark) => format!("; {}", describe_remark(remark)),
+        Some(Summary::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
+        Some(summary) => format!("; {}", describe_summary(summary)),
     };
 
     VerdictSentence {
-        verdict: outcome.verdict(),
-        start: result,
-        rest: format!(" ({scope}){excluded}{passing}{fixable}{remark}"),
+        verdict: result.verdict(),
+        start,
+        rest: format!(" ({scope}){excluded}{passing}{fixable}{summary}"),
     }
 }
 
 /// Returns the result of a whole run in a few words: `2 breaking changes, 1 warning`.
-pub fn headline(report: &Report) -> String {
+pub fn headline(report: ReportView<'_>) -> String {
     let entries = entry::distinct_findings(report);
     let findings = entries.iter().filter_map(Entry::finding);
-    let rejections = report.outcomes.iter().flat_map(Outcome::rejections);
+    let rejections = report.results().flat_map(ResultView::rejections);
     let errors = entry::errors(report).count();
 
     let problems = describe_problems(findings.clone(), rejections, errors);
@@ -182,19 +216,20 @@ pub fn headline(report: &Report) -> String {
     format!("{result}{passing}")
 }
 
-/// Says what fails the check of an outcome, or else what is compatible: `1 breaking change in
+/// Says what fails the check of a result, or else what is compatible: `1 breaking change in
 /// shop.Order`, `compatible: 2 files, 5 messages`.
-fn describe_result(outcome: &Outcome) -> String {
+fn describe_result(result: ResultView<'_>) -> String {
+    let subject = result.subject();
     let problems = describe_problems(
-        outcome.findings.iter(),
-        outcome.rejections(),
-        outcome.errors.len(),
+        subject.findings.iter(),
+        result.rejections(),
+        subject.diagnostics.errors().count(),
     );
-    match (problems, &outcome.root) {
+    match (problems, &subject.root) {
         (Some(problems), Some(root)) => format!("{problems} in {root}"),
         (Some(problems), None) => problems,
         (None, Some(root)) => format!("compatible: {root}"),
-        (None, None) => match describe_size(outcome.size.unwrap_or_default()) {
+        (None, None) => match describe_size(subject.size.unwrap_or_default()) {
             Some(size) => format!("compatible: {size}"),
             None => "compatible".to_owned(),
         },
@@ -216,14 +251,14 @@ fn describe_problems<'a>(
             _ => {}
         }
     }
-    let refusals = rejections
+    let rejected = rejections
         .filter(|rejection| rejection.verdict != Verdict::Compatible)
         .count();
 
     words::list_counts(&[
         (breaks, "breaking change"),
         (undecided, "undecided finding"),
-        (refusals, "refusal"),
+        (rejected, "refusal"),
         (errors, "error"),
     ])
 }
@@ -253,27 +288,32 @@ impl PassingCounts {
         counts
     }
 
-    /// Counts the passing findings of an outcome, and the harmless changes that it does not list.
-    fn from_outcome(outcome: &Outcome) -> Self {
-        let mut counts = Self::new(outcome.findings.iter());
-        counts.harmless += outcome.unlisted;
+    /// Counts the passing findings of a result, and the harmless changes that it does not list.
+    fn from_result(result: ResultView<'_>) -> Self {
+        let mut counts = Self::new(result.subject().findings.iter());
+        counts.harmless += result.as_check().map_or(0, |check| check.unlisted);
         counts
     }
 
     /// Returns the counts as the continuation of a list: `, 1 accepted break, 2 warnings`.
     pub fn describe(&self) -> String {
-        words::trailing_counts(&[
+        words::trailing_counts(&self.with_nouns())
+    }
+
+    fn with_nouns(&self) -> [(usize, &'static str); 4] {
+        [
             (self.accepted_breaks, "accepted break"),
             (self.warnings, "warning"),
             (self.accepted_warnings, "accepted warning"),
             (self.harmless, "harmless change"),
-        ])
+        ]
     }
 }
 
 /// Counts the findings that are gone after `--fix`.
-fn count_fixable(outcome: &Outcome) -> usize {
-    outcome
+fn count_fixable(result: ResultView<'_>) -> usize {
+    result
+        .subject()
         .findings
         .iter()
         .filter_map(|finding| finding.fix.as_ref())
@@ -285,7 +325,7 @@ fn count_fixable(outcome: &Outcome) -> usize {
 /// `None` if there is nothing to count.
 fn describe_size(size: SchemaSize) -> Option<String> {
     match size.changed {
-        Some(0) => Some("no changed `.proto` files".to_owned()),
+        Some(0) => Some("no changed schema files".to_owned()),
         Some(changed) => Some(words::count(changed, "changed file")),
         None => words::list_counts(&[
             (size.files, "file"),
@@ -296,24 +336,25 @@ fn describe_size(size: SchemaSize) -> Option<String> {
 }
 
 /// Says what was compared, and how: `proto compared with main, FULL, standard profile`.
-pub fn describe_scope(outcome: &Outcome) -> String {
-    let versions = describe_versions(outcome);
-    let strategy = if outcome.is_strategy_of_registry {
-        format!("{} from the registry", outcome.strategy)
+pub fn describe_scope(result: ResultView<'_>) -> String {
+    let subject = result.subject();
+    let versions = describe_versions(result);
+    let strategy = if subject.is_strategy_of_registry {
+        format!("{} from the registry", subject.strategy)
     } else {
-        outcome.strategy.to_string()
+        subject.strategy.to_string()
     };
-    format!("{versions}, {strategy}, {} profile", outcome.profile)
+    format!("{versions}, {strategy}, {} profile", subject.profile)
 }
 
 /// Says which versions were compared: `proto compared with main` or, in an audit, `4 versions`.
-fn describe_versions(outcome: &Outcome) -> String {
-    if let Some(matrix) = &outcome.matrix {
+fn describe_versions(result: ResultView<'_>) -> String {
+    if let Some(matrix) = result.matrix() {
         return words::count(matrix.versions.len(), "version");
     }
 
-    let proposed = &outcome.proposed.origin;
-    let Some(existing) = describe_existing_versions(outcome) else {
+    let proposed = &result.subject().proposed.origin;
+    let Some(existing) = describe_existing_versions(result) else {
         return proposed.to_string();
     };
     match proposed {
@@ -324,12 +365,15 @@ fn describe_versions(outcome: &Outcome) -> String {
 
 /// Names the existing versions that were compared: `main`, `3 versions of pulsar:shop/prod/orders`.
 /// Returns `None` if there were none.
-fn describe_existing_versions(outcome: &Outcome) -> Option<String> {
-    if let Some(commit) = &outcome.compared_with {
+fn describe_existing_versions(result: ResultView<'_>) -> Option<String> {
+    if let ResultView::Check(check) = result
+        && let Some(commit) = &check.compared_with
+    {
         return Some(commit.clone());
     }
 
-    let versions: HashSet<_> = outcome
+    let versions: HashSet<_> = result
+        .subject()
         .comparisons
         .iter()
         .map(|comparison| &comparison.existing)
@@ -347,17 +391,17 @@ fn describe_existing_versions(outcome: &Outcome) -> Option<String> {
 }
 
 /// Says what a compatible verdict means.
-pub fn describe_remark(remark: Remark) -> &'static str {
-    match remark {
-        Remark::BrokerRejects => "the broker still rejects it",
-        Remark::RegistryRejects => "the registry still rejects it",
-        Remark::ConsumerRefused => "only for producers: consumers are refused",
-        Remark::RegistryAcceptsAll => {
+pub fn describe_summary(summary: Summary) -> &'static str {
+    match summary {
+        Summary::BrokerRejects => "the broker still rejects it",
+        Summary::RegistryRejects => "the registry still rejects it",
+        Summary::ConsumerRefused => "only for producers: consumers are refused",
+        Summary::RegistryAcceptsAll => {
             "nothing was compared, because the registry accepts everything: set `--strategy`"
         }
-        Remark::NothingCompared => "there was nothing to compare",
-        Remark::Unchanged => "no declaration has changed",
-        Remark::Order(direction, calls) => describe_upgrade_order(direction, calls),
+        Summary::NothingCompared => "there was nothing to compare",
+        Summary::Unchanged => "no declaration has changed",
+        Summary::Order(direction, calls) => describe_upgrade_order(direction, calls),
     }
 }
 

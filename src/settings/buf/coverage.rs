@@ -9,9 +9,8 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 
 use super::workspace::BufModule;
-use crate::model::with_slashes;
-use crate::protobuf::is_test_or_third_party;
-use crate::protobuf::syntax::FileHeader;
+use crate::lang::protobuf::syntax::FileHeader;
+use crate::model::{is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile};
 
 /// Returns the directories that the subject of a module names: its own, and those in it that would

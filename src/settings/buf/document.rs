@@ -8,10 +8,10 @@ use itertools::Itertools;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
 use super::policy::{Policy, Waiver};
-use crate::model::{Origin, with_slashes};
-use crate::source::rules::file_skipped;
-use crate::source::{Environment, RepoPaths, Source};
-use crate::wording::UNSTABLE;
+use crate::model::rules::file_skipped;
+use crate::model::{Origin, UNSTABLE, with_slashes};
+use crate::source::Source;
+use crate::vfs::{Environment, RepoPaths};
 
 /// A list that is longer than this many characters gets a line for each item.
 const MAX_LIST_WIDTH: usize = 80;
@@ -198,7 +198,7 @@ fn source_text(directory: &Path) -> String {
 /// Returns the pattern for a path in `exclude`. It has a slash, because it would otherwise be about
 /// packages.
 fn exclusion_pattern(path: &Path, repository: &RepoPaths) -> String {
-    let path = path_from_top(path, repository);
+    let path = globset::escape(&path_from_top(path, repository));
     if path.is_empty() {
         "./*".to_owned()
     } else if path.contains('/') {

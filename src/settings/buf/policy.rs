@@ -14,10 +14,11 @@ use itertools::Itertools;
 use super::notes::TranslationNotes;
 use super::rules::{BufRule, Counterpart};
 use super::workspace::BufModule;
-use crate::model::{Level, Levels, Profile, Rule};
-use crate::protobuf::rules::{
-    field_behavior_changed, http_route_changed, name_reused, number_reused, validation_tightened,
+use crate::lang::protobuf::rules::{
+    field_behavior_changed, http_route_changed, validation_tightened,
 };
+use crate::model::rules::{name_reused, number_reused};
+use crate::model::{Level, Levels, Profile, Rule};
 use crate::wording;
 
 /// The category that buf uses if `use` is empty.

@@ -7,15 +7,17 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
-use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart, with_slashes};
-use crate::protobuf::Exclusions;
-use crate::protobuf::syntax::FileHeader;
-use crate::source::request::{GitPath, Inputs, Revision, Source};
-use crate::source::rules::file_skipped;
-use crate::source::rules::settings_changed::{self, SettingsRole};
-use crate::source::system::{MaxSize, disk, is_proto, is_schema, repository_top};
-use crate::source::tree::{
-    CheckedRevision, ComparisonBase, Repositories, Repository, Snapshot, TrackedPath,
+use crate::lang::{Language, is_schema};
+use crate::model::rules::settings_changed::SettingsRole;
+use crate::model::rules::{file_skipped, settings_changed};
+use crate::model::{
+    ErrorKind, Exclusions, OldNew, Result, StatedClaim, Unseen, UnseenPart, with_slashes,
+};
+use crate::source::request::{Inputs, Source};
+use crate::source::tracked::TrackedPath;
+use crate::vfs::{
+    CheckedRevision, ComparisonBase, GitPath, MaxSize, Repositories, Repository, Revision,
+    Snapshot, SnapshotId, disk, repository_top,
 };
 
 /// The work tree or the index, and the commit that it is compared with.
@@ -101,6 +103,11 @@ impl<'a> Branch<'a> {
             new,
             old,
         })))
+    }
+
+    /// Returns the commit that the branch builds on.
+    pub fn base(&self) -> SnapshotId {
+        self.old.id()
     }
 
     /// Returns a file or directory on disk as it is in the commit that the branch builds on.
@@ -280,6 +287,10 @@ impl Branch<'_> {
         let mut directory = self.new.clone();
         directory.path = path;
 
+        let exclusions: Vec<_> = subjects
+            .iter()
+            .map(|inputs| inputs.exclusions())
+            .collect::<Result<_>>()?;
         let mut covered = self.covered_paths(subjects)?;
         for inputs in subjects {
             covered.extend(self.files_moved_with(inputs)?);
@@ -292,7 +303,7 @@ impl Branch<'_> {
 
         let mut claims = Vec::new();
         for file in directory.differing_files(&self.old, self.inputs.max_size, is_uncovered)? {
-            if !self.is_excluded(&file, &directory, subjects) {
+            if !self.is_excluded(&file, &directory, &exclusions) {
                 let origin = repository.origin_on_disk(&file);
                 claims.push(file_skipped::has_no_subject(&origin));
             }
@@ -344,16 +355,16 @@ impl Branch<'_> {
     }
 
     /// Whether any subject excludes a file. `directory` is that of the settings.
-    fn is_excluded(&self, file: &Path, directory: &TrackedPath, subjects: &[&Inputs]) -> bool {
+    fn is_excluded(&self, file: &Path, directory: &TrackedPath, subjects: &[Exclusions]) -> bool {
         if subjects
             .iter()
-            .any(|inputs| directory.is_excluded(file, inputs))
+            .any(|exclusions| directory.is_excluded(file, exclusions))
         {
             return true;
         }
-        if !is_proto(file) || subjects.iter().all(|inputs| inputs.exclude.is_empty()) {
+        let Some(language) = Language::of(file) else {
             return false;
-        }
+        };
 
         // Only the text tells the package. A deleted file only has an old one.
         let max_size = self.inputs.max_size;
@@ -361,10 +372,9 @@ impl Branch<'_> {
         let Ok(text) = new_text.or_else(|_| self.old.read(file, max_size)) else {
             return false;
         };
-        let package = FileHeader::scan(&text).package;
-
+        let namespace = language.scan_namespace(file, &text);
         subjects
             .iter()
-            .any(|inputs| Exclusions(&inputs.exclude).has_package(&package))
+            .any(|exclusions| exclusions.has_namespace(&namespace))
     }
 }

@@ -1,14 +1,12 @@
 //! What concerns a whole branch, and not one of its schemas.
 //!
 //! `settings_file` finds and reads the settings, and `changes` reports what the branch has changed
-//! where no subject looks. `fork` tells the removals of a branch from the additions of others.
+//! where no subject looks.
 
 mod settings_file;
 mod proto_files;
 mod changes;
-mod fork;
 
 pub use changes::{Branch, BranchSearch, SettingsScope, head_commit};
-pub use fork::{ForkPoints, VersionedDeclaration};
 pub use proto_files::proto_files_here;
 pub use settings_file::{SettingsFile, place_of};

@@ -5,11 +5,12 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::model::{Result, with_slashes};
-use crate::protobuf::is_test_or_third_party;
-use crate::source::request::{GitPath, Inputs, Source};
-use crate::source::system::{MaxSize, absolute_path, disk, relative_to_here, repository_top};
-use crate::source::tree::{FileTree, LocatedPath, Repositories, Snapshot, refuse_escaping_links};
+use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::source::request::{Inputs, Source};
+use crate::vfs::{
+    FileTree, GitPath, LocatedPath, MaxSize, Repositories, Snapshot, absolute_path, disk,
+    refuse_escaping_links, relative_to_here, repository_top,
+};
 
 /// The settings of a project, not parsed yet.
 #[derive(Clone, Debug)]

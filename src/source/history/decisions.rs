@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::versions::History;
 use crate::model::Decision;
-use crate::source::tree::SnapshotId;
+use crate::vfs::SnapshotId;
 
 /// Some decisions, in the order of their file names.
 pub type DecisionList = Arc<[Arc<Decision>]>;
@@ -27,7 +27,7 @@ impl Decisions {
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<Decision>] {
         let commit = match existing {
             Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,
-            _ => &history.baseline.commit,
+            _ => &history.base,
         };
         let list = match commit {
             Some(commit) => self.since_commit.get(commit),

@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::avro::{AvroDocument, AvroRoot};
-use crate::confluent;
+use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
+use crate::lang::protobuf::FileSet;
+use crate::lang::{SchemaSet, Schemas};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
-use crate::protobuf::FileSet;
-use crate::protobuf::schema::Pool;
-use crate::pulsar::StoredSchema;
-use crate::source::tree::{FileTreeId, SnapshotId};
+use crate::registry::confluent;
+use crate::registry::pulsar::StoredSchema;
+use crate::vfs::SnapshotId;
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -19,10 +19,7 @@ pub struct Input {
     /// The schema, or at least one error. An unreadable version keeps its place, so that an older
     /// one never becomes the latest.
     pub content: Result<Content, Vec<InputError>>,
-    /// If it is a directory, the Avro schemas in it. They get histories of their own.
-    pub avro: Option<Arc<AvroDirectory>>,
-    /// If it is an IDL file or a protocol, where that is. Its types can get histories of their own.
-    pub collection: Option<Arc<AvroCollection>>,
+
     /// Its commit, if it is what the checked path was there. The decisions that this commit has are
     /// about earlier changes.
     pub commit: Option<SnapshotId>,
@@ -31,32 +28,10 @@ pub struct Input {
 /// A schema that was read.
 #[derive(Clone, Debug)]
 pub enum Content {
-    /// Sources or descriptors. Some of the files may have errors.
-    Files(Arc<FileSet>),
-    /// An Avro schema from a file, or from a registry with Confluent's interface.
-    Avro(Arc<AvroDocument>),
+    /// Sources or descriptors, from files or from a registry with Confluent's interface.
+    Schemas(Schemas),
     /// The data in Pulsar's registry, of any type.
     Stored(StoredSchema),
-}
-
-/// The Avro files of a directory. They are only read once it is known which types are compared.
-#[derive(Debug)]
-pub struct AvroDirectory {
-    /// The tree that has the directory.
-    pub tree: FileTreeId,
-    /// Its path there.
-    pub path: PathBuf,
-    /// The paths from it to the files. There is at least one.
-    pub names: Vec<String>,
-}
-
-/// Where an IDL file or a protocol is.
-#[derive(Debug)]
-pub struct AvroCollection {
-    /// The tree that has the file.
-    pub tree: FileTreeId,
-    /// Its path there.
-    pub path: PathBuf,
 }
 
 /// The schema that a live registry is asked about.
@@ -80,13 +55,11 @@ impl ProposedSchema<'_> {
 }
 
 impl Input {
-    /// Makes a version that is no directory with Avro schemas.
     pub fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
         Self {
             version,
             content,
-            avro: None,
-            collection: None,
+
             commit: None,
         }
     }
@@ -98,7 +71,7 @@ impl Input {
 
     /// Makes a version for a place that has no schema.
     pub fn empty(origin: Origin) -> Self {
-        Self::unnumbered(origin, Ok(Content::nothing()))
+        Self::unnumbered(origin, Ok(Content::Schemas(Schemas::default())))
     }
 
     fn unnumbered(origin: Origin, content: Result<Content, Vec<InputError>>) -> Self {
@@ -111,19 +84,46 @@ impl Input {
     pub fn emptied(&self) -> Self {
         Self {
             commit: self.commit.clone(),
-            ..Self::new(Arc::clone(&self.version), Ok(Content::nothing()))
+            ..Self::new(
+                Arc::clone(&self.version),
+                Ok(Content::Schemas(Schemas::default())),
+            )
         }
     }
 
-    /// Whether it stands for a place without any schema, apart from those in [`Self::avro`].
+    /// Whether it stands for a path without any schema.
     pub fn is_empty(&self) -> bool {
-        self.files()
-            .is_some_and(|files| files.pool().files.is_empty() && !files.is_partial())
+        self.schemas()
+            .is_some_and(|schemas| schemas.sets.is_empty())
     }
 
-    /// Whether it is a directory whose only schemas are Avro files.
-    pub fn has_only_avro_files(&self) -> bool {
-        self.avro.is_some() && self.is_empty()
+    /// Returns the schemas, unless the version is unreadable or is stored data.
+    pub fn schemas(&self) -> Option<&Schemas> {
+        match &self.content {
+            Ok(Content::Schemas(schemas)) => Some(schemas),
+            _ => None,
+        }
+    }
+
+    /// Whether it has schemas, and all are in test or vendor directories.
+    pub fn has_only_tests(&self) -> bool {
+        if let Some(directory) = self
+            .schemas()
+            .and_then(|schemas| schemas.directory.as_ref())
+        {
+            return directory.has_only_tests;
+        }
+        self.files().is_some_and(|files| {
+            files
+                .own_files()
+                .iter()
+                .all(|&id| files.pool()[id].is_test_or_third_party())
+        })
+    }
+
+    /// Whether its locations are in source files, and not only names in a descriptor.
+    pub fn has_source_files(&self) -> bool {
+        self.stored().is_none() && self.files().is_none_or(|files| files.has_sources())
     }
 
     /// Returns why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
@@ -139,25 +139,9 @@ impl Input {
         self.errors().first().filter(|error| error.kind == kind)
     }
 
-    /// If nothing is at its path, or a directory without `.proto` files, returns the error that
-    /// says so.
-    pub fn why_no_sources(&self) -> Option<InputError> {
-        if self.is_empty() {
-            return Some(no_sources(&self.version.origin));
-        }
-        let error = self.errors().first()?;
-        match error.kind {
-            ErrorKind::NotFound | ErrorKind::NoSchema => Some(error.clone()),
-            _ => None,
-        }
-    }
-
     /// Returns the linked files, if it consists of sources or descriptors.
     pub fn files(&self) -> Option<&Arc<FileSet>> {
-        match &self.content {
-            Ok(Content::Files(files)) => Some(files),
-            _ => None,
-        }
+        self.schemas()?.protobuf()
     }
 
     /// Returns the schema, if it is data from Pulsar's registry.
@@ -170,10 +154,7 @@ impl Input {
 
     /// Returns the schema, if it is an Avro schema that is not from Pulsar's registry.
     pub fn avro_document(&self) -> Option<&AvroDocument> {
-        match &self.content {
-            Ok(Content::Avro(document)) => Some(document),
-            _ => None,
-        }
+        Some(self.schemas()?.avro()?.document()?)
     }
 
     /// Whether it is an IDL file or a protocol, and none of its types has been chosen.
@@ -182,24 +163,16 @@ impl Input {
             .is_some_and(AvroDocument::is_collection)
     }
 
-    /// Returns the one schema of an IDL file or a protocol that is compared, which is unreadable if
+    /// Returns the one schema of some Avro files that is compared, which is unreadable if
     /// that is not clear. Any other input stays as it is.
     #[must_use]
     pub fn with_avro_root(&self, root: AvroRoot<'_>) -> Self {
-        let Some(document) = self.avro_document() else {
+        let Some([SchemaSet::Avro(set)]) = self.schemas().map(|schemas| &schemas.sets[..]) else {
             return self.clone();
         };
-        if !document.is_collection() {
-            return self.clone();
-        }
-
-        let content = match document.choose_root(root, &self.version.origin) {
-            Ok(document) => Ok(Content::Avro(Arc::new(document))),
-            Err(error) => Err(error.into()),
-        };
+        let document = set.choose_root(root, &self.version.origin);
         Self {
-            content,
-            collection: None,
+            content: document.map(Content::from).map_err(Vec::from),
             ..self.clone()
         }
     }
@@ -222,16 +195,15 @@ impl Input {
 
     /// Whether it is one type with all that this reaches, so that nobody has to choose a root.
     pub fn names_root(&self) -> bool {
-        matches!(self.content, Ok(Content::Avro(_) | Content::Stored(_)))
+        self.stored().is_some() || self.avro_document().is_some()
     }
 
     /// Whether it is an Avro schema, wherever it is from.
     pub fn is_avro(&self) -> bool {
-        match &self.content {
-            Ok(Content::Avro(_)) => true,
-            Ok(Content::Stored(schema)) => schema.schema_type().is_avro(),
-            Ok(Content::Files(_)) | Err(_) => false,
-        }
+        self.avro_document().is_some()
+            || self
+                .stored()
+                .is_some_and(|schema| schema.schema_type().is_avro())
     }
 
     /// Returns the full names of the possible root messages.
@@ -239,31 +211,14 @@ impl Input {
     /// Registry data has one, which is that of the value if there is also a key. Files have the
     /// top-level messages of all files that no other file imports.
     pub fn roots(&self) -> Vec<String> {
-        match &self.content {
-            Ok(Content::Files(files)) => {
-                let roots = files.roots().into_iter();
-                roots.map(|id| files.pool()[id].name.to_string()).collect()
-            }
-            Ok(Content::Avro(document)) => Vec::from_iter(document.name().map(str::to_owned)),
-            Ok(Content::Stored(schema)) => Vec::from_iter(schema.value().root_name()),
-            Err(_) => Vec::new(),
-        }
-    }
-
-    /// Returns the Protobuf declarations. A pair of a key and a value may have two sets, and an
-    /// Avro schema has none.
-    pub fn pools(&self) -> Vec<Arc<Pool>> {
         if let Some(files) = self.files() {
-            return vec![Arc::clone(files.pool())];
+            let roots = files.roots().into_iter();
+            return roots.map(|id| files.pool()[id].name.to_string()).collect();
         }
-
-        let mut pools = Vec::new();
-        for part in self.stored().into_iter().flat_map(StoredSchema::parts) {
-            if let Ok(schema) = part.schema.reconstruct() {
-                pools.push(Arc::clone(schema.pool()));
-            }
+        if let Some(document) = self.avro_document() {
+            return Vec::from_iter(document.name().map(str::to_owned));
         }
-        pools
+        Vec::from_iter(self.stored().and_then(|schema| schema.value().root_name()))
     }
 
     /// Returns the files, or those in the registry data of a message or a value.
@@ -271,8 +226,12 @@ impl Input {
         if let Some(files) = self.files() {
             return Some(Arc::clone(files));
         }
-        let pool = self.pools().pop()?;
-        Some(Arc::new(FileSet::new(pool, &[])))
+        let parts = self.stored()?.parts();
+        let schema = parts
+            .iter()
+            .rev()
+            .find_map(|part| part.schema.reconstruct().ok())?;
+        Some(Arc::new(FileSet::new(Arc::clone(schema.pool()), &[])))
     }
 
     /// Returns the schema of a topic with this root message. Registry data and single Avro schemas
@@ -282,19 +241,23 @@ impl Input {
     /// errors in descriptors, so those are left to [`StoredSchema::reconstruct`].
     pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
         let version = Arc::clone(&self.version);
-        let files = match &self.content {
-            Ok(Content::Files(files)) => files,
+        let schemas = match &self.content {
+            Ok(Content::Schemas(schemas)) => schemas,
             Ok(Content::Stored(schema)) => return Ok(schema.clone()),
-            Ok(Content::Avro(document)) => {
-                if let Some(root) = root
-                    && document.is_collection()
-                {
-                    let chosen = document.choose_root(AvroRoot::Named(root), &version.origin)?;
-                    return Ok(StoredSchema::from_avro(version, &Arc::new(chosen)));
-                }
-                return Ok(StoredSchema::from_avro(version, document));
-            }
             Err(errors) => return Err(errors.clone()),
+        };
+        let Some(files) = schemas.protobuf() else {
+            let Some(set) = schemas.avro() else {
+                return Err(no_sources(&version.origin).into());
+            };
+            let document = match (root, set.document()) {
+                (None, Some(document)) => Arc::clone(document),
+                _ => set.choose_root(
+                    root.map_or(AvroRoot::Like(None), AvroRoot::Named),
+                    &version.origin,
+                )?,
+            };
+            return Ok(StoredSchema::from_avro(version, &document));
         };
 
         let root = files.root(root, &version.origin)?;
@@ -307,11 +270,8 @@ impl Input {
     /// Returns all files on disk that were read or tried for it, including imports.
     pub fn paths(&self) -> Vec<PathBuf> {
         let mut origins = vec![&self.version.origin];
-        if let Some(files) = self.files() {
-            origins.extend(files.origins());
-        }
-        if let Some(document) = self.avro_document() {
-            origins.extend(document.origins());
+        for set in self.schemas().into_iter().flat_map(Schemas::contents) {
+            origins.extend(set.file_origins());
         }
         for error in self.errors() {
             origins.push(match &error.location {
@@ -326,23 +286,24 @@ impl Input {
                 paths.push(PathBuf::from(path));
             }
         }
-        if let Some(avro) = &self.avro
-            && avro.tree == FileTreeId::Disk
-        {
-            paths.extend(avro.names.iter().map(|name| avro.path.join(name)));
-        }
+
         paths
     }
 }
 
-impl Content {
-    /// Returns what a place without schemas contains.
-    pub fn nothing() -> Self {
-        Self::Files(Arc::default())
+impl From<Arc<FileSet>> for Content {
+    fn from(files: Arc<FileSet>) -> Self {
+        Self::Schemas(SchemaSet::Protobuf(files).into())
     }
 }
 
-/// Returns the error for a directory without `.proto` files.
+impl From<Arc<AvroDocument>> for Content {
+    fn from(document: Arc<AvroDocument>) -> Self {
+        Self::Schemas(SchemaSet::Avro(Arc::new(AvroSet::Schema(document))).into())
+    }
+}
+
+/// Returns the error for a directory without schemas.
 pub fn no_sources(directory: &Origin) -> InputError {
-    InputError::new(ErrorKind::NoSchema, directory, "contains no `.proto` files")
+    InputError::new(ErrorKind::NoSchema, directory, "contains no schema files")
 }

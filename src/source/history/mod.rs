@@ -5,5 +5,5 @@ mod versions;
 mod decisions;
 
 pub use decisions::{DecisionList, Decisions};
-pub use input::{AvroCollection, AvroDirectory, Content, Input, ProposedSchema, no_sources};
-pub use versions::{Baseline, BranchChanges, History, LiveAnswers, Observations, RawHistory};
+pub use input::{Content, Input, ProposedSchema, no_sources};
+pub use versions::{Baseline, History, NewSchema};

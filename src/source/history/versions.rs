@@ -1,69 +1,60 @@
-//! The versions of one schema, and what was noticed while they were read.
-//!
-//! Readers collect a [`RawHistory`]. When all sources are read, `load` makes a [`History`] of it.
+//! The ordered versions of one schema.
 
 use std::path::PathBuf;
 
 use super::input::Input;
-use crate::confluent::LiveVerdict;
-use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Unseen};
-use crate::protobuf::Earlier;
-use crate::source::tree::SnapshotId;
+use crate::model::{Diagnostics, ErrorKind, InputError, Origin, StatedClaim, Strategy};
+use crate::registry::confluent::LiveResponse;
+use crate::vfs::SnapshotId;
 
-/// What a branch has changed outside of all subjects, such as the settings.
+/// The versions of one schema, in all of its languages.
 #[derive(Clone, Debug, Default)]
-pub struct BranchChanges {
-    /// The changes that were found.
-    pub claims: Vec<StatedClaim>,
-    /// What could not be looked at.
-    pub unseen: Vec<Unseen>,
-}
-
-/// The versions of one schema, ready to be compared.
-#[derive(Clone, Debug)]
 pub struct History {
     /// Oldest first. In a check, the last one is the proposed one.
     pub versions: Vec<Input>,
-    /// If it is about one of the Avro types in a history of directories, the index of the directory
-    /// that each version is from. Otherwise it is empty.
-    pub directories: Vec<usize>,
-    /// What was noticed while the versions were read.
-    pub observations: Observations,
-    /// What git says about the existing versions.
-    pub baseline: Baseline,
-    /// What a live registry says besides its versions.
-    pub live: LiveAnswers,
-}
-
-/// What was noticed while some versions were read.
-#[derive(Clone, Debug, Default)]
-pub struct Observations {
-    /// Errors that belong to no version.
-    pub errors: Vec<InputError>,
-    /// Sentences about these versions.
-    pub notices: Vec<String>,
-    /// What could not be looked at.
-    pub unseen: Vec<Unseen>,
-    /// What changed besides the declarations of these versions.
-    pub changes: Vec<StatedClaim>,
-    /// Whether there is a good reason if no existing version was found: the schema is new, or one
-    /// of the `changes` says why its versions are left out. Without one, a check fails.
-    pub explains_missing_versions: bool,
-}
-
-/// The state in git that a proposed schema is compared with. It is empty if there is none.
-#[derive(Clone, Debug, Default)]
-pub struct Baseline {
+    /// Explains an empty list of existing versions.
+    pub evidence_of_new: Option<NewSchema>,
+    /// Diagnostics that belong to no single version.
+    pub diagnostics: Diagnostics,
+    /// File-level violations, such as a changed submodule.
+    pub claims: Vec<StatedClaim>,
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
-    /// The latest commit in which the checked path was looked for, unless a later version is from
+    /// The latest commit in which the checked path was looked up, unless a later version is from
     /// elsewhere.
-    pub commit: Option<SnapshotId>,
-    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this
-    /// branch left main`.
-    pub description: Option<String>,
-    /// What git remembers from other commits about the types that have new members.
-    pub memory: Vec<Earlier>,
+    pub base: Option<SnapshotId>,
+    /// The baseline and why it was chosen, unless the user named it: `71aa48a, where this branch left
+    /// main`.
+    pub compared_with: Option<String>,
+    pub live: LiveAnswers,
+    /// The lines for `--verbose`.
+    pub log: Vec<String>,
+    /// Whether a registry deleted all versions before these.
+    pub restarts: bool,
+}
+
+/// The versions that a proposed schema is compared with.
+pub enum Baseline<'h> {
+    /// At least one, oldest first.
+    Versions(&'h [Input]),
+    /// There are none, for a known reason.
+    New(NewSchema),
+    /// None was found, although the user expects one. The check must not pass.
+    Missing,
+}
+
+/// Evidence that a schema has no usable earlier version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
+pub enum NewSchema {
+    #[strum(to_string = "there is no earlier commit or release")]
+    NoCommit,
+    #[strum(to_string = "the schema is not in the compared commits")]
+    NotInGit,
+    #[strum(to_string = "the registry has no comparable version")]
+    NotRegistered,
+    /// A finding reports why.
+    #[strum(to_string = "the existing versions were skipped")]
+    Skipped,
 }
 
 /// What a live registry answered, apart from the versions themselves.
@@ -72,53 +63,25 @@ pub struct LiveAnswers {
     /// Its strategy, if it was asked for one.
     pub strategy: Option<Strategy>,
     /// What a registry with Confluent's interface says about the proposed schema, if it was asked.
-    pub verdict: Option<LiveVerdict>,
-}
-
-/// The versions that were read from some sources so far.
-#[derive(Clone, Debug, Default)]
-pub struct RawHistory {
-    /// Oldest first.
-    pub versions: Vec<Input>,
-    /// What was noticed on the way.
-    pub observations: Observations,
-    /// What a live registry says besides its versions.
-    pub live: LiveAnswers,
-    /// Becomes [`Baseline::repository`].
-    pub repository: Option<PathBuf>,
-    /// Becomes [`Baseline::commit`].
-    pub base: Option<SnapshotId>,
-    /// What was read and skipped, for `--verbose`.
-    pub log: Vec<String>,
-    /// Whether a registry deleted all versions before these.
-    pub restarts: bool,
+    pub verdict: Option<LiveResponse>,
 }
 
 impl History {
+    /// Returns the baseline of the last version.
+    pub fn baseline(&self) -> Baseline<'_> {
+        match (self.versions.split_last(), self.evidence_of_new) {
+            (Some((_, existing @ [_, ..])), _) => Baseline::Versions(existing),
+            (_, Some(evidence)) => Baseline::New(evidence),
+            (_, None) => Baseline::Missing,
+        }
+    }
+
     /// Whether its only version stands for a place without schemas, such as a new topic.
     pub fn has_no_schema(&self) -> bool {
         let [only] = &self.versions[..] else {
             return false;
         };
         only.is_empty()
-    }
-}
-
-impl Observations {
-    /// Adds what was noticed later.
-    pub fn append(&mut self, later: Self) {
-        self.errors.extend(later.errors);
-        self.notices.extend(later.notices);
-        self.unseen.extend(later.unseen);
-        self.changes.extend(later.changes);
-        self.explains_missing_versions |= later.explains_missing_versions;
-    }
-}
-
-impl RawHistory {
-    /// Adds a sentence about these versions.
-    pub fn add_notice(&mut self, notice: impl Into<String>) {
-        self.observations.notices.push(notice.into());
     }
 
     /// Records in the log why something is not a version.
@@ -140,7 +103,9 @@ impl RawHistory {
             self.restart();
         }
         self.versions.extend(newer.versions);
-        self.observations.append(newer.observations);
+        self.evidence_of_new = newer.evidence_of_new.or(self.evidence_of_new);
+        self.diagnostics.extend(newer.diagnostics);
+        self.claims.extend(newer.claims);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
         self.repository = newer.repository.or(self.repository.take());
@@ -164,7 +129,7 @@ impl RawHistory {
     }
 }
 
-impl From<Input> for RawHistory {
+impl From<Input> for History {
     fn from(only: Input) -> Self {
         Self {
             versions: vec![only],

@@ -8,7 +8,7 @@ use ureq::http::Uri;
 use ureq::http::uri::Authority;
 
 use super::failure::RequestFailure;
-use crate::source::system::Environment;
+use crate::vfs::Environment;
 
 /// What differs between the interfaces of registries.
 pub struct RegistryApi {

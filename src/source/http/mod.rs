@@ -19,7 +19,7 @@ use address::{Address, CONFLUENT, PULSAR, RegistryApi};
 pub(super) use failure::{OptionalAnswer, RequestFailure};
 pub(super) use server::{Server, encode};
 
-use crate::source::system::Environment;
+use crate::vfs::Environment;
 
 /// How long one request may take, unless the user says otherwise.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);

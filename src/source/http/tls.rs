@@ -11,7 +11,7 @@ use rustls::sign::CertifiedKey;
 use ureq::tls::{Certificate, ClientCert, PrivateKey, TlsConfig};
 
 use super::failure::RequestFailure;
-use crate::source::system::{MaxSize, disk};
+use crate::vfs::{MaxSize, disk};
 
 /// Builds a configuration that trusts the system's certificates, or those in `SSL_CERT_FILE`.
 ///

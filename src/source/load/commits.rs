@@ -6,14 +6,15 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, InputError, OldNew, Result, with_slashes};
-use crate::source::history::{Input, RawHistory};
-use crate::source::imports::LoadContext;
+use crate::lang::LoadSelection;
+use crate::model::rules::file_skipped;
+use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::history::{History, Input, NewSchema};
 use crate::source::read::directory::PathKind;
-use crate::source::read::{ChosenFiles, Reader};
-use crate::source::request::Revision;
-use crate::source::rules::file_skipped;
-use crate::source::tree::{FileTree, Snapshot, SnapshotId, TrackedPath};
+use crate::source::read::{Reader, searches_repository};
+use crate::source::tracked::TrackedPath;
+use crate::vfs::{FileTree, Revision, Snapshot, SnapshotId};
 use crate::wording;
 
 /// Reads a path from several commits.
@@ -27,9 +28,9 @@ pub(super) struct CommitReader<'a> {
     pub(super) is_checked_path: bool,
     pub(super) kind: PathKind,
     /// The sources that have to be read, unless all have to.
-    pub(super) chosen: Option<&'a ChosenFiles>,
+    pub(super) chosen: Option<&'a LoadSelection>,
     /// What was read so far.
-    pub(super) history: RawHistory,
+    pub(super) history: History,
 }
 
 /// Who chose the path that is read.
@@ -50,10 +51,10 @@ enum CommitAge {
 
 impl CommitReader<'_> {
     /// Reads a version from each commit, oldest first. Commits that lack the path are skipped.
-    pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<RawHistory> {
+    pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<History> {
         let Some(latest) = snapshots.last() else {
             // A revision can name no commit at all, such as the tags before the first release.
-            self.history.observations.explains_missing_versions = true;
+            self.history.evidence_of_new = Some(NewSchema::NoCommit);
             return Ok(self.history);
         };
 
@@ -69,14 +70,15 @@ impl CommitReader<'_> {
         for (index, (snapshot, path)) in snapshots.iter().zip(&paths).enumerate() {
             let origin = snapshot.origin(path);
             match snapshot.contains(path) {
-                Ok(true) => {
+                // Types may have moved to the path, even if it did not exist.
+                Ok(exists) if exists || searches_repository(self.chosen) => {
                     self.read_commit(snapshots, index, path)?;
                     // The commits so far without the path are just older than this schema.
                     if !self.may_have_outdated_path() {
                         without_path.clear();
                     }
                 }
-                Ok(false) => {
+                Ok(_) => {
                     self.history.skip(origin.argument(), "does not exist there");
                     without_path.push(snapshot);
                 }
@@ -93,9 +95,13 @@ impl CommitReader<'_> {
     /// moved into the path since. The comparison then sees less than the user expects.
     fn warn_if_comparison_misleads(&mut self, latest: &Snapshot) -> Result<()> {
         let tracked = self.tracked;
-        let notices = &mut self.history.observations.notices;
-        notices.extend(tracked.notice_if_compared_with_itself(self.revision, latest)?);
-        notices.extend(tracked.notice_if_moved_into(latest)?);
+        let notes = [
+            tracked.notice_if_compared_with_itself(self.revision, latest)?,
+            tracked.notice_if_moved_into(latest)?,
+        ];
+        self.history
+            .diagnostics
+            .extend(notes.into_iter().flatten().map(Diagnostic::Note));
         Ok(())
     }
 
@@ -109,7 +115,7 @@ impl CommitReader<'_> {
     fn read_commit(&mut self, snapshots: &[Snapshot], index: usize, path: &Path) -> Result<()> {
         let snapshot = &snapshots[index];
         if path != self.tracked.path {
-            self.history.add_notice(format!(
+            self.history.diagnostics.note(format!(
                 "`{}` was moved: comparing with `{}`",
                 with_slashes(&self.tracked.path),
                 snapshot.origin(path).argument()
@@ -154,25 +160,16 @@ impl CommitReader<'_> {
         let mut next = self.tracked.clone();
         path.clone_into(&mut next.path);
         next.snapshot = Some(commits.new.clone());
-        let files = last.files().cloned().unwrap_or_default();
-        let LoadContext {
-            inputs,
-            repositories,
-            ..
-        } = self.context;
 
-        for claim in next.changed_submodules_and_links(commits.old, &files, inputs, repositories)? {
+        for claim in next.changed_submodules_and_links(commits.old, last.schemas(), self.context)? {
             let existing = Some(Arc::clone(&last.version));
-            self.history
-                .observations
-                .changes
-                .push(claim.against(existing));
+            self.history.claims.push(claim.against(existing));
         }
         Ok(())
     }
 
     /// Adds what was read from one commit.
-    fn add(&mut self, read: RawHistory, age: CommitAge) {
+    fn add(&mut self, read: History, age: CommitAge) {
         let is_followed = self.choice == PathChoice::Followed;
         let [input] = &read.versions[..] else {
             self.history.append(read);
@@ -195,14 +192,14 @@ impl CommitReader<'_> {
 
     /// Leaves out a commit from before the first schema was added.
     fn skip_before_first_schema(&mut self, input: &Input, age: CommitAge) {
-        self.history.observations.explains_missing_versions = true;
+        self.history.evidence_of_new = Some(NewSchema::NotInGit);
         let name = input.version.origin.argument();
         self.history.skip(name, "has no schemas");
 
         if age == CommitAge::Latest {
             let revision = self.revision;
             let notice = format!("all schemas are new: there are none in `git:{revision}`");
-            self.history.add_notice(notice);
+            self.history.diagnostics.note(notice);
         }
     }
 
@@ -217,14 +214,11 @@ impl CommitReader<'_> {
         match age {
             CommitAge::Earlier => {
                 let existing = Some(Arc::clone(&input.version));
-                self.history
-                    .observations
-                    .changes
-                    .push(claim.against(existing));
+                self.history.claims.push(claim.against(existing));
             }
             CommitAge::Latest => {
-                self.history.observations.explains_missing_versions = true;
-                self.history.observations.changes.push(claim);
+                self.history.evidence_of_new = Some(NewSchema::Skipped);
+                self.history.claims.push(claim);
             }
         }
     }
@@ -239,16 +233,15 @@ impl CommitReader<'_> {
         if !self.history.versions.is_empty() {
             let names = wording::list(commits.iter().map(|snapshot| &snapshot.name));
             let notice = format!("not compared with {names}, where `{path}` does not exist");
-            self.history.add_notice(notice);
+            self.history.diagnostics.note(notice);
             return Ok(());
         }
         if self.choice == PathChoice::Named {
             return Err(last.missing(&self.tracked.path));
         }
-        self.tracked.ensure_exact_case()?;
 
-        self.history.observations.explains_missing_versions = true;
-        self.history.add_notice(format!(
+        self.history.evidence_of_new = Some(NewSchema::NotInGit);
+        self.history.diagnostics.note(format!(
             "`{path}` is new: it does not exist in {}; \
              if it was moved, name its old path: `--against git:{}:OLD-PATH`",
             last.name, self.revision

@@ -10,13 +10,12 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::loaded::Loaded;
-use crate::model::{Decision, InputError, Result, with_slashes};
+use crate::model::{Decision, Diagnostic, InputError, Result, with_slashes};
+use crate::source::context::LoadContext;
 use crate::source::history::{DecisionList, Decisions, History};
-use crate::source::imports::LoadContext;
 use crate::source::read::{decision, proposed};
-use crate::source::request::RuleLookup;
-use crate::source::system::Child;
-use crate::source::tree::{FileTree, Snapshot, SnapshotId, TreePath};
+use crate::source::request::{Inputs, RuleLookup};
+use crate::vfs::{Child, FileTree, Snapshot, SnapshotId, TreePath};
 
 /// The files of the folder, and those that were read so far.
 struct DecisionFolder<'a> {
@@ -58,11 +57,20 @@ pub(super) fn load(
     loaded.decisions = mem::take(&mut folder.applying);
 
     let notices = folder.notices_about_unstaged_files()?;
-    loaded.notices.extend(notices);
-    loaded.errors.append(&mut folder.errors);
+    loaded
+        .diagnostics
+        .extend(notices.into_iter().map(Diagnostic::Note));
+    loaded.diagnostics.extend(mem::take(&mut folder.errors));
     let paths = folder.files.iter().map(|file| folder.path.join(&file.name));
     loaded.files.extend(paths);
     Ok(())
+}
+
+/// Loads only the accepted breaks that a branch has added since `base`.
+pub fn load_decisions(inputs: &Inputs, find_rule: RuleLookup, base: &SnapshotId) -> Loaded {
+    Loaded::with(inputs, |context, loaded| {
+        load(context, find_rule, loaded, Some(base))
+    })
 }
 
 impl<'a> DecisionFolder<'a> {
@@ -102,7 +110,7 @@ impl<'a> DecisionFolder<'a> {
         for input in existing {
             self.read_since(input.commit.as_ref())?;
         }
-        self.read_since(history.baseline.commit.as_ref())
+        self.read_since(history.base.as_ref())
     }
 
     /// Reads the decisions that a commit lacks, unless that was done before. Without a commit, all

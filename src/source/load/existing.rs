@@ -4,15 +4,16 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::commits::{CommitReader, PathChoice};
-use crate::model::{ErrorKind, InputError, Result, Strategy};
-use crate::source::history::{Input, Observations, ProposedSchema, RawHistory};
-use crate::source::imports::LoadContext;
+use crate::lang::LoadSelection;
+use crate::model::{Diagnostic, ErrorKind, InputError, Result, Strategy};
+use crate::source::context::LoadContext;
+use crate::source::history::{History, Input, ProposedSchema};
 use crate::source::read::directory::{self, PathKind};
-use crate::source::read::{ChosenFiles, Reader, proposed};
+use crate::source::read::{Reader, proposed};
 use crate::source::registry;
-use crate::source::request::{GitPath, InputType, Revision, Source};
-use crate::source::system::disk;
-use crate::source::tree::{FileTree, TrackedPath, TreePath};
+use crate::source::request::{InputType, Source};
+use crate::source::tracked::TrackedPath;
+use crate::vfs::{FileTree, GitPath, Revision, TreePath, disk};
 
 /// Reads existing versions. Which these are can depend on the proposed schema.
 #[derive(Clone, Copy)]
@@ -25,7 +26,7 @@ pub(super) struct ExistingReader<'a> {
     /// The proposed schema itself. Only a live registry needs it, which is asked about it.
     pub(super) proposed_schema: Option<ProposedSchema<'a>>,
     /// The sources that have to be read of the only existing version, unless all have to.
-    pub(super) chosen: Option<&'a ChosenFiles>,
+    pub(super) chosen: Option<&'a LoadSelection>,
 }
 
 impl<'a> ExistingReader<'a> {
@@ -44,8 +45,8 @@ impl<'a> ExistingReader<'a> {
     }
 
     /// Reads the versions of all sources, oldest first.
-    pub(super) fn read(self, against: &[Source]) -> RawHistory {
-        let mut history = RawHistory::default();
+    pub(super) fn read(self, against: &[Source]) -> History {
+        let mut history = History::default();
         for source in against {
             history.append(match self.read_source(source) {
                 Ok(versions) => versions,
@@ -54,7 +55,7 @@ impl<'a> ExistingReader<'a> {
         }
 
         let disorder = directory::out_of_order(&history.versions);
-        history.observations.notices.extend(disorder);
+        history.diagnostics.extend(disorder.map(Diagnostic::Note));
         for input in &history.versions {
             if input.content.is_ok() {
                 let name = input.version.name();
@@ -64,7 +65,7 @@ impl<'a> ExistingReader<'a> {
         history
     }
 
-    fn read_source(self, source: &Source) -> Result<RawHistory> {
+    fn read_source(self, source: &Source) -> Result<History> {
         match source {
             Source::Path(path) => self.read_from_disk(path),
             Source::Git { revision, path, .. } => {
@@ -84,7 +85,7 @@ impl<'a> ExistingReader<'a> {
     }
 
     /// Reads a file, or a directory that may contain several versions.
-    fn read_from_disk(self, path: &Path) -> Result<RawHistory> {
+    fn read_from_disk(self, path: &Path) -> Result<History> {
         let reader = self.reader(FileTree::Disk);
         if disk::is_dir(path)? {
             return reader.history(path, &self.proposed_names());
@@ -107,17 +108,18 @@ impl<'a> ExistingReader<'a> {
         source: &Source,
         revision: &Revision,
         path: Option<&GitPath>,
-    ) -> Result<RawHistory> {
+    ) -> Result<History> {
         let tracked = self.find_in_git(path)?;
         let commits = tracked.history(revision)?;
-        let mut history = RawHistory {
-            observations: Observations {
-                notices: Vec::from_iter(commits.notice),
-                unseen: Vec::from_iter(commits.unseen),
-                ..Observations::default()
-            },
+        let mut history = History {
+            diagnostics: commits
+                .notice
+                .map(Diagnostic::Note)
+                .into_iter()
+                .chain(commits.unseen.map(Diagnostic::from))
+                .collect(),
             repository: Some(tracked.repository.directory().to_owned()),
-            ..RawHistory::default()
+            ..History::default()
         };
 
         let is_checked_path = path.is_none() || self.is_checked(&tracked);

@@ -3,24 +3,22 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::model::{InputError, Version};
+use crate::model::{Diagnostics, Exclusions, Result};
+use crate::source::context::LoadContext;
 use crate::source::history::{Decisions, History, Input};
 use crate::source::request::{Inputs, Source};
 
 /// Everything that was read for one subject.
 #[derive(Debug, Default)]
 pub struct Loaded {
-    /// One for each proposed schema. There may be none without an error: if no Avro type has
-    /// changed, or if a hook runs in a repository without schemas.
+    /// One for each proposed schema. There may be none without an error: if
+    /// a hook runs in a repository without schemas.
     pub histories: Vec<History>,
     /// The files in `.protoward/` that apply to the histories.
     pub decisions: Decisions,
-    /// In an audit, the versions that the user named, oldest first. A history may lack some.
-    pub versions: Vec<Arc<Version>>,
-    /// Errors that belong to no history.
-    pub errors: Vec<InputError>,
-    /// Sentences that belong to no history.
-    pub notices: Vec<String>,
+    pub exclusions: Arc<Exclusions>,
+    /// Diagnostics that belong to no history.
+    pub diagnostics: Diagnostics,
     /// What was read and skipped, for `--verbose`.
     pub log: Vec<String>,
     /// The files and directories on disk that were read or tried, including imports.
@@ -28,8 +26,22 @@ pub struct Loaded {
 }
 
 impl Loaded {
+    /// Runs `load` with a new context, and records its error.
+    pub(super) fn with(
+        inputs: &Inputs,
+        load: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
+    ) -> Self {
+        let mut loaded = Self::new(inputs);
+        let result = LoadContext::new(inputs).and_then(|context| {
+            loaded.exclusions = Arc::clone(context.exclusions());
+            load(&context, &mut loaded)
+        });
+        loaded.diagnostics.extend(result.err());
+        loaded
+    }
+
     /// Starts with nothing read. The files that the user named already count as inputs.
-    pub(super) fn new(inputs: &Inputs) -> Self {
+    fn new(inputs: &Inputs) -> Self {
         let sources = inputs.proposed.iter().chain(&inputs.against);
         let paths = sources.filter_map(Source::path).map(Path::to_owned);
         Self {

@@ -7,20 +7,19 @@
 //! |---|---|
 //! | `loaded` | the result |
 //! | `commits`, `existing` | read the versions to compare with |
-//! | `avro` | makes a history of each Avro type |
-//! | `memory` | finds what git knows from other commits |
+//! | `json_files` | reports changed schemas in `.json` files |
 //! | `decisions` | finds the accepted breaks that apply |
 //! | `check`, `audit` | put these together for each command |
 
 mod loaded;
 mod commits;
 mod existing;
-mod avro;
-mod memory;
+mod json_files;
 mod decisions;
 mod check;
 mod audit;
 
 pub use audit::{load_all, load_history};
 pub use check::load;
+pub use decisions::load_decisions;
 pub use loaded::Loaded;

@@ -2,13 +2,15 @@
 //!
 //! That is what `git:REF` without a path means, and what happens without `--against`.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::model::{Result, Unseen};
-use crate::source::imports::LoadContext;
+use crate::lang::Language;
+use crate::model::Result;
+use crate::source::context::LoadContext;
 use crate::source::request::Source;
-use crate::source::system::{is_avro, is_proto};
-use crate::source::tree::{Snapshot, TrackedPath};
+use crate::source::tracked::TrackedPath;
+use crate::vfs::Snapshot;
 
 /// A proposed path, and the commits that it is compared with.
 pub struct FollowedPath {
@@ -16,10 +18,6 @@ pub struct FollowedPath {
     pub new: TrackedPath,
     /// Oldest first.
     pub snapshots: Vec<Snapshot>,
-    /// Why there are no commits, or why the latest one is of no use.
-    pub notices: Vec<String>,
-    /// Why there may be more commits.
-    pub unseen: Vec<Unseen>,
 }
 
 impl FollowedPath {
@@ -28,14 +26,10 @@ impl FollowedPath {
         let mut followed = Self {
             new: TrackedPath::find(source, &context.repositories)?,
             snapshots: Vec::new(),
-            notices: Vec::new(),
-            unseen: Vec::new(),
         };
         for revision in against.iter().filter_map(Source::bare_revision) {
             let commits = followed.new.history(revision)?;
             followed.snapshots.extend(commits.snapshots);
-            followed.notices.extend(commits.notice);
-            followed.unseen.extend(commits.unseen);
         }
 
         // Git lists the files in the background, because they are needed next.
@@ -47,37 +41,39 @@ impl FollowedPath {
         Ok(followed)
     }
 
-    /// Whether there are Avro files below it, or were in one of the commits.
-    pub(super) fn has_avro_files(&self) -> Result<bool> {
-        let directory = &self.new.path;
-        // The differences come first, because git is meanwhile listing the files.
+    /// Returns the languages whose types may have moved to or from this path.
+    pub fn languages_to_search(&self) -> Result<Vec<Language>> {
+        // A single file may be the schema of a topic. If it has kept its path, that is its earlier
+        // version, whatever type it contained.
+        if let Some(language) = Language::of(&self.new.path) {
+            let has_moved = language.follows_moves()
+                && self.was_missing()?
+                && self.new.all_files()?.below(&self.new.path).next().is_some();
+            return Ok(Vec::from_iter(has_moved.then_some(language)));
+        }
+
+        // The diffs come first, because git is listing the files in the background.
+        let mut languages = BTreeSet::new();
         for old in &self.snapshots {
             for change in old.diff(self.new.snapshot.as_ref())? {
-                if is_avro(&change.path) && Path::new(&change.path).starts_with(directory) {
-                    return Ok(true);
+                let path = Path::new(&change.path);
+                if path.starts_with(&self.new.path) {
+                    languages.extend(Language::of(path));
                 }
             }
         }
-        Ok(self.new.all_files()?.below(directory).any(is_avro))
-    }
+        for file in self.new.all_files()?.below(&self.new.path) {
+            languages.extend(Language::of(file.as_ref()));
+        }
 
-    /// Whether there are `.proto` files below it, or were in one of the commits.
-    pub(super) fn has_sources(&self) -> Result<bool> {
-        let directory = &self.new.path;
-        if self.new.all_files()?.below(directory).any(is_proto) {
-            return Ok(true);
-        }
-        for old in &self.snapshots {
-            let files = self.new.repository.files(Some(old))?;
-            if files.below(directory).any(is_proto) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        Ok(languages
+            .into_iter()
+            .filter(|language| language.follows_moves())
+            .collect())
     }
 
     /// Whether one of the commits has nothing at this path.
-    pub(super) fn was_missing(&self) -> Result<bool> {
+    fn was_missing(&self) -> Result<bool> {
         for old in &self.snapshots {
             if !old.contains(&self.new.path)? {
                 return Ok(true);

@@ -1,12 +1,9 @@
-//! Decides what is checked, what it is compared with, and which files have to be parsed.
-//!
-//! Start at [`Plan`], in `sources`. `affected` then chooses the Protobuf files to parse, and `avro`
-//! the Avro types.
+//! Resolves the proposed sources and their baseline. Start at [`Plan`].
 
 mod followed;
 mod sources;
-pub mod affected;
-pub mod avro;
+mod directories;
 
+pub use directories::compared_directories;
 pub use followed::FollowedPath;
-pub use sources::{Plan, Proposal};
+pub use sources::Plan;

@@ -6,10 +6,12 @@ use itertools::Itertools;
 
 use super::followed::FollowedPath;
 use crate::model::{ErrorKind, InputError, Result};
-use crate::source::imports::LoadContext;
-use crate::source::request::{GitPath, Revision, Source};
-use crate::source::system::{is_avro, repository_top};
-use crate::source::tree::{CheckedRevision, ComparisonBase, LocatedPath, Repositories, Snapshot};
+use crate::source::context::LoadContext;
+use crate::source::request::Source;
+use crate::vfs::{
+    CheckedRevision, ComparisonBase, GitPath, LocatedPath, Repositories, Revision, Snapshot,
+    repository_top,
+};
 
 /// The sources of a check.
 pub struct Plan {
@@ -19,18 +21,6 @@ pub struct Plan {
     pub against: Vec<Source>,
     /// Which commit `against` is, if the user did not name it.
     pub compared_with: Option<String>,
-}
-
-/// How the earlier versions of a proposed source are found.
-pub enum Proposal {
-    /// Each source in [`Plan::against`] has some, and is simply read.
-    Schema,
-    /// It is a directory in git with Avro schemas, whose types may have been anywhere.
-    AvroDirectory(FollowedPath),
-    /// The same, but it also has `.proto` files, which are one [`Self::Schema`].
-    MixedDirectory(FollowedPath),
-    /// It is an Avro schema that was not always at this path in git.
-    MovedAvroFile(FollowedPath),
 }
 
 impl Plan {
@@ -91,28 +81,6 @@ impl Plan {
             Ok(followed) => Ok(Some(followed)),
             Err(error) if error.kind == ErrorKind::Git => Err(error),
             Err(_) => Ok(None),
-        }
-    }
-
-    /// Decides how the earlier versions of a proposed source are found.
-    pub fn proposal(&self, context: &LoadContext<'_>, source: &Source) -> Result<Proposal> {
-        let is_other_file = |path: &Path| path.is_file() && !is_avro(path);
-        if source.path().is_some_and(is_other_file) {
-            return Ok(Proposal::Schema);
-        }
-        let Some(followed) = self.follow(context, source)? else {
-            return Ok(Proposal::Schema);
-        };
-
-        if is_avro(&followed.new.path) {
-            return avro_file(context, followed);
-        }
-        if !followed.has_avro_files()? {
-            Ok(Proposal::Schema)
-        } else if followed.has_sources()? {
-            Ok(Proposal::MixedDirectory(followed))
-        } else {
-            Ok(Proposal::AvroDirectory(followed))
         }
     }
 
@@ -187,25 +155,6 @@ impl Plan {
                 path.get_or_insert(GitPath::FromTop(PathBuf::new()));
             }
         }
-    }
-}
-
-/// Decides how the earlier versions of a named Avro file are found.
-///
-/// The file is one schema, which may be that of a topic. So as long as it had the same path, that
-/// is its earlier version, whatever type was in it.
-fn avro_file(context: &LoadContext<'_>, followed: FollowedPath) -> Result<Proposal> {
-    if !followed.was_missing()? {
-        return Ok(Proposal::Schema);
-    }
-
-    // Git knows no file that is ignored, or that does not exist.
-    let file = &followed.new;
-    let index = context.avro_in_git(&file.repository, file.snapshot.as_ref())?;
-    if index.files.contains_key(&file.path) {
-        Ok(Proposal::MovedAvroFile(followed))
-    } else {
-        Ok(Proposal::Schema)
     }
 }
 

@@ -45,23 +45,23 @@ struct BreakKeys {
 pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<Decision> {
     let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
     let origin = Origin::from(path);
-    let mistake = |span: Option<Range<usize>>, message: &str| InputError {
+    let invalid = |span: Option<Range<usize>>, message: &str| InputError {
         location: span.map(|span| Location::in_text(&origin, bytes, span)),
         ..InputError::new(ErrorKind::Config, &origin, message)
             .help("restore this file, or delete it and run `protoward accept` again")
     };
 
     let keys: DecisionKeys =
-        toml::from_slice(bytes).map_err(|error| mistake(error.span(), error.message()))?;
+        toml::from_slice(bytes).map_err(|error| invalid(error.span(), error.message()))?;
     if keys.reason.get_ref().trim().is_empty() {
-        return Err(mistake(Some(keys.reason.span()), "the reason is empty"));
+        return Err(invalid(Some(keys.reason.span()), "the reason is empty"));
     }
 
     let mut breaks = Vec::new();
     for entry in keys.breaks {
         let rule = find_rule(entry.rule.get_ref());
         breaks.push(AcceptedBreak {
-            rule: rule.map_err(|error| mistake(Some(entry.rule.span()), &error.to_string()))?,
+            rule: rule.map_err(|error| invalid(Some(entry.rule.span()), &error.to_string()))?,
             element: entry.element,
             file: entry.file,
             changes: entry.changes,

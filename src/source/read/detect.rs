@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use crate::avro::starts_like_idl;
+use crate::lang::avro::starts_like_idl;
+use crate::lang::protobuf::{is_descriptor_set, is_truncated_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::protobuf::descriptor_set::{is_descriptor_set, is_truncated_set};
-use crate::pulsar::envelope;
+use crate::registry::pulsar::envelope;
 use crate::source::registry::ALL_VERSIONS;
 use crate::source::request::InputType;
 
@@ -126,6 +126,21 @@ impl JsonEvidence {
 /// Whether the JSON text of a `type` is one that only JSON Schema has.
 fn is_type_of_json_schema(value: &str) -> bool {
     value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
+}
+
+/// Whether a text is a JSON Schema. Many configuration files have a `$schema` or a `required` key
+/// too, so it must name the specification, or describe the properties of an object.
+pub fn is_json_schema(bytes: &[u8]) -> bool {
+    let mut names_specification = false;
+    let mut is_object = false;
+    let mut has_properties = false;
+    let parsed = envelope::for_each_member(&envelope::to_utf8(bytes), |key, value| match key {
+        "$schema" => names_specification = value.get().contains("json-schema.org"),
+        "type" => is_object = value.get() == r#""object""#,
+        "properties" => has_properties = true,
+        _ => {}
+    });
+    parsed.is_ok() && (names_specification || (is_object && has_properties))
 }
 
 /// Returns the type of a JSON object.

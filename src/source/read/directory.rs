@@ -9,22 +9,15 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::version_name;
+use crate::lang::Schemas;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::history::{Input, RawHistory};
-use crate::source::imports::{ImportResolver, IndexedPath, LoadContext, NamedFile};
+use crate::source::history::{History, Input};
 use crate::source::request::{InputType, Source};
-use crate::source::system::{Child, disk};
-use crate::source::tree::FileTree;
+use crate::vfs::{Child, FileTree};
 use crate::wording;
 
-/// How deeply the directories of one schema can be nested.
-const MAX_DEPTH: usize = 64;
-
-/// How many files and directories are looked at to find the files of one schema.
-const MAX_NAMES: usize = 1_000_000;
-
 /// Reads a file or a directory that is one version, and may have a version number in its name.
-type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> RawHistory;
+type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> History;
 
 /// What the path of one version may lead to.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,12 +42,11 @@ impl PathKind {
 ///
 /// `proposed` are the names in the proposed directory.
 pub fn versions(
-    context: &LoadContext<'_>,
     tree: &FileTree,
     directory: &Path,
     proposed: &[String],
     read: ReadVersion<'_>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let children = tree.list(directory)?;
     let read_as_one_version = || read(directory, PathKind::Directory, None);
     if mirrors(&children, proposed) {
@@ -65,7 +57,9 @@ pub fn versions(
     let entries = DirectoryEntries::new(&children);
     if entries.numbered.is_empty() && children.iter().all(is_hidden_or_document) {
         let mut history = entries.empty_history(tree);
-        history.add_notice(format!("`{origin}` contains no version yet"));
+        history
+            .diagnostics
+            .note(format!("`{origin}` contains no version yet"));
         return Ok(history);
     }
 
@@ -73,7 +67,7 @@ pub fn versions(
     // schema, its versions declare the same names.
     if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
         let one_version = read_as_one_version();
-        if !has_copies(context, &one_version)? {
+        if !has_copies(&one_version) {
             return Ok(one_version);
         }
         if entries.numbered.is_empty() {
@@ -91,7 +85,7 @@ pub fn versions(
     // Registry responses contain version numbers, which can contradict the names of their files.
     if let Some(message) = out_of_order(&history.versions) {
         let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
-        history.observations.errors.push(error);
+        history.diagnostics.push(error);
     }
     Ok(history)
 }
@@ -150,12 +144,12 @@ impl<'c> DirectoryEntries<'c> {
     }
 
     /// Returns a history without versions, which says what is left out of it.
-    fn empty_history(&self, tree: &FileTree) -> RawHistory {
-        let mut history = RawHistory::default();
+    fn empty_history(&self, tree: &FileTree) -> History {
+        let mut history = History::default();
         for child in &self.unnumbered_directories {
             let origin = tree.origin(&child.path);
             let notice = format!("`{origin}` has no version number, and is left out");
-            history.add_notice(notice);
+            history.diagnostics.note(notice);
         }
         for child in &self.others {
             let reason = "hidden, or neither a schema file nor a numbered directory";
@@ -171,17 +165,14 @@ impl<'c> DirectoryEntries<'c> {
         tree: &FileTree,
         directory: &Origin,
         read: ReadVersion<'_>,
-    ) -> Result<RawHistory> {
+    ) -> Result<History> {
         let mut history = self.empty_history(tree);
         if self.unnumbered.is_empty() {
             self.ensure_clear_order(directory)?;
         } else {
             let names = names(&self.unnumbered);
             let message = format!("no version number in the name of {names}");
-            history
-                .observations
-                .errors
-                .push(no_history(directory, message));
+            history.diagnostics.push(no_history(directory, message));
         }
 
         for (version, children) in &self.numbered {
@@ -209,7 +200,7 @@ fn read_version(
     version: &[u64],
     children: &[&Child],
     read: ReadVersion<'_>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let [child] = children else {
         let message = format!("several files for the same version: {}", names(children));
         let error = InputError::new(ErrorKind::InvalidInput, directory, message);
@@ -226,7 +217,7 @@ fn read_version(
         return Ok(read(&child.path, PathKind::Any, number));
     }
 
-    let mut history = RawHistory::default();
+    let mut history = History::default();
     for path in minor_versions {
         history.append(read(&path, PathKind::Directory, None));
     }
@@ -270,26 +261,12 @@ fn is_hidden_or_document(child: &Child) -> bool {
 }
 
 /// Whether two files of a directory declare the same name, as versions of one schema would.
-fn has_copies(context: &LoadContext<'_>, directory: &RawHistory) -> Result<bool> {
+fn has_copies(directory: &History) -> bool {
     let [input] = &directory.versions[..] else {
-        return Ok(false);
+        return false;
     };
-
-    let mut names = Vec::new();
-    if let Some(files) = input.files() {
-        for message in &files.pool().messages {
-            if files.is_own(message.file) {
-                names.push(message.name.to_string());
-            }
-        }
-    }
-    if let Some(avro) = &input.avro {
-        let IndexedPath { index, path } = context.avro_around(avro)?;
-        for name in &avro.names {
-            names.extend_from_slice(&index.files[&path.join(name)].names.defined);
-        }
-    }
-    Ok(!names.iter().all_unique())
+    let mut sets = input.schemas().into_iter().flat_map(Schemas::contents);
+    sets.any(|set| !set.declared_names().iter().all_unique())
 }
 
 /// Whether an input is the directory of a package, such as `v1/` for `shop.v1`.
@@ -298,9 +275,7 @@ fn is_package(input: &Input) -> bool {
     let Some(files) = input.files() else {
         return false;
     };
-    if input.is_empty() {
-        return false;
-    }
+
     files
         .own_files()
         .iter()
@@ -340,87 +315,4 @@ pub fn out_of_order(inputs: &[Input]) -> Option<String> {
         previous = Some((number, origin));
     }
     None
-}
-
-/// Lists the schema files in a directory that is one schema, sorted by their paths from there. In a
-/// repository, they are those that git knows.
-pub fn schema_files(
-    resolver: &ImportResolver<'_>,
-    tree: &FileTree,
-    directory: &Path,
-) -> Result<Vec<NamedFile>> {
-    if let Some(known) = resolver.known_sources(directory)? {
-        return Ok(known);
-    }
-
-    let place = resolver.place_of(directory)?;
-    let mut files = Vec::new();
-    for name in walk(tree, directory)? {
-        let place = place.join(&name);
-        files.push(NamedFile { name, place });
-    }
-    Ok(files)
-}
-
-/// A directory that [`walk`] has yet to list.
-struct PendingDirectory {
-    path: PathBuf,
-    /// Its path from the start, with a `/` at its end. Empty for the start itself.
-    prefix: String,
-    depth: usize,
-}
-
-/// Returns the sorted paths from a directory to the schema files of any type below it. This skips
-/// hidden files, and links to directories, which could form a cycle.
-fn walk(tree: &FileTree, start: &Path) -> Result<Vec<String>> {
-    let mut found = Vec::new();
-    let mut name_count = 0;
-    let mut pending = vec![PendingDirectory {
-        path: start.to_owned(),
-        prefix: String::new(),
-        depth: 0,
-    }];
-
-    while let Some(directory) = pending.pop() {
-        let children = tree.list(&directory.path)?;
-        name_count += children.len();
-        if directory.depth > MAX_DEPTH || name_count > MAX_NAMES {
-            let message = format!(
-                "contains more than {MAX_NAMES} names, or more than {MAX_DEPTH} nested directories"
-            );
-            return Err(InputError::new(
-                ErrorKind::TooLarge,
-                &tree.origin(start),
-                message,
-            ));
-        }
-
-        for Child { name, path, is_dir } in children {
-            if name.starts_with('.') || (is_dir && tree.is_link(&path)?) {
-                continue;
-            }
-            let relative = format!("{}{name}", directory.prefix);
-            if is_dir {
-                let prefix = relative + "/";
-                let depth = directory.depth + 1;
-                pending.push(PendingDirectory {
-                    path,
-                    prefix,
-                    depth,
-                });
-                continue;
-            }
-
-            match InputType::of_name(&path) {
-                // A name that is not UTF-8 was altered on its way into `relative`.
-                Some(InputType::Proto) if !path.ends_with(&relative) => {
-                    return Err(disk::not_utf8(&tree.origin(&path)));
-                }
-                Some(_) => found.push(relative),
-                None => {}
-            }
-        }
-    }
-    found.sort();
-    Ok(found)
 }

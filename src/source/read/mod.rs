@@ -10,4 +10,5 @@ mod reader;
 pub mod decision;
 pub mod proposed;
 
-pub use reader::{ChosenFiles, Reader, indexed_avro_file};
+pub use detect::is_json_schema;
+pub use reader::{Reader, searches_repository};

@@ -3,29 +3,30 @@
 use std::path::Path;
 
 use super::directory::PathKind;
-use super::reader::{ChosenFiles, Reader};
+use super::reader::{Reader, searches_repository};
+use crate::lang::LoadSelection;
 use crate::model::{Result, Strategy};
-use crate::source::history::{Input, RawHistory};
-use crate::source::imports::LoadContext;
+use crate::source::context::LoadContext;
+use crate::source::history::{History, Input};
 use crate::source::registry;
-use crate::source::request::{Revision, Source};
-use crate::source::system::disk;
-use crate::source::tree::{FileTree, LocatedPath, Repositories, TrackedPath, TreePath};
+use crate::source::request::Source;
+use crate::source::tracked::TrackedPath;
+use crate::vfs::{FileTree, LocatedPath, Repositories, Revision, TreePath, disk};
 
 /// Reads a source. Only a registry or its response has several versions.
 ///
 /// Of a directory, only the `chosen` sources are read, if there are any.
-pub fn read(
-    context: &LoadContext<'_>,
-    source: &Source,
-    chosen: Option<&ChosenFiles>,
-) -> RawHistory {
+pub fn read(context: &LoadContext<'_>, source: &Source, chosen: Option<&LoadSelection>) -> History {
     try_read(context, source, chosen)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
 /// Does the same as [`read`], for a source that must have one version.
-pub fn read_one(context: &LoadContext<'_>, source: &Source, chosen: Option<&ChosenFiles>) -> Input {
+pub fn read_one(
+    context: &LoadContext<'_>,
+    source: &Source,
+    chosen: Option<&LoadSelection>,
+) -> Input {
     read(context, source, chosen).into_only(&source.origin())
 }
 
@@ -49,8 +50,8 @@ pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeP
 fn try_read(
     context: &LoadContext<'_>,
     source: &Source,
-    chosen: Option<&ChosenFiles>,
-) -> Result<RawHistory> {
+    chosen: Option<&LoadSelection>,
+) -> Result<History> {
     if let Source::Registry(locator) = source {
         // With this strategy, the registry is asked for all versions.
         return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);
@@ -61,10 +62,11 @@ fn try_read(
     };
 
     if tree.is_disk() && is_left_out(&path, &context.repositories)? {
-        return Ok(read(context, &source.at_revision(&Revision::Index), None));
+        return Ok(read(context, &source.at_revision(&Revision::Index), chosen));
     }
     if let Some(snapshot) = tree.snapshot()
         && !snapshot.contains(&path)?
+        && !searches_repository(chosen)
     {
         return Ok(Input::unreadable(snapshot.origin(&path), snapshot.missing(&path)).into());
     }

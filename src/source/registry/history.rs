@@ -11,14 +11,15 @@ use itertools::Itertools;
 use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
-use crate::avro::{AvroDocument, AvroFile};
+use crate::lang::avro::{AvroDocument, AvroFile};
+use crate::lang::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
+use crate::lang::protobuf::{
+    ImportResolver, InputSources, SourceText, is_import_path, load_text, syntax,
+};
+use crate::model::rules::not_compared;
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
-use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
-use crate::protobuf::rules::not_compared;
-use crate::protobuf::{SourceText, syntax};
-use crate::pulsar::envelope;
-use crate::source::history::{Content, Input, Observations, RawHistory};
-use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
+use crate::registry::pulsar::envelope;
+use crate::source::history::{Content, History, Input, NewSchema};
 use crate::wording;
 
 /// A copy of a file that a registry has built in, and so does not list as a reference.
@@ -36,7 +37,7 @@ pub fn read<'r>(
     json: &[u8],
     file: &Version,
     new_resolver: impl Fn() -> Result<ImportResolver<'r>>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let origin = &file.origin;
     let text = envelope::to_utf8(json);
     let mut responses = parse_versions(&text, file)
@@ -50,7 +51,7 @@ pub fn read<'r>(
         .iter()
         .any(|response| !response.references.is_empty());
     if has_sources || has_references {
-        let mut history = RawHistory::default();
+        let mut history = History::default();
         let versions = select_versions(&responses, origin, &mut history)?;
         let resolver = new_resolver()?;
         let built_in = [];
@@ -64,14 +65,14 @@ pub fn read<'r>(
     let mut history = of_stored_schemas(responses, origin);
     if is_empty {
         let notice = format!("`{origin}` contains no versions; check the name of the topic");
-        history.add_notice(notice);
+        history.diagnostics.note(notice);
     }
     Ok(history)
 }
 
 /// Reads the versions that a running broker lists for a topic. Fails with a message if the list is
 /// malformed.
-pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<RawHistory, String> {
+pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
     let items: Vec<&RawValue> = versions.iter().map(|json| &**json).collect();
     let mut responses = parse_list(&items, topic)?;
 
@@ -100,15 +101,15 @@ pub(super) fn of_subject(
     built_in: &[BuiltInFile],
     origin: &Origin,
     resolver: &ImportResolver<'_>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let index = ResponseIndex::new(responses);
-    let mut history = RawHistory::default();
+    let mut history = History::default();
     let mut total_size = 0;
     let mut total_declarations = 0;
     for response in versions {
         let files = index.files_of(response);
         total_size += files.size();
-        resolver.context.inputs.max_size.check(total_size, origin)?;
+        resolver.loader.options.max_size.check(total_size, origin)?;
 
         let version = Arc::new(Version {
             origin: origin.clone(),
@@ -121,19 +122,16 @@ pub(super) fn of_subject(
         // Such a version is left out of the history, which may then be empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
-                history
-                    .observations
-                    .changes
-                    .push(report_missing(reference, &version));
+                history.claims.push(report_missing(reference, &version));
             }
-            history.observations.explains_missing_versions = true;
+            history.evidence_of_new = Some(NewSchema::Skipped);
             continue;
         }
 
         // This version stays in the history, so the findings are tied to it.
         for reference in missing {
             let claim = report_missing(reference, &version).against(Some(Arc::clone(&version)));
-            history.observations.changes.push(claim);
+            history.claims.push(claim);
         }
 
         let input = Input::new(version, content);
@@ -153,7 +151,7 @@ pub(super) fn of_subject(
 /// finding, so that a misspelled name never passes.
 ///
 /// `noun` is "topic" or "subject", and `similar` is a name that the user may have meant.
-pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> RawHistory {
+pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> History {
     let message = format!("the {noun} `{origin}` does not exist");
     let help = match similar {
         Some(similar) => format!(
@@ -162,19 +160,16 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         ),
         None => "check the name; or if it is yet to be created, accept this".to_owned(),
     };
-    RawHistory {
-        observations: Observations {
-            changes: vec![not_compared::change(origin.to_string(), message, help)],
-            explains_missing_versions: true,
-            ..Observations::default()
-        },
-        ..RawHistory::default()
+    History {
+        claims: vec![not_compared::change(origin.to_string(), message, help)],
+        evidence_of_new: Some(NewSchema::NotRegistered),
+        ..History::default()
     }
 }
 
 /// Returns the history of sorted responses whose schemas are complete without any other file.
-fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> RawHistory {
-    let mut history = RawHistory::default();
+fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
+    let mut history = History::default();
     for response in responses {
         if response.is_deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
@@ -190,7 +185,7 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> RawHistory {
                 Input::new(Arc::clone(&schema.version), Ok(Content::Stored(schema)))
             }
             ResponseSchema::Avro { version, document } => {
-                Input::new(version, Ok(Content::Avro(document)))
+                Input::new(version, Ok(Content::from(document)))
             }
             ResponseSchema::ProtobufSource => continue,
         };
@@ -226,7 +221,7 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
 fn select_versions<'r>(
     responses: &'r [Response],
     origin: &Origin,
-    history: &mut RawHistory,
+    history: &mut History,
 ) -> Result<Vec<&'r Response>> {
     let mut referenced_subjects = HashSet::new();
     for response in responses {
@@ -405,8 +400,8 @@ impl VersionFiles<'_> {
             place: None,
             texts,
         };
-        let files = imports::load(sources, resolver, &version.origin)?;
-        Ok(Content::Files(files))
+        let files = load_text(sources, resolver, &version.origin)?;
+        Ok(Content::from(files))
     }
 
     /// Parses the files as Avro schemas, of which the main one comes first.
@@ -423,7 +418,7 @@ impl VersionFiles<'_> {
 
         let document = AvroDocument::new(main, imports);
         document.validate(version)?;
-        Ok(Content::Avro(Arc::new(document)))
+        Ok(Content::from(Arc::new(document)))
     }
 }
 

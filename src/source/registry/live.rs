@@ -3,9 +3,9 @@
 use super::confluent::{self, ConfluentSubject};
 use super::pulsar;
 use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
-use crate::source::history::{ProposedSchema, RawHistory};
+use crate::source::context::LoadContext;
+use crate::source::history::{History, ProposedSchema};
 use crate::source::http::{RequestFailure, Server};
-use crate::source::imports::LoadContext;
 use crate::source::request::{Inputs, Locator, Source};
 
 /// Asks a live registry for the versions of a topic or subject.
@@ -17,7 +17,7 @@ pub fn fetch(
     locator: &Locator,
     strategy: Option<Strategy>,
     proposed: Option<ProposedSchema<'_>>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let origin = &locator.origin();
     if locator.is_pattern() && proposed.is_some() {
         let error = InputError::new(ErrorKind::Usage, origin, "only `audit` takes a pattern");

@@ -1,8 +1,7 @@
 //! Takes the place of `live` in a library that is built without the feature `registries`.
 
 use crate::model::{ErrorKind, InputError, Result, Strategy};
-use crate::source::history::{ProposedSchema, RawHistory};
-use crate::source::imports::LoadContext;
+use crate::source::history::{History, ProposedSchema};
 use crate::source::request::Locator;
 
 /// Fails, because no registry can be asked.
@@ -11,7 +10,7 @@ pub fn fetch(
     locator: &Locator,
     _strategy: Option<Strategy>,
     _proposed: Option<ProposedSchema<'_>>,
-) -> Result<RawHistory> {
+) -> Result<History> {
     let message = "protoward was built without support for live registries";
     let error = InputError::new(ErrorKind::Registry, &locator.origin(), message);
     Err(error.help("enable its feature `registries`"))

@@ -12,7 +12,7 @@ use strum::VariantArray as _;
 
 use super::history;
 use crate::model::{Origin, Strategy, Version};
-use crate::source::history::{Input, RawHistory};
+use crate::source::history::{History, Input, NewSchema};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::request::{Topic, is_name};
 use crate::{parallel, wording};
@@ -42,7 +42,7 @@ pub(super) fn fetch_history(
     origin: &Origin,
     chosen_strategy: Option<Strategy>,
     proposed: Option<&Input>,
-) -> Result<RawHistory, RequestFailure> {
+) -> Result<History, RequestFailure> {
     let path = format!("/schemas/{}/schemas", topic.encoded_name());
     let schemas = server.get::<TopicSchemas>(&path)?.get_schema_responses;
 
@@ -62,9 +62,11 @@ pub(super) fn fetch_history(
     };
     let mut history =
         history::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
-    history.observations.explains_missing_versions = true;
+    history.evidence_of_new = Some(NewSchema::NotRegistered);
     if schemas.is_empty() {
-        history.add_notice(format!("`{topic}` has no schema yet"));
+        history
+            .diagnostics
+            .note(format!("`{topic}` has no schema yet"));
     }
 
     if chosen_strategy.is_none() {
@@ -74,13 +76,13 @@ pub(super) fn fetch_history(
         if history.live.strategy.is_none() {
             let notice = "the broker does not tell its default strategy, so FULL is assumed: \
                           set `--strategy` if it has another one";
-            history.add_notice(notice);
+            history.diagnostics.note(notice);
         }
     }
 
     if proposed.is_some() && is_auto_update_off(server, topic)? {
         let notice = "auto-update is off: upload a new schema before producers use it";
-        history.add_notice(notice);
+        history.diagnostics.note(notice);
     }
     Ok(history)
 }

@@ -10,9 +10,9 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 
 use super::json::{RawObject, parse_json, schema_bytes};
-use crate::avro::{AvroDocument, AvroFile};
+use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::model::Version;
-use crate::pulsar::{SchemaType, StoredSchema};
+use crate::registry::pulsar::{SchemaType, StoredSchema};
 use crate::wording;
 
 /// The member of a registry response that contains all versions.

@@ -9,8 +9,8 @@ use itertools::Itertools;
 
 use super::buf_input;
 use super::locator::Locator;
-use crate::model::{InvalidValue, Origin, with_slashes};
-use crate::source::system::MemoryFiles;
+use crate::model::{InvalidValue, Origin};
+use crate::vfs::{GitPath, MemoryFiles, Revision};
 
 /// Where to read a schema, or several versions of one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -41,38 +41,6 @@ pub enum Source {
     },
     /// The versions in a live registry: `pulsar:TOPIC` or `confluent:SUBJECT`.
     Registry(Locator),
-}
-
-/// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub enum Revision {
-    /// The staged files: `git:`.
-    Index,
-    /// A branch, a tag or any other name of a commit: `git:main`.
-    Commit(String),
-    /// The commit where two branches separated: `git:main...`.
-    MergeBase(String, String),
-    /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
-    Range(String, String),
-    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on:
-    /// `git:v*`, `git:v1.4..v*`.
-    Tags {
-        /// The first release, if the earlier ones are left out.
-        first: Option<String>,
-        /// The pattern.
-        pattern: String,
-    },
-}
-
-/// The path in `git:REF:PATH`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub enum GitPath {
-    /// From the top of the repository around the working directory, as for `git show`.
-    FromTop(PathBuf),
-    /// A path on disk, which also selects the repository. Users start it with `./`, `../` or `/`.
-    OnDisk(PathBuf),
 }
 
 impl Source {
@@ -247,61 +215,6 @@ impl Locator {
     }
 }
 
-impl Revision {
-    /// Whether it can name more than one commit.
-    pub fn is_list(&self) -> bool {
-        matches!(self, Self::Range(..) | Self::Tags { .. })
-    }
-
-    pub(crate) fn origin(&self, path: String) -> Origin {
-        let revision = self.to_string();
-        if *self == Self::Index {
-            Origin::Staged(path)
-        } else {
-            Origin::Commit { revision, path }
-        }
-    }
-
-    fn parse(text: &str) -> Self {
-        if text.is_empty() {
-            return Self::Index;
-        }
-        if text.contains(['*', '?', '[']) {
-            let (first, pattern) = match text.split_once("..") {
-                Some(("", pattern)) => (None, pattern),
-                Some((first, pattern)) => (Some(first.to_owned()), pattern),
-                None => (None, text),
-            };
-            let pattern = pattern.to_owned();
-            return Self::Tags { first, pattern };
-        }
-
-        if let Some((one, other)) = text.split_once("...") {
-            return Self::MergeBase(one.to_owned(), other.to_owned());
-        }
-        match text.split_once("..") {
-            Some((from, to)) => Self::Range(from.to_owned(), to.to_owned()),
-            None => Self::Commit(text.to_owned()),
-        }
-    }
-}
-
-impl GitPath {
-    fn parse(text: &str) -> Self {
-        let path = Path::new(text);
-        if is_anchored(path) {
-            Self::OnDisk(path.into())
-        } else {
-            Self::FromTop(path.components().collect())
-        }
-    }
-}
-
-/// Whether a path starts with `.`, `..` or the root.
-fn is_anchored(path: &Path) -> bool {
-    !matches!(path.components().next(), None | Some(Component::Normal(_)))
-}
-
 impl FromStr for Source {
     type Err = InvalidValue;
 
@@ -353,36 +266,6 @@ impl fmt::Display for Source {
                 ..
             } => write!(f, "git:{revision}"),
             _ => f.write_str(&self.origin().argument()),
-        }
-    }
-}
-
-impl fmt::Display for Revision {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Index => Ok(()),
-            Self::Commit(name)
-            | Self::Tags {
-                first: None,
-                pattern: name,
-            } => f.write_str(name),
-            Self::MergeBase(one, other) => write!(f, "{one}...{other}"),
-            Self::Range(from, to)
-            | Self::Tags {
-                first: Some(from),
-                pattern: to,
-            } => {
-                write!(f, "{from}..{to}")
-            }
-        }
-    }
-}
-
-impl fmt::Display for GitPath {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::OnDisk(path) if !is_anchored(path) => write!(f, "./{}", with_slashes(path)),
-            Self::OnDisk(path) | Self::FromTop(path) => f.write_str(&with_slashes(path)),
         }
     }
 }

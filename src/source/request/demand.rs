@@ -1,9 +1,8 @@
-//! What a check or an audit needs from its inputs. That decides how much of them is read, and what
-//! counts as one schema.
+//! Options for loading.
 
-use crate::model::{Rule, Strategy, UnknownName};
+use crate::model::{Profile, Rule, Strategy, UnknownName};
 
-/// The part of a question that loading depends on.
+/// The settings of a subject that affect loading.
 #[derive(Clone, Copy)]
 pub struct Demand<'a> {
     /// What is compared.
@@ -12,8 +11,8 @@ pub struct Demand<'a> {
     pub roots: &'a [String],
     /// Without a strategy, a live registry is asked for its own.
     pub strategy: Option<Strategy>,
-    /// What a union of named types in an `.avsc` file means.
-    pub unions: UnionFiles,
+    /// The profile that the user has set.
+    pub profile: Option<Profile>,
     /// Finds the rules that decisions name. Only the caller knows all of them.
     pub find_rule: RuleLookup,
 }
@@ -28,13 +27,4 @@ pub enum Extent {
     Roots,
     /// All declarations that a change can affect. A deleted schema counts as one without files.
     Files,
-}
-
-/// What an `.avsc` file means if it is a union of named types, and the user has not named it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum UnionFiles {
-    /// It only lists some types, as for a code generator.
-    AreLists,
-    /// It is a schema, as it is for a registry.
-    AreSchemas,
 }

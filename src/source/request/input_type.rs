@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use crate::lang::Language;
 use crate::model::{Choice, parse_by_name};
 
 /// What an input is.
@@ -26,7 +27,21 @@ pub enum InputType {
 impl Choice for InputType {}
 parse_by_name!(InputType);
 
+/// Whether a file is named like any type of input.
+pub fn is_input_name(path: &Path) -> bool {
+    InputType::of_name(path).is_some()
+}
+
 impl InputType {
+    /// Returns the language of a source file. The other types are containers.
+    pub(crate) fn language(self) -> Option<Language> {
+        match self {
+            Self::Proto => Some(Language::Protobuf),
+            Self::Avro => Some(Language::Avro),
+            Self::DescriptorSet | Self::Native | Self::Registry => None,
+        }
+    }
+
     /// The type for a file name.
     pub(crate) fn of_name(path: &Path) -> Option<Self> {
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {

@@ -1,14 +1,14 @@
 //! What a check reads, as the options and the settings of a subject describe it.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::argument::Source;
 use super::input_type::InputType;
 use super::locator::Locator;
-use crate::protobuf::Exclusions;
+use crate::model::{ErrorKind, Exclusions, InputError, Result};
 #[cfg(feature = "registries")]
 use crate::source::http::Registries;
-use crate::source::system::{Environment, MaxSize};
+use crate::vfs::{Environment, MaxSize};
 
 /// The schemas of a check, and how to read them.
 #[derive(Clone, Debug, Default)]
@@ -47,9 +47,12 @@ impl Inputs {
         self.against.iter().find_map(Source::locator)
     }
 
-    /// Whether a pattern in [`Self::exclude`] matches a path.
-    pub(crate) fn excludes_path(&self, path: &str) -> bool {
-        Exclusions(&self.exclude).has_path(path)
+    /// Compiles [`Self::exclude`].
+    pub(crate) fn exclusions(&self) -> Result<Exclusions> {
+        Exclusions::new(&self.exclude).map_err(|error| {
+            let message = format!("invalid exclusion: {error}");
+            InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
+        })
     }
 
     /// Whether the next commit is checked. Files that git does not track will not be in it.

@@ -7,8 +7,8 @@ mod input_type;
 mod inputs;
 mod demand;
 
-pub use argument::{GitPath, Revision, Source};
-pub use demand::{Demand, Extent, RuleLookup, UnionFiles};
-pub use input_type::InputType;
+pub use argument::Source;
+pub use demand::{Demand, Extent, RuleLookup};
+pub use input_type::{InputType, is_input_name};
 pub use inputs::Inputs;
 pub use locator::{Locator, Topic, is_name};

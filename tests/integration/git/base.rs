@@ -194,7 +194,7 @@ local: default branch never fetched     | t3    | fail | only origin/topic 20 |
 local: unrelated history                | t3    | fail | main_at $x2; topic |
   cannot find where this branch left `origin/main`
 local: no schemas                       | x2    | fail | main_at $x1; all |
-  contains no `.proto` files
+  contains no schema files
 ";
 
 /// The commit under test, the one to compare with, whether the schema has changed since then, and the commands that create the

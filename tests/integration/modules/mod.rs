@@ -22,13 +22,13 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/read/decision.rs"]),
     ("yaml_serde", &["settings/buf/workspace.rs"]),
-    ("protox", &["protobuf/fix/verify.rs"]),
+    ("protox", &["lang/protobuf/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
-    ("std::fs", &["source", "cli"]),
-    ("std::env", &["source", "cli"]),
-    ("std::process", &["source", "cli/mod.rs", "main.rs"]),
-    ("process::Command", &["source"]),
+    ("std::fs", &["vfs", "source", "cli"]),
+    ("std::env", &["vfs", "cli"]),
+    ("std::process", &["vfs", "cli/mod.rs", "main.rs"]),
+    ("process::Command", &["vfs"]),
 ];
 
 /// What reads environment variables or writes files.
@@ -83,6 +83,36 @@ fn one_file_parses_the_syntax_of_sources() {
         }
     }
     assert_eq!(files, ["source/request/argument.rs"]);
+}
+
+#[test]
+fn languages_and_registries_stay_behind_their_boundaries() {
+    let all = [
+        "protobuf",
+        "is_proto",
+        "avro",
+        "avsc",
+        "pulsar",
+        "confluent",
+    ];
+    let forbidden: [(&str, &[&str]); 4] = [
+        ("check/", &all),
+        ("vfs/", &all),
+        ("lang/avro/", &["protobuf"]),
+        ("lang/protobuf/", &["avro"]),
+    ];
+
+    for (file, code) in code_by_file() {
+        let code = code.to_lowercase();
+        for (_, names) in forbidden
+            .iter()
+            .filter(|(prefix, _)| file.starts_with(prefix))
+        {
+            for name in *names {
+                assert!(!code.contains(name), "src/{file} names `{name}`");
+            }
+        }
+    }
 }
 
 /// The text of all source files, by their paths in `src/`.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use protoward::{Profile, Report};
+use protoward::{CheckReport, Profile};
 use strum::VariantArray as _;
 
 use super::schema::{Schema, Syntax};
@@ -81,7 +81,7 @@ fn edit_further(schema: &Schema, owner: usize, random: &mut Random) -> Option<Ve
 }
 
 /// Returns each new value in the errors of a report, with its element and property.
-fn breaks(report: &Report) -> BTreeSet<String> {
+fn breaks(report: &CheckReport) -> BTreeSet<String> {
     let mut values = BTreeSet::new();
     for finding in report.findings().filter(|finding| finding.fails()) {
         for change in finding.occurrences.iter().flat_map(|found| &found.changes) {

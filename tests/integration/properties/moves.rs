@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use protoward::Report;
+use protoward::CheckReport;
 use strum::VariantArray as _;
 
 use super::schema::{Schema, Scope, Syntax, TypeKind, ValueType, Visibility};
@@ -143,7 +143,7 @@ fn member_names(schema: &Schema, owner: usize) -> BTreeSet<&str> {
 }
 
 /// The level, the rule and the simple name of each finding about one of some members.
-fn findings_about(members: &BTreeSet<&str>, report: &Report) -> Vec<String> {
+fn findings_about(members: &BTreeSet<&str>, report: &CheckReport) -> Vec<String> {
     let mut findings = Vec::new();
     for finding in report.findings() {
         let name = finding.element.rsplit('.').next().unwrap_or_default();

@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 use prost_reflect::prost::Message as _;
 use prost_reflect::{DescriptorPool, DynamicMessage, ReflectMessage as _, Value};
-use protoward::{Finding, Profile, Report, Source, Subject, check};
+use protoward::{CheckReport, Finding, Profile, Source, Subject, check};
 
 use super::schema::Schema;
 use super::spell::spell_file;
@@ -106,12 +106,11 @@ impl Version {
     }
 
     /// Checks it against an old version.
-    pub fn check_against(&self, old: &Self, form: InputForm, profile: Profile) -> Report {
+    pub fn check_against(&self, old: &Self, form: InputForm, profile: Profile) -> CheckReport {
         let mut subject = Subject::new(self.source(form), [old.source(form)]);
         subject.profile = Some(profile);
         let report = check(&subject);
-        let errors = report.outcomes.iter().flat_map(|outcome| &outcome.errors);
-        let errors: Vec<_> = errors.chain(&report.errors).collect();
+        let errors: Vec<_> = report.all_errors().collect();
         assert!(errors.is_empty(), "{errors:?}\n\nOLD\n{old}NEW\n{self}");
         report
     }
@@ -161,7 +160,7 @@ impl fmt::Display for Version {
 }
 
 /// Shows the findings of a report, one on each line.
-pub(super) fn list_findings(report: &Report) -> String {
+pub(super) fn list_findings(report: &CheckReport) -> String {
     let describe = |finding: &Finding| {
         let Finding {
             level,

@@ -5,13 +5,13 @@ use std::path::Path;
 use std::process::Command;
 
 use super::{Sources, generate, micro_folder};
-use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::numbers::feature_set;
-use crate::protobuf::descriptor::{
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::descriptor::numbers::feature_set;
+use crate::lang::protobuf::descriptor::{
     EncodedFeatures, FieldDescriptor, FileDescriptor, FileFormat, MessageDescriptor,
 };
-use crate::protobuf::schema::{Pool, Visibility};
-use crate::protobuf::syntax::{ParsedProto, bundled};
+use crate::lang::protobuf::schema::{Pool, Visibility};
+use crate::lang::protobuf::syntax::{ParsedProto, bundled};
 use crate::tests::encode::take_options;
 use crate::tests::schemas::link_root;
 
@@ -345,7 +345,7 @@ fn micro_sources() {
 fn bundled_files() {
     let include = protoc_bin_vendored::include_path().expect("includes");
     let folder = super::generate::scratch("bundled");
-    for name in crate::protobuf::syntax::bundled_paths() {
+    for name in crate::lang::protobuf::syntax::bundled_paths() {
         let root = name.replace('/', "_");
         std::fs::write(folder.join(&root), format!("import \"{name}\";")).expect("written");
         if let Some(why) = disagreement(&folder, &root) {

@@ -1,7 +1,7 @@
 //! Each common mistake leads to one error, at the right place.
 
+use crate::lang::protobuf::syntax::parse;
 use crate::model::position;
-use crate::protobuf::syntax::parse;
 
 /// Replaces `$` in the examples. A mistake must not lead to errors in this message.
 const MESSAGE: &str = "message M {\n  int32 a = 1;\n  int32 b = 2;\n  string c = 3;\n}\n";

@@ -9,8 +9,8 @@ mod verdicts;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
+use crate::lang::protobuf::syntax::{ParsedProto, bundled, parse};
 use crate::model::position;
-use crate::protobuf::syntax::{ParsedProto, bundled, parse};
 
 /// The folder with small sources of one construct each, and with the verdicts of `protoc` on them.
 fn micro_folder() -> PathBuf {

@@ -1,8 +1,8 @@
 //! Sources with one construct each: `protoc` and our parser accept the same ones and report errors on the same line.
 
 use super::{Sources, micro_folder};
+use crate::lang::protobuf::syntax::{ParsedProto, parse};
 use crate::model::position;
-use crate::protobuf::syntax::{ParsedProto, parse};
 
 /// Errors that depend on other declarations. The linker reports these.
 const LEFT_TO_THE_LINKER: [&str; 6] = [

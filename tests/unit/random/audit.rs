@@ -10,8 +10,8 @@ use super::{Random, repeat, sample};
 use crate::model::Matrix;
 use crate::tests::encode::encode_set;
 use crate::{
-    Broker, Finding, Level, Operation, Profile, Report, Source, Strategy, Subject, Verdict, audit,
-    check,
+    AuditReport, Broker, CheckReport, Finding, Level, Operation, Profile, Source, Strategy,
+    Subject, Verdict, audit, check,
 };
 
 /// Two to four valid versions, with random settings.
@@ -60,7 +60,7 @@ fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
             broker,
             ..step(history, all.clone(), index)
         })
-        .outcomes
+        .subjects
         .remove(0)
         .broker_line;
         Some((format!("v{index}"), line?))
@@ -83,14 +83,17 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
         let checked: Vec<_> = (1..history.inputs.against.len())
             .map(|index| check(&step(&history, 0..index, index)))
             .collect();
-        let outcome = &audited.outcomes[0];
-        let of_steps = checked.iter().map(Report::verdict).max();
+        let result = &audited.histories[0];
+        let of_steps = checked.iter().map(CheckReport::verdict).max();
         assert_eq!(
-            Some(Verdict::of(&outcome.findings, &outcome.errors)),
+            Some(Verdict::of(
+                &result.subject.findings,
+                &result.subject.diagnostics
+            )),
             of_steps
         );
         // A consumer can be refused although every step is compatible.
-        let refused = outcome
+        let refused = result
             .admission
             .iter()
             .flat_map(|admission| &admission.refused_consumers);
@@ -99,13 +102,13 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             .collect();
         assert_eq!(refused, refused_consumers(&history));
         assert!(
-            outcome
+            result
                 .rejections()
                 .all(|rejection| rejection.verdict != Verdict::Compatible)
         );
         assert_eq!(
             Some(audited.verdict()),
-            outcome
+            result
                 .rejections()
                 .map(|rejection| rejection.verdict)
                 .chain(of_steps)
@@ -121,7 +124,12 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
 }
 
 /// Asserts that the audit of a history agrees with the check of its version with this index.
-fn assert_same_findings(history: &Subject, audited: &Report, index: usize, checked: &Report) {
+fn assert_same_findings(
+    history: &Subject,
+    audited: &AuditReport,
+    index: usize,
+    checked: &CheckReport,
+) {
     let name = format!("v{index}");
     let key = |finding: &Finding| (finding.rule.id, finding.element.clone(), finding.level);
     let is_of_version = |finding: &&Finding| {
@@ -139,8 +147,8 @@ fn assert_same_findings(history: &Subject, audited: &Report, index: usize, check
     }
 
     // A check repeats the breaks of earlier versions, and an audit does not.
-    let in_audit = broken_elements(audited);
-    let in_check = broken_elements(checked);
+    let in_audit = broken_elements(audited.findings());
+    let in_check = broken_elements(checked.findings());
     assert!(
         in_check.is_subset(&in_audit),
         "{name}: {in_check:?}, but {in_audit:?}"
@@ -152,10 +160,9 @@ fn assert_same_findings(history: &Subject, audited: &Report, index: usize, check
     );
 }
 
-/// The elements for which a report has an error.
-fn broken_elements(report: &Report) -> BTreeSet<String> {
-    report
-        .findings()
+/// The elements that have an error.
+fn broken_elements<'a>(findings: impl Iterator<Item = &'a Finding>) -> BTreeSet<String> {
+    findings
         .filter(|finding| finding.level == Level::Error)
         .map(|finding| finding.element.clone())
         .collect()
@@ -168,7 +175,7 @@ fn each_cell_of_an_audit_is_the_check_of_two_versions() {
         let mut history = random_history(random);
         history.profile = history.profile.filter(|profile| *profile != Profile::Api);
         let report = audit(&history);
-        let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
+        let cells = &report.histories[0].matrix.as_ref().expect("a matrix").cells;
         for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {
             for (strategy, cell) in [
                 (Strategy::Backward, cells[old][new]),

@@ -6,7 +6,7 @@ use strum::VariantArray as _;
 
 use super::Random;
 use super::file::random_file;
-use crate::protobuf::descriptor::{
+use crate::lang::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
     Label, MessageDescriptor, OneofDescriptor,
 };

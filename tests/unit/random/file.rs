@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use strum::VariantArray as _;
 
 use super::Random;
-use crate::protobuf::descriptor::{
+use crate::lang::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
     MessageDescriptor, OneofDescriptor,
 };
-use crate::protobuf::schema::Schema;
+use crate::lang::protobuf::schema::Schema;
 use crate::tests::schemas::schema;
 
 /// The root message of random files.

@@ -7,12 +7,12 @@ use serde_json::Value;
 
 use super::{Random, repeat, sample};
 use crate::model::{Description, ErrorKind, InputError, Location, Origin, Version};
-use crate::output::Format;
+use crate::output::{Format, ReportView};
 use crate::tests::schemas::subject;
-use crate::{Report, Status, Strategy, check};
+use crate::{CheckReport, Status, Strategy, check};
 
-fn written(format: Format, report: &Report) -> String {
-    crate::tests::render(format, report).stdout
+fn written(format: Format, report: &CheckReport) -> String {
+    crate::tests::render(format, ReportView::Check(report)).stdout
 }
 
 /// What ends lines, commands, elements or attributes, or controls a terminal.
@@ -86,7 +86,7 @@ fn location(random: &mut Random) -> Option<Location> {
 }
 
 /// Two findings, an error and a notice.
-fn report(random: &mut Random) -> Report {
+fn report(random: &mut Random) -> CheckReport {
     let schema = |kind| format!("syntax = 'proto3'; message M {{ {kind} a = 1; {kind} b = 2; }}");
     let mut report = check(&subject(
         Strategy::Full,
@@ -101,8 +101,8 @@ fn report(random: &mut Random) -> Report {
             number: None,
         })
     };
-    let outcome = &mut report.outcomes[0];
-    for (at, finding) in outcome.findings.iter_mut().enumerate() {
+    let result = &mut report.subjects[0];
+    for (at, finding) in result.subject.findings.iter_mut().enumerate() {
         finding.element = format!("{other}{at}");
         let description = Description::new(format!("{text}{at}"), &other).labels(&text, &other);
         finding.description = Description {
@@ -117,20 +117,27 @@ fn report(random: &mut Random) -> Report {
                 (Some(text.clone()), Some(text.clone()));
         }
     }
-    outcome
+    result
+        .subject
         .comparisons
         .iter_mut()
         .for_each(|comparison| comparison.existing = version(&other));
-    outcome.findings[1].status = Status::Accepted(crate::model::Acceptance {
+    result.subject.findings[1].status = Status::Accepted(crate::model::Acceptance {
         reason: text.clone(),
         file: Some(text.clone().into()),
     });
-    (outcome.name, outcome.root, outcome.proposed) =
-        (Some(text.clone()), Some(root), version(&label));
+    (
+        result.subject.name,
+        result.subject.root,
+        result.subject.proposed,
+    ) = (Some(text.clone()), Some(root), version(&label));
     let error = InputError::new(ErrorKind::InvalidSchema, &Origin::Path(label), &text).help(other);
-    outcome.errors.push(InputError { location, ..error });
-    outcome.broker_line = Some(text.clone());
-    outcome.notices = vec![text];
+    result
+        .subject
+        .diagnostics
+        .push(InputError { location, ..error });
+    result.broker_line = Some(text.clone());
+    result.subject.diagnostics.note(text);
     report
 }
 
@@ -165,7 +172,7 @@ fn every_format_stays_well_formed() {
         let is_control =
             |c: char| c.is_control() && c != '\n' || ('\u{202a}'..='\u{202e}').contains(&c);
         for format in [Format::Text, Format::Short, Format::Broker] {
-            let rendered = crate::tests::render(format, &report);
+            let rendered = crate::tests::render(format, ReportView::Check(&report));
             let text = rendered.stdout + &rendered.stderr;
             assert!(!text.contains(is_control), "{text:?}");
         }
@@ -220,4 +227,37 @@ fn check_uris(sarif: &Value) {
             );
         }
     }
+}
+
+#[test]
+fn every_format_reports_run_level_findings() {
+    let schema = |kind| format!("syntax = 'proto3'; message M {{ {kind} a = 1; }}");
+    let run = |kinds: [&'static str; 2]| check(&subject(Strategy::Full, None, kinds.map(schema)));
+    let mut finding = run(["int32", "string"]).subjects[0]
+        .subject
+        .findings
+        .remove(0);
+    finding.occurrences.truncate(1);
+    finding.occurrences[0].existing = None;
+    finding.occurrences[0].broker_line = None;
+
+    let mut report = run(["int32", "int32"]);
+    report.findings.push(finding);
+    assert_eq!(report.verdict(), crate::Verdict::Incompatible);
+
+    for &format in <Format as strum::VariantArray>::VARIANTS {
+        let rendered = crate::tests::render(format, ReportView::Check(&report));
+        let text = rendered.stdout + &rendered.stderr;
+        assert!(text.contains("from int32 to string"), "{format}: {text}");
+    }
+
+    let json: Value = serde_json::from_str(&written(Format::Json, &report)).expect("JSON");
+    assert_eq!(json["findings"][0]["element"], "M.a");
+    assert_eq!(json["summary"]["findings"], 1);
+
+    let total = "1 breaking change outside of any subject";
+    assert!(written(Format::Github, &report).trim_end().ends_with(total));
+    assert!(written(Format::Text, &report).contains(&format!("1 subject: 1 compatible; {total}")));
+    report.subjects.clear();
+    assert!(written(Format::Text, &report).contains(&format!("0 subjects; {total}")));
 }

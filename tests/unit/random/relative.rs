@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::Random;
-use crate::protobuf::descriptor::{
+use crate::lang::protobuf::descriptor::{
     EnumDescriptor, FileDescriptor, Kind, MessageDescriptor, ServiceDescriptor,
 };
 

@@ -1,11 +1,11 @@
 //! Compares schemas with our version of the broker's checker and with the reference.
 
 use super::{Finding, Reading, Side, side};
+use crate::lang::protobuf::ProtobufClaim;
+use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::schema::Schema;
 use crate::model::BrokerFacts;
-use crate::protobuf::ProtobufClaim;
-use crate::protobuf::descriptor::FileDescriptor;
-use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::schema::Schema;
 use crate::tests::schemas::{can_read, link_root, schema};
 
 /// A schema for both implementations. `None` if one of them cannot build it.
@@ -45,7 +45,7 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
 
 /// A claim that the broker rejects, in the format of the reference.
 pub(crate) fn finding(claim: &ProtobufClaim) -> Finding {
-    let facts = claim.pulsar_rejection.as_deref().expect("a rejection");
+    let facts = claim.broker_rejection.as_deref().expect("a rejection");
     let rest = match facts {
         BrokerFacts {
             writer: Some(writer),

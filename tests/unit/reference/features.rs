@@ -1,6 +1,6 @@
 //! Sections 4 and 6: feature sets, and the features of an element after merging all sets around it.
 
-use crate::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::descriptor::FileDescriptor;
 
 /// A record of an encoded message: its number, and its value if that is a varint or bytes.
 enum Record<'a> {

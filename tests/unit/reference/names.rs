@@ -1,7 +1,7 @@
 //! Section 7: resolves names.
 
 use super::facts::Types;
-use crate::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::descriptor::FileDescriptor;
 
 /// The full name of the type of a field in `message`, if the file can use such a type.
 pub(super) fn full(

@@ -3,7 +3,7 @@
 use super::budget::Budget;
 use super::facts::{Enum, Field, Message, Side};
 use super::{Finding, cut};
-use crate::protobuf::descriptor::Kind;
+use crate::lang::protobuf::descriptor::Kind;
 
 struct Walk<'s> {
     writer: &'s Side,

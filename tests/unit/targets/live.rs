@@ -6,7 +6,7 @@ use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use super::{write_all, write_audits};
 use crate::source::{self, Inputs};
-use crate::{Report, Source, Subject, Verdict, audit, check};
+use crate::{AuditReport, Source, Subject, Verdict, audit, check};
 
 /// The statuses that an answer can have. Those of a busy server are missing, because the client would wait.
 const STATUSES: [&str; 7] = ["200", "401", "403", "404", "405", "422", "500"];
@@ -61,29 +61,30 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
         },
         ..Subject::default()
     };
-    let report = if proposed.is_empty() {
+    let (verdict, has_findings) = if proposed.is_empty() {
         let Ok(histories) = source::expand(&locator, &inputs) else {
             return false;
         };
-        let report: Report = histories
+        let report: AuditReport = histories
             .into_iter()
             .take(4)
             .map(|history| audit(&subject(vec![], history)))
             .collect();
         write_audits(&report);
-        report
+        (report.verdict(), report.findings().next().is_some())
     } else {
         let name = if proposed.starts_with('{') {
             "fuzz.avsc"
         } else {
             "fuzz.proto"
         };
-        check(&subject(
+        let report = check(&subject(
             vec![Source::text(name, proposed)],
             Source::Registry(locator),
-        ))
+        ));
+        write_all(&report);
+        (report.verdict(), report.findings().next().is_some())
     };
-    write_all(&report);
 
     let requests = std::mem::take(&mut exchange().requests);
     for (method, path, status) in requests {
@@ -96,11 +97,11 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
             "{path} leads elsewhere"
         );
         assert!(
-            status != "500" || report.verdict() != Verdict::Compatible,
-            "{path} failed: {report:#?}"
+            status != "500" || verdict != Verdict::Compatible,
+            "{path} failed, but the verdict is compatible"
         );
     }
-    report.findings().next().is_some()
+    has_findings
 }
 
 fn exchange() -> MutexGuard<'static, Exchange> {

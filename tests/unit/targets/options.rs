@@ -2,9 +2,9 @@
 //! reach the rules instead of ending as syntax errors.
 
 use super::check_texts;
-use crate::output::Format;
+use crate::output::{Format, ReportView};
 use crate::tests::render;
-use crate::{Finding, Report};
+use crate::{CheckReport, Finding};
 
 /// The old and the new `google.api.http` of a method, without the outer braces. Returns whether a route breaks.
 pub(crate) fn routes(bytes: &[u8]) -> bool {
@@ -51,8 +51,8 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
 
     let reports =
         [FIELDS, EDITED_FIELDS].map(|fields| check_texts(&before, source(fields, &new, "")));
-    let report: Report = reports.into_iter().collect();
-    render(Format::Text, &report);
+    let report: CheckReport = reports.into_iter().collect();
+    render(Format::Text, ReportView::Check(&report));
     report.findings().any(is_route)
 }
 
@@ -84,7 +84,7 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
     );
 
     let report = check_texts(&before, &after);
-    render(Format::Text, &report);
+    render(Format::Text, ReportView::Check(&report));
     // An example inside `f` shows that the old options skipped its message, and refused less.
     let is_about_value = |finding: &Finding| {
         let consequence = finding.description.consequence.as_ref();

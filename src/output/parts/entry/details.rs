@@ -4,7 +4,7 @@
 use itertools::Itertools;
 
 use super::impact;
-use crate::model::{Finding, Outcome, UsedBy};
+use crate::model::{Finding, Profile, SubjectResult, UsedBy};
 use crate::output::parts::words::{self, Detail};
 use crate::wording;
 
@@ -16,7 +16,7 @@ const MAX_NAMED_MESSAGES: usize = 2;
 const MAX_NAMED_METHODS: usize = 3;
 
 /// Returns the details of a finding, except its help, in the order in which they are shown.
-pub(super) fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
+pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
     let mut details = Vec::new();
 
     if let Some(difference) = &finding.description.difference {
@@ -25,7 +25,8 @@ pub(super) fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detai
     if let Some(reason) = finding.accepted() {
         details.push(Detail::new("accepted", reason.to_string()));
     }
-    details.extend(impact::describe(finding, outcome.profile));
+    let profile = subject.map_or(Profile::default(), |subject| subject.profile);
+    details.extend(impact::describe(finding, profile));
     if let Some(reasons) = registry_reasons(finding) {
         details.push(Detail::new("registry", format!("refused as {reasons}")));
     }
@@ -41,7 +42,7 @@ pub(super) fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detai
     }
 
     // The broker's path starts at a root message, and names the component itself.
-    if outcome.root.is_some()
+    if subject.is_some_and(|subject| subject.root.is_some())
         && let Some(path) = broker_path(finding)
     {
         details.push(Detail::new("path", path));

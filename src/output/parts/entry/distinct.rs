@@ -1,49 +1,51 @@
-//! Lists a finding only once if several outcomes have it, as two root messages do that use the same
+//! Lists a finding only once if several results have it, as two root messages do that use the same
 //! edited type.
 
 use foldhash::HashMap;
 
-use super::Entry;
 use super::severity::Severity;
-use crate::model::{Direction, Finding, Location, Origin, Report};
+use super::{Entry, run_findings};
+use crate::model::{Direction, Finding, Location, Origin};
+use crate::output::parts::view::ReportView;
 
-/// Returns the findings of all outcomes, most serious first, without repeating a finding that
-/// several outcomes have.
+/// Returns all findings of a report, most serious first, without repeating a finding that
+/// several results have.
 ///
-/// Such a finding is taken from the outcome in which it has the most occurrences, that is, affects
-/// the most versions. In a tie, the earlier outcome wins.
-pub fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
-    // Collect all findings, and remember the best outcome to take each one from.
+/// Such a finding is taken from the result in which it has the most occurrences, that is, affects
+/// the most versions. In a tie, the earlier result wins.
+pub fn distinct_findings(report: ReportView<'_>) -> Vec<Entry<'_>> {
+    // Collect all findings, and remember the best result to take each one from.
     let mut candidates = Vec::new();
-    let mut best_outcomes: HashMap<FindingIdentity<'_>, OutcomeChoice> = HashMap::default();
-    for (outcome_index, outcome) in report.outcomes.iter().enumerate() {
-        for finding in &outcome.findings {
-            let entry = Entry::from_finding(outcome, finding);
+    let mut best_results: HashMap<FindingIdentity<'_>, ResultChoice> = HashMap::default();
+    for (result_index, result) in report.results().enumerate() {
+        for finding in &result.subject().findings {
+            let entry = Entry::from_finding(Some(result), finding);
             let identity = FindingIdentity::new(&entry, finding);
-            candidates.push((identity, outcome_index, entry));
+            candidates.push((identity, result_index, entry));
 
-            let this_outcome = OutcomeChoice {
-                outcome_index,
+            let this_result = ResultChoice {
+                result_index,
                 occurrences: finding.occurrences.len(),
             };
-            let best = best_outcomes.entry(identity).or_insert(this_outcome);
-            if this_outcome.occurrences > best.occurrences {
-                *best = this_outcome;
+            let best = best_results.entry(identity).or_insert(this_result);
+            if this_result.occurrences > best.occurrences {
+                *best = this_result;
             }
         }
     }
 
     let mut entries = Vec::new();
-    for (identity, outcome_index, entry) in candidates {
-        if best_outcomes[&identity].outcome_index == outcome_index {
+    for (identity, result_index, entry) in candidates {
+        if best_results[&identity].result_index == result_index {
             entries.push(entry);
         }
     }
+    entries.extend(run_findings(report));
     entries.sort_by_key(|entry| entry.severity);
     entries
 }
 
-/// What the findings of two outcomes must have in common to be shown only once.
+/// What the findings of two results must have in common to be shown only once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct FindingIdentity<'a> {
     severity: Severity,
@@ -74,11 +76,11 @@ impl<'a> FindingIdentity<'a> {
     }
 }
 
-/// An outcome from which a finding could be taken.
+/// A result from which a finding could be taken.
 #[derive(Clone, Copy)]
-struct OutcomeChoice {
-    outcome_index: usize,
-    /// How many occurrences the finding has in that outcome.
+struct ResultChoice {
+    result_index: usize,
+    /// How many occurrences the finding has in that result.
     occurrences: usize,
 }
 

@@ -8,13 +8,13 @@ mod distinct;
 use details::{finding_details, registry_reasons};
 pub use distinct::distinct_findings;
 pub use impact::is_policy;
-use itertools::Itertools;
 pub use severity::Severity;
 
 use super::printer::escape;
 use super::words::{self, Detail};
-use crate::model::{Finding, InputError, Location, Origin, Outcome, Report};
-use crate::source::RepoPaths;
+use crate::model::{Finding, InputError, Location, Origin};
+use crate::output::parts::view::{ReportView, ResultView};
+use crate::vfs::RepoPaths;
 
 /// One thing to report: a finding, an input error or a notice.
 #[derive(Clone, Copy)]
@@ -22,7 +22,8 @@ pub struct Entry<'a> {
     pub severity: Severity,
     pub message: &'a str,
     pub help: Option<&'a str>,
-    /// The proposed schema, or the input with an error. Notices have none.
+    /// The proposed schema, or the input with an error. Notices have none, and a run-level finding
+    /// has the file that it is about.
     pub input: Option<&'a Origin>,
     /// The position in the input or, if a file was deleted, in its old version.
     pub location: Option<&'a Location>,
@@ -32,17 +33,25 @@ pub struct Entry<'a> {
 /// What an entry was made from.
 #[derive(Clone, Copy)]
 pub enum EntrySource<'a> {
-    Finding(&'a Outcome, &'a Finding),
+    /// A finding and its result. A run-level finding has no result.
+    Finding(Option<ResultView<'a>>, &'a Finding),
     Error(&'a InputError),
     Notice,
 }
 
 impl<'a> Entry<'a> {
-    /// Makes the entry for one of the findings of `outcome`.
-    pub fn from_finding(outcome: &'a Outcome, finding: &'a Finding) -> Self {
+    /// Makes the entry for one of the findings of `result`, or for a run-level finding.
+    pub fn from_finding(result: Option<ResultView<'a>>, finding: &'a Finding) -> Self {
         let severity = Severity::from_finding(finding);
         let newest = finding.newest();
-        let proposed = newest.proposed.as_ref().unwrap_or(&outcome.proposed);
+        let subject = result.map(ResultView::subject);
+        let input = match subject {
+            Some(subject) => {
+                let proposed = newest.proposed.as_ref().unwrap_or(&subject.proposed);
+                Some(&proposed.origin)
+            }
+            None => finding.location.as_ref().map(|location| &location.file),
+        };
 
         let help = finding.description.help.as_str();
         let shows_help = !help.is_empty() && severity != Severity::Accepted;
@@ -51,7 +60,9 @@ impl<'a> Entry<'a> {
             Some(location) => Some(location),
             // If whole files were compared, rather than one root message, a finding without a
             // location is in a file that was deleted. Point at the old version of that file.
-            None if outcome.root.is_none() => newest.location.as_ref(),
+            None if subject.is_none_or(|subject| subject.root.is_none()) => {
+                newest.location.as_ref()
+            }
             None => None,
         };
 
@@ -59,9 +70,9 @@ impl<'a> Entry<'a> {
             severity,
             message: &finding.description.message,
             help: shows_help.then_some(help),
-            input: Some(&proposed.origin),
+            input,
             location,
-            source: EntrySource::Finding(outcome, finding),
+            source: EntrySource::Finding(result, finding),
         }
     }
 
@@ -77,7 +88,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Makes the entry for a remark about the run.
+    /// Makes the entry for a note about the run.
     pub fn from_notice(message: &'a str) -> Self {
         Self {
             severity: Severity::Notice,
@@ -99,7 +110,7 @@ impl<'a> Entry<'a> {
 
     /// Returns whether this is a finding that the timeline of an audit lists.
     pub fn is_in_timeline(&self) -> bool {
-        matches!(self.source, EntrySource::Finding(outcome, _) if outcome.matrix.is_some())
+        matches!(self.source, EntrySource::Finding(Some(result), _) if result.matrix().is_some())
     }
 
     /// Returns the reason for which the finding is accepted, or `None` if it is not.
@@ -191,7 +202,9 @@ impl<'a> Entry<'a> {
     /// This is slow, because it builds example values that show the effect.
     pub fn details(&self) -> Vec<Detail> {
         let mut details = match self.source {
-            EntrySource::Finding(outcome, finding) => finding_details(outcome, finding),
+            EntrySource::Finding(result, finding) => {
+                finding_details(result.map(ResultView::subject), finding)
+            }
             EntrySource::Error(_) | EntrySource::Notice => Vec::new(),
         };
         if let Some(help) = self.help {
@@ -267,35 +280,42 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Returns the findings of one outcome.
-pub fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
-    outcome
+/// Returns the findings of one result.
+pub fn findings(result: ResultView<'_>) -> impl Iterator<Item = Entry<'_>> {
+    result
+        .subject()
         .findings
         .iter()
-        .map(move |finding| Entry::from_finding(outcome, finding))
+        .map(move |finding| Entry::from_finding(Some(result), finding))
 }
 
-/// Returns the input errors of a run, each once. Those that belong to no outcome come first.
-pub fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
+/// Returns the findings that belong to no subject.
+pub fn run_findings(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
+    let findings = report.run_findings().iter();
+    findings.map(|finding| Entry::from_finding(None, finding))
+}
+
+/// Returns the findings of each result, including duplicates, and then the run-level findings.
+pub fn all_findings(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
+    report
+        .results()
+        .flat_map(findings)
+        .chain(run_findings(report))
+}
+
+/// Returns the input errors of a run, each once. Those that belong to no result come first.
+pub fn errors(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
     report.all_errors().map(Entry::from_error)
 }
 
 /// Returns whether a run has any input error.
-pub fn has_errors(report: &Report) -> bool {
+pub fn has_errors(report: ReportView<'_>) -> bool {
     errors(report).next().is_some()
 }
 
-/// Returns the notices of a run, each once. Those that belong to no outcome come last.
-pub fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
-    report
-        .outcomes
-        .iter()
-        // Among many topics, those with a single version are not worth a word.
-        .filter(|outcome| !report.is_overview || !outcome.comparisons.is_empty())
-        .flat_map(|outcome| &outcome.notices)
-        .chain(&report.notices)
-        .unique()
-        .map(|notice| Entry::from_notice(notice))
+/// Returns an entry for each note.
+pub fn notices(notes: &[String]) -> impl Iterator<Item = Entry<'_>> {
+    notes.iter().map(|note| Entry::from_notice(note))
 }
 
 /// Returns whether a file is in the work tree or staged, so that an editor or a code host shows the

@@ -18,7 +18,7 @@ pub enum Severity {
     Accepted,
     /// A harmless change.
     Info,
-    /// A remark about the run.
+    /// A note about the run.
     Notice,
 }
 

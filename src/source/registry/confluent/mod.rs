@@ -15,13 +15,14 @@ use serde_json::value::RawValue;
 use self::question::NoVerdict;
 use super::history::{self, BuiltInFile};
 use super::response::{Reference, Response, parse_confluent_text};
+use crate::lang::protobuf::ImportResolver;
+use crate::model::rules::not_compared;
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
-use crate::protobuf::rules::not_compared;
-use crate::source::history::{Input, ProposedSchema, RawHistory};
+use crate::source::context::LoadContext;
+use crate::source::history::{History, Input, NewSchema, ProposedSchema};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
-use crate::source::imports::{ImportResolver, LoadContext};
 use crate::source::request::is_name;
-use crate::source::tree::FileTree;
+use crate::vfs::FileTree;
 use crate::{parallel, wording};
 
 /// How many versions and references one subject can have.
@@ -100,7 +101,7 @@ impl ConfluentSubject<'_> {
         &self,
         chosen_strategy: Option<Strategy>,
         proposed: Option<ProposedSchema<'_>>,
-    ) -> Result<RawHistory> {
+    ) -> Result<History> {
         let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
 
         let all_numbers = self.fetch_version_numbers().map_err(to_error)?;
@@ -127,8 +128,8 @@ impl ConfluentSubject<'_> {
         history.live.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
             // Schemas in other languages are left out, so the history may well be empty.
-            history.observations.explains_missing_versions = true;
-            history.observations.changes.extend(fetched.unsupported);
+            history.evidence_of_new = Some(NewSchema::NotRegistered);
+            history.claims.extend(fetched.unsupported);
         }
 
         // The registry is only asked about a schema that we can read ourselves.
@@ -142,7 +143,7 @@ impl ConfluentSubject<'_> {
         match self.ask(&to_register, latest, &all_numbers) {
             Ok(verdict) => history.live.verdict = Some(verdict),
             Err(NoVerdict::Failed(error)) => return Err(error),
-            Err(NoVerdict::NotAsked(why)) => history.add_notice(format!(
+            Err(NoVerdict::NotAsked(why)) => history.diagnostics.note(format!(
                 "the registry was not asked whether it accepts the schema: {why}"
             )),
         }
@@ -150,7 +151,7 @@ impl ConfluentSubject<'_> {
     }
 
     /// Returns a history which reports that the subject does not exist, and suggests a similar one.
-    fn history_of_unknown_subject(&self) -> RawHistory {
+    fn history_of_unknown_subject(&self) -> History {
         // The list only serves the suggestion, so it does not matter if it cannot be read.
         let subjects = matching_subjects(self.server, "*").unwrap_or_default();
         let similar = wording::nearest(self.name, subjects.iter().map(String::as_str));
@@ -294,9 +295,10 @@ impl ConfluentSubject<'_> {
         versions: &[&Response],
         responses: &[Response],
         proposed: Option<&Input>,
-    ) -> Result<RawHistory> {
+    ) -> Result<History> {
         let working_directory = Path::new("");
-        let resolver = ImportResolver::new(self.context, &FileTree::Disk, working_directory)?;
+        let resolver =
+            ImportResolver::new(&self.context.loader, &FileTree::Disk, working_directory)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();
         history::of_subject(versions, responses, &built_in, self.origin, &resolver)
     }

@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 
 use super::super::response::{Reference, Response};
 use super::{ConfluentSubject, inherit_context, is_built_in, responses_with_numbers};
-use crate::avro::AvroDocument;
-use crate::confluent::{self, LiveReason, LiveRefusal, LiveVerdict};
+use crate::lang::avro::AvroDocument;
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{File, Import};
 use crate::model::{InputError, OldNew, Result};
-use crate::protobuf::FileSet;
-use crate::protobuf::schema::{File, Import};
+use crate::registry::confluent::{self, LiveReason, LiveRefusal, LiveResponse};
 use crate::source::history::Input;
 use crate::source::http::{OptionalAnswer, RequestFailure, encode};
 use crate::source::request::is_name;
@@ -66,15 +66,15 @@ impl ConfluentSubject<'_> {
         proposed: &Input,
         latest: &Response,
         numbers: &BTreeSet<u64>,
-    ) -> Result<LiveVerdict, NoVerdict> {
+    ) -> Result<LiveResponse, NoVerdict> {
         let upload = self.prepare_upload(proposed, latest)?;
 
         let reasons = match self.post_compatibility(&upload) {
-            Ok(answer) if answer.is_compatible => return Ok(LiveVerdict::Accepted),
+            Ok(answer) if answer.is_compatible => return Ok(LiveResponse::Accepted),
             Ok(answer) => {
                 // It also says no to a schema that it has, although uploading that succeeds.
                 if let Some(number) = self.find_version(proposed, numbers)? {
-                    return Ok(LiveVerdict::Registered(number));
+                    return Ok(LiveResponse::Registered(number));
                 }
                 let messages = answer.messages.iter().flatten();
                 LiveReason::parse_all(messages.map(|message| self.server.quote(message)))
@@ -90,7 +90,7 @@ impl ConfluentSubject<'_> {
             Err(failure) => return Err(failure.into_input_error(self.origin).into()),
         };
 
-        Ok(LiveVerdict::Refused(LiveRefusal {
+        Ok(LiveResponse::Refused(LiveRefusal {
             subject: self.name.to_owned(),
             schema: upload.schema,
             reasons,

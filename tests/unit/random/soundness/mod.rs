@@ -14,8 +14,8 @@ use kept::Comparison;
 use reader::Reader;
 use writer::Writer;
 
+use crate::lang::protobuf::descriptor::FileDescriptor;
 use crate::model::Impact;
-use crate::protobuf::descriptor::FileDescriptor;
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::ROOT;
 use crate::tests::random::{Random, repeat};

@@ -1,0 +1,308 @@
+//! Walks through two schemas side by side.
+//!
+//! A reader's union tries its members in turn, so the walk also compares types that turn out not to
+//! matter. That is why each pair of named types keeps its own flaws, and only those that the top
+//! level leads to are collected in the end.
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::incompatibility::{
+    Incompatibility, IncompatibilityKind, IncompatiblePart, IncompatiblePlace,
+};
+use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::stack::MAX_DEPTH;
+use crate::model::{Direction, OldNew, WriterReader};
+
+/// Limits the time and the memory for unions of thousands of types, where all pairs are compared.
+const MAX_STEPS: usize = 4_000_000;
+
+/// Limits the memory for the results. One is enough for the verdict.
+const MAX_INCOMPATIBILITIES: usize = 10_000;
+
+/// Returns all incompatibilities, or `None` if a limit was reached. This needs a large stack.
+pub(super) fn incompatibilities(
+    versions: OldNew<&AvroSchema>,
+    direction: Direction,
+) -> Option<Vec<Incompatibility>> {
+    let schemas = WriterReader::from_versions(versions, direction);
+    let mut walk = CompatibilityWalk {
+        schemas,
+        flaws_by_types: HashMap::default(),
+        steps: 0,
+        depth: 0,
+    };
+    let roots = schemas.map(|schema| schema.root);
+    let place = IncompatiblePlace {
+        types: roots,
+        part: IncompatiblePart::Root,
+    };
+    let flaws = walk.compare(roots, place)?;
+    Some(walk.trace_to_causes(flaws, direction))
+}
+
+/// A lead to an [`Incompatibility`]. It only consists of ids, because most leads are dropped.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Flaw {
+    cause: FlawCause,
+    /// Whether it is in a member of the reader's union.
+    is_in_union: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum FlawCause {
+    Here(IncompatibilityKind, IncompatiblePlace),
+    /// These named types have flaws of their own.
+    Inside(WriterReader<TypeId>),
+}
+
+impl IncompatiblePlace {
+    fn flaw(self, kind: IncompatibilityKind) -> Flaw {
+        Flaw {
+            cause: FlawCause::Here(kind, self),
+            is_in_union: false,
+        }
+    }
+}
+
+/// The state of a walk. Its methods return the flaws of two types, or `None` at a limit.
+struct CompatibilityWalk<'a> {
+    schemas: WriterReader<&'a AvroSchema>,
+    /// The flaws of the named types that were compared. Those that are being compared have none,
+    /// so that a record can contain itself.
+    flaws_by_types: HashMap<WriterReader<TypeId>, Vec<Flaw>>,
+    steps: usize,
+    depth: usize,
+}
+
+impl CompatibilityWalk<'_> {
+    /// Compares a type of the writer with one of the reader. `place` is the field that has them, or
+    /// the top level, and is blamed if they do not fit.
+    fn compare(
+        &mut self,
+        ids: WriterReader<TypeId>,
+        place: IncompatiblePlace,
+    ) -> Option<Vec<Flaw>> {
+        self.steps += 1;
+        if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
+            return None;
+        }
+
+        self.depth += 1;
+        let flaws = self.compare_by_kind(ids, place);
+        self.depth -= 1;
+        flaws
+    }
+
+    /// Applies the rule for the kinds of the two types. An empty list means that they fit.
+    fn compare_by_kind(
+        &mut self,
+        ids: WriterReader<TypeId>,
+        place: IncompatiblePlace,
+    ) -> Option<Vec<Flaw>> {
+        let types = self.schemas.types(ids);
+        match (&types.writer.kind, &types.reader.kind) {
+            // Any member of the writer's union can be in the data.
+            (AvroKind::Union(members), _) => {
+                let mut flaws = Vec::new();
+                for &writer in members {
+                    flaws.extend(self.compare(WriterReader { writer, ..ids }, place)?);
+                }
+                Some(flaws)
+            }
+            (_, AvroKind::Union(members)) => self.compare_with_members(ids.writer, members, place),
+            (&AvroKind::Array(writer), &AvroKind::Array(reader))
+            | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
+                self.compare(WriterReader { writer, reader }, place)
+            }
+            _ if !have_matching_kinds(types) => Some(vec![place.flaw(IncompatibilityKind::Type)]),
+            (AvroKind::Primitive(_), _) => Some(Vec::new()),
+            _ => self.compare_named_types(ids),
+        }
+    }
+
+    /// Looks for a member of the reader's union that fits. If there is none, the flaws are those of
+    /// the first one that is like the writer's type, because that is where the edit was made.
+    fn compare_with_members(
+        &mut self,
+        writer: TypeId,
+        members: &[TypeId],
+        place: IncompatiblePlace,
+    ) -> Option<Vec<Flaw>> {
+        self.steps += members.len();
+
+        let mut first_flaws = None;
+        for &reader in members {
+            let ids = WriterReader { writer, reader };
+            let types = self.schemas.types(ids);
+            if !have_matching_kinds(types) || !have_matching_names(types) {
+                continue;
+            }
+            let flaws = self.compare(ids, place)?;
+            if flaws.is_empty() {
+                return Some(flaws);
+            }
+            first_flaws.get_or_insert(flaws);
+        }
+
+        let mut flaws =
+            first_flaws.unwrap_or_else(|| vec![place.flaw(IncompatibilityKind::UnionMember)]);
+        for flaw in &mut flaws {
+            flaw.is_in_union = true;
+        }
+        Some(flaws)
+    }
+
+    /// Compares two records, enums or fixed types, unless that is or was done already.
+    fn compare_named_types(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
+        if !self.flaws_by_types.contains_key(&ids) {
+            self.flaws_by_types.insert(ids, Vec::new());
+            let flaws = self.compare_definitions(ids)?;
+            self.flaws_by_types.insert(ids, flaws);
+        }
+
+        if self.flaws_by_types[&ids].is_empty() {
+            return Some(Vec::new());
+        }
+        Some(vec![Flaw {
+            cause: FlawCause::Inside(ids),
+            is_in_union: false,
+        }])
+    }
+
+    /// Compares two named types of the same kind: their names, and their sizes, symbols or fields.
+    /// A check that is for another kind finds nothing.
+    fn compare_definitions(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
+        let types = self.schemas.types(ids);
+        let kinds = types.map(|avro_type| &avro_type.kind);
+        let flaw = |kind, part| IncompatiblePlace { types: ids, part }.flaw(kind);
+        self.steps += kinds.writer.member_names().count() + kinds.reader.member_names().count();
+
+        let mut flaws = Vec::new();
+        if !have_matching_names(types) {
+            flaws.push(flaw(IncompatibilityKind::Name, IncompatiblePart::Name));
+        }
+        if kinds.writer.fixed_size() != kinds.reader.fixed_size() {
+            flaws.push(flaw(IncompatibilityKind::Size, IncompatiblePart::Size));
+        }
+        for index in unreadable_symbols(kinds) {
+            let symbol = IncompatiblePart::Symbol(index);
+            flaws.push(flaw(IncompatibilityKind::MissingSymbol, symbol));
+        }
+        flaws.extend(self.compare_fields(ids)?);
+        Some(flaws)
+    }
+
+    /// Checks that each field of the reader's record gets a value: from exactly one field of the
+    /// writer, whose type has to fit, or else from its default. Other fields of the writer are
+    /// skipped.
+    fn compare_fields(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
+        let fields = self.schemas.types(ids).map(|record| record.kind.fields());
+        let names = fields.writer.iter().map(|field| &*field.name);
+        let writer_indices: HashMap<&str, usize> = names.zip(0..).collect();
+
+        let mut flaws = Vec::new();
+        for (index, field) in fields.reader.iter().enumerate() {
+            self.steps += field.aliases.len();
+            let matches = matching_fields(field, &writer_indices);
+            let place = IncompatiblePlace {
+                types: ids,
+                part: IncompatiblePart::Field(WriterReader {
+                    writer: matches.first().copied(),
+                    reader: Some(index),
+                }),
+            };
+
+            match matches[..] {
+                [] if field.default.is_some() => {}
+                [] => flaws.push(place.flaw(IncompatibilityKind::MissingDefault)),
+                [only] => {
+                    let field_types = WriterReader {
+                        writer: fields.writer[only].type_id,
+                        reader: field.type_id,
+                    };
+                    flaws.extend(self.compare(field_types, place)?);
+                }
+                _ => flaws.push(place.flaw(IncompatibilityKind::AmbiguousAlias)),
+            }
+        }
+        Some(flaws)
+    }
+
+    /// Follows the flaws at the top level into the named types that they point at, and describes
+    /// each place where something does not fit. Stops at [`MAX_INCOMPATIBILITIES`].
+    fn trace_to_causes(&self, top_level: Vec<Flaw>, direction: Direction) -> Vec<Incompatibility> {
+        let versions = self.schemas.versions(direction);
+
+        let mut found = Vec::new();
+        let mut pending = top_level;
+        let mut seen = HashSet::default();
+        while let Some(flaw) = pending.pop()
+            && found.len() < MAX_INCOMPATIBILITIES
+        {
+            // A named type can be used in many places.
+            if !seen.insert(flaw) {
+                continue;
+            }
+            match flaw.cause {
+                FlawCause::Here(kind, place) => found.push(Incompatibility {
+                    kind,
+                    element: place.element(versions, direction),
+                    change: place.change(versions, direction),
+                    offsets: place.offsets(versions, direction),
+                    is_in_union: flaw.is_in_union,
+                }),
+                FlawCause::Inside(ids) => {
+                    // The last one that is pushed is the first to be taken.
+                    for inner in self.flaws_by_types[&ids].iter().rev() {
+                        pending.push(Flaw {
+                            cause: inner.cause,
+                            is_in_union: flaw.is_in_union || inner.is_in_union,
+                        });
+                    }
+                }
+            }
+        }
+        found
+    }
+}
+
+/// Returns the indices of the writer's symbols that the reader's enum cannot read. If it has a
+/// default, it can read all.
+fn unreadable_symbols(kinds: WriterReader<&AvroKind>) -> Vec<usize> {
+    if kinds.reader.default_symbol().is_some() {
+        return Vec::new();
+    }
+    let known: HashSet<_> = kinds.reader.symbols().iter().collect();
+    let symbols = kinds.writer.symbols().iter();
+    symbols
+        .positions(|symbol| !known.contains(symbol))
+        .collect()
+}
+
+/// Whether two types are of the same kind, or are primitives of which the writer's can be promoted.
+fn have_matching_kinds(types: WriterReader<&AvroType>) -> bool {
+    types.writer.kind.keyword() == types.reader.kind.keyword()
+        || types.writer.promotes_to(types.reader)
+}
+
+/// Whether two types have the same short name or none, or the reader has an alias for the writer.
+fn have_matching_names(types: WriterReader<&AvroType>) -> bool {
+    let Some(names) = types.map(AvroType::full_name).both() else {
+        return true;
+    };
+    let WriterReader { writer, reader } = types;
+
+    // An alias such as `.Order` gets the reader's namespace when the registry prints the schema.
+    let can_be_alias = names.writer.contains('.') || !names.reader.contains('.');
+    writer.short_name() == reader.short_name() || (can_be_alias && reader.has_alias(names.writer))
+}
+
+/// Returns the indices of the writer's fields that have the name or an alias of a reader's field.
+fn matching_fields(field: &AvroField, writer_indices: &HashMap<&str, usize>) -> Vec<usize> {
+    let aliases = field.aliases.iter().map(|alias| &**alias).unique();
+    let names = std::iter::once(&*field.name).chain(aliases);
+    names
+        .filter_map(|name| writer_indices.get(name).copied())
+        .collect()
+}

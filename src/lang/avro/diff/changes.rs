@@ -1,0 +1,263 @@
+//! Compares two versions of one declaration.
+//!
+//! The structs and enums of a schema are taken apart without `..` here. So an attribute that is
+//! added to one of them does not compile until it is compared.
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::attributes::{AttributeChanges, AttributePlace, value_text};
+use crate::lang::avro::matching::AvroMatching;
+use crate::lang::avro::schema::{
+    AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of,
+};
+use crate::model::{Change, OldNew, Property};
+use crate::wording::{shorten_value, simple_name};
+
+/// Returns the changes of the type at the top level, apart from those inside named types.
+pub(super) fn of_schema(matching: &AvroMatching<'_>) -> Vec<Change> {
+    let roots = matching.schemas.map(|schema| schema.root);
+    let mut changes = Vec::from_iter(type_change(matching, roots));
+
+    let mut attributes = AttributeChanges::default();
+    compare_parts(matching, &matching.top_level_parts, &mut attributes);
+    changes.extend(attributes.into_changes());
+    changes
+}
+
+/// Returns the changes of a named type, apart from its fields and the symbols that come or go.
+pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<Change> {
+    let OldNew { old, new } = matching.schemas.types(ids);
+    let AvroType {
+        offset: _,
+        properties,
+        remarks,
+        is_error,
+        name,
+        kind,
+    } = old;
+    let mut changes = Vec::new();
+
+    if let (Some(old), Some(new)) = (name, &new.name) {
+        changes.extend(declared_name_changes(matching, ids, OldNew { old, new }));
+    }
+    if *is_error != new.is_error {
+        let is_error = OldNew {
+            old: *is_error,
+            new: new.is_error,
+        };
+        let keywords = is_error.map(|is_error| if is_error { "error" } else { "record" });
+        changes.push(Change::new(Property::option("type"), keywords));
+    }
+    changes.extend(kind_changes(OldNew {
+        old: kind,
+        new: &new.kind,
+    }));
+
+    let mut attributes = AttributeChanges::default();
+    attributes.compare_declared(properties, &new.properties);
+    attributes.compare_declared(remarks, &new.remarks);
+    changes.extend(attributes.into_changes());
+    changes
+}
+
+/// Returns the changes in the full name and the aliases of the types with these `ids`.
+fn declared_name_changes(
+    matching: &AvroMatching<'_>,
+    ids: OldNew<TypeId>,
+    names: OldNew<&DeclaredName>,
+) -> Vec<Change> {
+    let DeclaredName { full, aliases } = names.old;
+    let mut changes = Vec::new();
+
+    // Two names can differ without a rename. A field then has another type, which is its change.
+    if matching.is_rename(ids) {
+        changes.push(name_change(OldNew {
+            old: full,
+            new: &names.new.full,
+        }));
+    }
+    changes.extend(aliases_change(OldNew {
+        old: aliases,
+        new: &names.new.aliases,
+    }));
+    changes
+}
+
+/// Returns the changes of a field.
+///
+/// `parts` are the unnamed types in the field's type, such as the `long` in `null | long`. Their
+/// attributes count as those of the field.
+pub(super) fn of_field(
+    matching: &AvroMatching<'_>,
+    fields: OldNew<&AvroField>,
+    parts: &[OldNew<TypeId>],
+) -> Vec<Change> {
+    let OldNew { old, new } = fields;
+    let AvroField {
+        offset: _,
+        name,
+        aliases,
+        type_id,
+        default,
+        order,
+        properties,
+        remarks,
+    } = old;
+    let mut changes = Vec::new();
+
+    if *name != new.name {
+        let names = fields.map(|field| &field.name);
+        changes.push(Change::new(Property::Name, names));
+    }
+    let type_ids = OldNew {
+        old: *type_id,
+        new: new.type_id,
+    };
+    changes.extend(type_change(matching, type_ids));
+    if *default != new.default {
+        let texts = fields.map(|field| field.default.as_ref().map(value_text));
+        changes.push(Change::optional(Property::Default, texts));
+    }
+    if *order != new.order {
+        let orders = fields.map(|field| field.order);
+        changes.push(Change::new(Property::option("order"), orders));
+    }
+    changes.extend(aliases_change(OldNew {
+        old: aliases,
+        new: &new.aliases,
+    }));
+
+    let mut attributes = AttributeChanges::default();
+    attributes.compare_declared(properties, &new.properties);
+    attributes.compare_declared(remarks, &new.remarks);
+    compare_parts(matching, parts, &mut attributes);
+    changes.extend(attributes.into_changes());
+    changes
+}
+
+/// Compares the attributes of unnamed types. The rest of them is up to [`type_change`].
+fn compare_parts<'a>(
+    matching: &AvroMatching<'a>,
+    parts: &[OldNew<TypeId>],
+    attributes: &mut AttributeChanges<'a>,
+) {
+    for &ids in parts {
+        let types = matching.schemas.types(ids);
+        let place = AttributePlace::Part(types.map(|part| part.kind.keyword()));
+        attributes.compare(place, types.map(|part| &*part.properties));
+        attributes.compare(place, types.map(|part| &*part.remarks));
+    }
+}
+
+/// Returns the changes that only one kind of named type can have: the size of a fixed type, or the
+/// order of the symbols and the default of an enum. Both versions are of the same kind.
+fn kind_changes(kinds: OldNew<&AvroKind>) -> Vec<Change> {
+    let mut changes = Vec::new();
+    match kinds.old {
+        AvroKind::Fixed(size) => {
+            if Some(*size) != kinds.new.fixed_size() {
+                let sizes = kinds.map(AvroKind::describe_size);
+                changes.push(Change::new(Property::option("size"), sizes));
+            }
+        }
+        AvroKind::Enum { symbols, default } => {
+            changes.extend(order_change(OldNew {
+                old: symbols,
+                new: kinds.new.symbols(),
+            }));
+            if default.as_deref() != kinds.new.default_symbol() {
+                let defaults = kinds.map(AvroKind::default_symbol);
+                changes.push(Change::optional(Property::Default, defaults));
+            }
+        }
+        // Fields are declarations of their own, and the other kinds have no name.
+        AvroKind::Record(_)
+        | AvroKind::Primitive(_)
+        | AvroKind::Array(_)
+        | AvroKind::Map(_)
+        | AvroKind::Union(_)
+        | AvroKind::Reference(_) => {}
+    }
+    changes
+}
+
+/// Returns the change of the type of a field or a schema, if there is one.
+fn type_change(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Option<Change> {
+    if is_same_type(matching, ids) {
+        return None;
+    }
+    let texts = matching
+        .schemas
+        .zip(ids)
+        .map(|(schema, id)| shorten_value(schema.describe(id)));
+    Some(Change::new(Property::Type, texts))
+}
+
+/// Returns whether two types have the same shape and refer to the same named types, even if those
+/// were edited or renamed. Attributes do not count.
+fn is_same_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> bool {
+    let OldNew { old, new } = matching.schemas.types(ids);
+    if old.kind.keyword() != new.kind.keyword() {
+        return false;
+    }
+
+    match &old.kind {
+        AvroKind::Primitive(_) => true,
+        AvroKind::Array(_) | AvroKind::Map(_) | AvroKind::Union(_) => {
+            let mut parts = old.kind.parts().zip(new.kind.parts());
+            old.kind.members().len() == new.kind.members().len()
+                && parts.all(|(old, new)| is_same_type(matching, OldNew { old, new }))
+        }
+        AvroKind::Record(_)
+        | AvroKind::Enum {
+            symbols: _,
+            default: _,
+        }
+        | AvroKind::Fixed(_)
+        | AvroKind::Reference(_) => old.full_name() == new.full_name() || matching.is_rename(ids),
+    }
+}
+
+/// Returns the change between two different full names, which may only be one of the namespace.
+fn name_change(full_names: OldNew<&str>) -> Change {
+    if simple_name(full_names.old) == simple_name(full_names.new) {
+        return Change::new(Property::Package, full_names.map(namespace_of));
+    }
+    Change::new(Property::Name, full_names)
+}
+
+/// Returns the change of the aliases of a type or a field, whose order means nothing.
+fn aliases_change(aliases: OldNew<&[Box<str>]>) -> Option<Change> {
+    if aliases.old == aliases.new {
+        return None;
+    }
+    let sorted = aliases.map(|aliases| aliases.iter().sorted().dedup().collect_vec());
+    if sorted.old == sorted.new {
+        return None;
+    }
+
+    let texts = sorted.map(|aliases| match *aliases {
+        [] => None,
+        _ => Some(aliases.iter().join(", ")),
+    });
+    Some(Change::optional(Property::option("aliases"), texts))
+}
+
+/// Returns a change if the symbols that both versions of an enum have are in another order.
+fn order_change(symbols: OldNew<&[Box<str>]>) -> Option<Change> {
+    if symbols.old == symbols.new {
+        return None;
+    }
+
+    let known = symbols.map(|symbols| symbols.iter().collect::<HashSet<_>>());
+    let OldNew { old, new } = symbols;
+    let old_order = old.iter().filter(|symbol| known.new.contains(symbol));
+    let new_order = new.iter().filter(|symbol| known.old.contains(symbol));
+    if old_order.eq(new_order) {
+        return None;
+    }
+
+    let texts = symbols.map(|symbols| symbols.join(", "));
+    Some(Change::new(Property::option("symbols"), texts))
+}

@@ -1,0 +1,76 @@
+//! One text of a schema, and the positions in it.
+
+use std::sync::{Arc, OnceLock};
+
+use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroText};
+use crate::model::{Lines, Location, Origin};
+
+/// The bytes that end a JSON key or a simple value.
+const JSON_TOKEN_ENDS: &[u8] = b",:]}\n";
+
+/// The bytes that end a name or a simple value in IDL.
+const IDL_TOKEN_ENDS: &[u8] = b",;=?(){}<> \t\r\n";
+
+/// One text of a schema: a file, or what a registry has for a subject.
+#[derive(Debug)]
+pub struct AvroFile {
+    /// Where it was read.
+    pub(super) origin: Origin,
+    pub(super) form: AvroForm,
+    pub(super) text: Arc<[u8]>,
+    /// Whether locations must omit the source line, because the file may be a secret.
+    pub is_confidential: bool,
+    /// The lines of the text, once a position was needed.
+    lines: OnceLock<Lines>,
+}
+
+impl AvroFile {
+    /// Wraps the JSON of a schema, without parsing it.
+    pub fn new(origin: Origin, text: Vec<u8>) -> Self {
+        Self::in_form(AvroForm::Schema, origin, text)
+    }
+
+    /// Wraps a text in any form, without parsing it.
+    pub fn in_form(form: AvroForm, origin: Origin, text: impl Into<Arc<[u8]>>) -> Self {
+        Self {
+            origin,
+            form,
+            text: text.into(),
+            is_confidential: false,
+            lines: OnceLock::new(),
+        }
+    }
+
+    /// Returns the size of the text in bytes.
+    pub fn size(&self) -> u64 {
+        self.text.len() as u64
+    }
+
+    /// Returns the range from a byte offset in the text to the end of the token there.
+    pub fn locate_token(&self, start: usize) -> Location {
+        let token_ends = match self.form {
+            AvroForm::Schema | AvroForm::Protocol => JSON_TOKEN_ENDS,
+            AvroForm::Idl => IDL_TOKEN_ENDS,
+        };
+        let rest = self.text.iter().skip(start);
+        let length = rest.take_while(|byte| !token_ends.contains(byte)).count();
+
+        let lines = self.lines.get_or_init(|| Lines::new(&self.text));
+        let mut location = lines.locate(&self.origin, &self.text, start..start + length);
+        if self.is_confidential {
+            location.text = None;
+        }
+        location
+    }
+
+    pub(super) fn has_schema_statement(&self) -> bool {
+        AvroOutline::new(self.form, &self.text).has_schema_statement()
+    }
+
+    pub(super) fn as_text(&self) -> AvroText<'_> {
+        AvroText {
+            form: self.form,
+            bytes: &self.text,
+        }
+    }
+}

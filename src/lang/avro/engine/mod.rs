@@ -1,0 +1,259 @@
+//! Implements [`Engine`] for Avro.
+
+use std::ops::Range;
+use std::sync::{Arc, Mutex};
+
+use foldhash::HashMap;
+use node::SchemaPair;
+pub use node::TopLevelSchema;
+pub use plan::AvroPlan;
+use plan::IndexedSet;
+
+use super::claim::AvroSite;
+use super::compare::{AvroRequest, compare};
+use super::load::AvroSet;
+use super::pairing::paired_files;
+use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
+use crate::lang::job::ComparisonJob;
+use crate::lang::node::AnyClaim;
+use crate::lang::pair::Pair;
+use crate::lang::schemas::Schemas;
+use crate::model::rules::schema_reconstruction_failed;
+use crate::model::{BrokerFacts, Claim, Diagnostic, OldNew, SchemaSize, Unseen, UnseenPart};
+use crate::parallel::lock;
+
+mod node;
+mod plan;
+
+/// Returns the schema of a version as a registry stores it, if that is valid Avro.
+pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + Sync>;
+
+/// Returns the values that a broker logs for a violation, if it rejects the change.
+pub type RejectionChecker = fn(&Claim<AvroSite>) -> Option<Box<BrokerFacts>>;
+
+enum Versions {
+    Files(Vec<Option<Schemas>>),
+    Stored(StoredVersions),
+}
+
+/// Compares the Avro versions of one history.
+pub struct AvroEngine {
+    options: Arc<EngineOptions>,
+    versions: Versions,
+    /// The plans for consecutive versions, which several stages need, by the later index.
+    plans: Mutex<HashMap<usize, Arc<AvroPlan>>>,
+}
+
+impl AvroEngine {
+    pub fn for_files(options: &Arc<EngineOptions>, versions: &[Option<Schemas>]) -> Self {
+        Self::new(options, Versions::Files(versions.to_vec()))
+    }
+
+    pub fn for_stored(options: &Arc<EngineOptions>, versions: StoredVersions) -> Self {
+        Self::new(options, Versions::Stored(versions))
+    }
+
+    fn new(options: &Arc<EngineOptions>, versions: Versions) -> Self {
+        Self {
+            options: Arc::clone(options),
+            versions,
+            plans: Mutex::default(),
+        }
+    }
+
+    /// Returns the schemas that differ from an `existing` version. Without one, all are new.
+    pub fn plan(&self, existing: Option<usize>, proposed: usize) -> Arc<AvroPlan> {
+        if let Versions::Stored(stored) = &self.versions {
+            let pair = stored(proposed).map(|new| {
+                Arc::new(SchemaPair {
+                    old: existing.and_then(stored),
+                    new,
+                })
+            });
+            return Arc::new(AvroPlan {
+                pairs: Vec::from_iter(pair),
+                ..AvroPlan::default()
+            });
+        }
+
+        let is_consecutive = existing == proposed.checked_sub(1);
+        if is_consecutive && let Some(plan) = lock(&self.plans).get(&proposed) {
+            return Arc::clone(plan);
+        }
+
+        let versions = OldNew {
+            old: IndexedSet {
+                index: existing.unwrap_or(proposed),
+                set: existing.and_then(|index| self.set(index)),
+            },
+            new: IndexedSet {
+                index: proposed,
+                set: self.set(proposed),
+            },
+        };
+        let plan = Arc::new(AvroPlan::new(&self.options, versions));
+        if is_consecutive {
+            lock(&self.plans).insert(proposed, Arc::clone(&plan));
+        }
+        plan
+    }
+
+    /// Compares two versions, and lets a broker's checker mark the changes that it rejects.
+    pub fn compare_with(&self, job: &ComparisonJob<'_>, checker: RejectionChecker) -> Pair {
+        let plan = self.plan(Some(job.indices.old), job.indices.new);
+
+        let mut claims = Vec::new();
+        for schemas in &plan.pairs {
+            claims.extend(compare_schemas(job, schemas, checker));
+        }
+        for claim in &plan.claims {
+            if claim.levels.is_about_reading() || job.is_wanted(claim.rule) {
+                claims.push(claim.clone().into());
+            }
+        }
+
+        let mut pair = job.pair(claims);
+        pair.is_incomplete = !plan.invalid_files.is_empty() || !plan.errors.is_empty();
+        pair.is_identical = plan.pairs.is_empty() && plan.claims.is_empty() && !pair.is_incomplete;
+        pair.skips_changes |= plan
+            .pairs
+            .iter()
+            .any(|schemas| schemas.describes_other_format());
+        pair
+    }
+
+    fn set(&self, index: usize) -> Option<&AvroSet> {
+        let Versions::Files(versions) = &self.versions else {
+            return None;
+        };
+        Some(versions[index].as_ref()?.avro()?)
+    }
+}
+
+impl Engine for AvroEngine {
+    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
+        self.compare_with(job, |_| None)
+    }
+
+    fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
+        let mut validation = Validation::default();
+        let Some(set) = self.set(proposed) else {
+            return validation;
+        };
+
+        let latest = self.plan(existing.clone().next_back(), proposed);
+        validation
+            .invalid_files
+            .extend_from_slice(&latest.invalid_files);
+        validation.diagnostics.extend(latest.errors.iter().cloned());
+        for index in existing.clone().rev().skip(1) {
+            let plan = self.plan(Some(index), proposed);
+            validation.invalid_files.extend(
+                plan.invalid_files
+                    .iter()
+                    .filter(|file| file.version == index)
+                    .cloned(),
+            );
+            validation.diagnostics.extend(plan.errors.iter().cloned());
+        }
+
+        // Without a comparison, nothing else reports an invalid schema or an invalid default.
+        if proposed == 0 && self.options.versions.len() == 1 {
+            let invalid = latest
+                .claims
+                .iter()
+                .filter(|claim| *claim.rule == schema_reconstruction_failed::RULE);
+            validation
+                .pairs
+                .extend(invalid.map(|claim| Pair::stated(None, proposed, claim.clone())));
+        }
+        if self.options.mode == Mode::Check {
+            validation.diagnostics.extend(
+                latest
+                    .pairs
+                    .iter()
+                    .filter_map(|pair| invalid_default_note(pair)),
+            );
+        }
+
+        let unfetched = set.files().map_or(0, |files| files.index().unfetched);
+        if unfetched > 0 && !latest.pairs.is_empty() {
+            validation
+                .diagnostics
+                .push(Unseen::in_partial_clone(UnseenPart::Files(unfetched)));
+        }
+        validation
+    }
+
+    fn declaration_count(&self, index: usize) -> usize {
+        /// Counting them exactly would require parsing every file.
+        const DECLARATIONS_PER_FILE: usize = 20;
+        let files = self.set(index).and_then(AvroSet::files);
+        files.map_or(0, |files| files.index().files.len() * DECLARATIONS_PER_FILE)
+    }
+
+    fn size(&self, index: usize) -> Option<SchemaSize> {
+        let mut size = SchemaSize::default();
+        let exclusions = &self.options.exclusions;
+        if let Some(set) = self.set(index) {
+            let set = set.files()?;
+            size.files = paired_files(set, exclusions)
+                .iter()
+                .filter(|file| file.is_checked(exclusions))
+                .count();
+            let regular_files = set
+                .checked_files()
+                .filter(|(file, _)| !set.index().link_targets.contains_key(*file));
+            size.excluded = regular_files.count().saturating_sub(size.files);
+        }
+
+        let is_directory = |index| matches!(self.set(index), Some(AvroSet::Directory(_)));
+        if self.options.mode == Mode::Check
+            && index == 1
+            && (is_directory(1) || (is_directory(0) && self.set(1).is_none()))
+        {
+            size.changed = Some(self.plan(Some(0), 1).changed_files);
+        }
+        (size != SchemaSize::default()).then_some(size)
+    }
+}
+
+fn compare_schemas(
+    job: &ComparisonJob<'_>,
+    pair: &Arc<SchemaPair>,
+    checker: RejectionChecker,
+) -> Vec<AnyClaim> {
+    let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
+        return Vec::new();
+    };
+    let request = AvroRequest {
+        directions: job.directions(),
+        encoding: old.encoding,
+    };
+    let is_avro_data = !pair.describes_other_format();
+
+    let mut claims = Vec::new();
+    for mut claim in compare(schemas, &request) {
+        // Across several versions, too much has changed for a guess.
+        let is_plausible = job.is_latest() || !claim.site.is_guess();
+        if claim.levels.is_about_reading()
+            || (is_avro_data && is_plausible && job.is_wanted(claim.rule))
+        {
+            if is_avro_data {
+                claim.broker_rejection = checker(&claim);
+            }
+            claims.push(pair.attach(claim));
+        }
+    }
+    claims
+}
+
+/// Returns a note if a new schema has a default that does not fit its type.
+fn invalid_default_note(pair: &SchemaPair) -> Option<Diagnostic> {
+    let document = pair.new.document.as_ref().filter(|_| pair.old.is_none())?;
+    let why = document.invalid_default()?;
+    let file = document.origins().next()?;
+    Some(Diagnostic::Note(format!(
+        "because of {file}, a registry may refuse to register schemas: {why}"
+    )))
+}

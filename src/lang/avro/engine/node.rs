@@ -1,0 +1,134 @@
+//! Implements [`Node`] for Avro declarations.
+
+use std::sync::Arc;
+
+use crate::lang::avro::claim::AvroSite;
+use crate::lang::avro::document::AvroDocument;
+use crate::lang::avro::resolve::AvroEncoding;
+use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
+use crate::lang::node::{AnyClaim, Element, Node};
+use crate::model::{Claim, Description, ElementKind, Location, OldNew, SourceFile};
+
+/// A valid schema that is compared on its own.
+#[derive(Clone)]
+pub struct TopLevelSchema {
+    pub schema: Arc<AvroSchema>,
+    pub encoding: AvroEncoding,
+    /// Whether the values are really in another format, as on a legacy PROTOBUF topic. Then only the
+    /// rules about reading apply.
+    pub describes_other_format: bool,
+    /// `None` for stored data, which has no source lines.
+    pub document: Option<Arc<AvroDocument>>,
+    /// `None` if the schema is a whole version.
+    pub file: Option<SourceFile>,
+}
+
+impl TopLevelSchema {
+    /// Returns `None` if the document is invalid.
+    pub(super) fn new(document: &Arc<AvroDocument>, file: Option<SourceFile>) -> Option<Self> {
+        Some(Self {
+            schema: Arc::clone(document.schema().ok()?),
+            encoding: AvroEncoding::Binary,
+            describes_other_format: false,
+            document: Some(Arc::clone(document)),
+            file,
+        })
+    }
+
+    fn locate(&self, offset: usize) -> Option<Location> {
+        self.document.as_ref()?.locate(offset)
+    }
+}
+
+/// A proposed schema, and its earlier version if it has one.
+pub struct SchemaPair {
+    pub old: Option<TopLevelSchema>,
+    pub new: TopLevelSchema,
+}
+
+impl SchemaPair {
+    /// Returns both schemas, unless the proposed one is new.
+    pub fn schemas(&self) -> Option<OldNew<&AvroSchema>> {
+        Some(OldNew {
+            old: &self.old.as_ref()?.schema,
+            new: &self.new.schema,
+        })
+    }
+
+    /// Ties a violation to these schemas.
+    pub fn attach(self: &Arc<Self>, claim: Claim<AvroSite>) -> AnyClaim {
+        let element = claim.element.clone();
+        claim
+            .map_site(|site| EngineNode {
+                pair: Arc::clone(self),
+                element,
+                site,
+            })
+            .into()
+    }
+
+    pub(super) fn describes_other_format(&self) -> bool {
+        self.both().any(|version| version.describes_other_format)
+    }
+
+    fn both(&self) -> impl Iterator<Item = &TopLevelSchema> {
+        std::iter::once(&self.new).chain(&self.old)
+    }
+
+    fn find_type(&self, name: &str) -> Option<&AvroType> {
+        let mut types = self.both().flat_map(|version| version.schema.types.iter());
+        types.find(|avro_type| avro_type.full_name() == Some(name))
+    }
+}
+
+struct EngineNode {
+    pair: Arc<SchemaPair>,
+    element: String,
+    site: AvroSite,
+}
+
+impl Node for EngineNode {
+    fn describe(&self, claim: &AnyClaim) -> Description {
+        self.site.describe(claim)
+    }
+
+    fn element(&self) -> Element {
+        let itself = self.pair.find_type(&self.element);
+        let Some(owner) = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)))
+        else {
+            return Element::default();
+        };
+
+        let is_enum = matches!(owner.kind, AvroKind::Enum { .. });
+        let kind = match (itself, is_enum) {
+            (Some(_), true) => ElementKind::Enum,
+            (Some(_), false) => ElementKind::Message,
+            (None, true) => ElementKind::Value,
+            (None, false) => ElementKind::Field,
+        };
+        let name = self.pair.new.file.as_ref().and(owner.full_name());
+        Element {
+            kind: Some(kind),
+            namespace: name.map(|name| namespace_of(name).into()),
+            ..Element::default()
+        }
+    }
+
+    fn old_location(&self) -> Option<Location> {
+        self.pair.old.as_ref()?.locate(self.site.offsets.old?)
+    }
+
+    fn new_location(&self) -> Option<Location> {
+        self.pair.new.locate(self.site.offsets.new?)
+    }
+
+    /// Each schema that uses a test type reports the violation again, so only this one is listed.
+    fn affected_files(&self) -> Vec<SourceFile> {
+        let files: Option<_> = self
+            .pair
+            .both()
+            .map(|version| version.file.clone())
+            .collect();
+        files.unwrap_or_default()
+    }
+}

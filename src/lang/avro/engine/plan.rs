@@ -1,0 +1,367 @@
+//! Parses the schemas that differ between two versions.
+
+use std::sync::Arc;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::node::{SchemaPair, TopLevelSchema};
+use crate::lang::avro::document::AvroDocument;
+use crate::lang::avro::load::{AvroSet, ScannedText};
+use crate::lang::avro::pairing::{
+    AddedType, CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType,
+    VersionedTypePair, has_other_statements, header_claims, list_types, pair_collections,
+    paired_files,
+};
+use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
+use crate::lang::loader::SearchScope;
+use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
+use crate::model::{
+    Description, ErrorKind, InputError, Location, OldNew, Origin, Profile, Result, Rule,
+    SourceFile, StatedClaim, with_slashes,
+};
+
+/// The differences between two sets of schemas, before any schema is compared.
+#[derive(Default)]
+pub struct AvroPlan {
+    /// The valid schemas that are new or may have changed.
+    pub pairs: Vec<Arc<SchemaPair>>,
+    /// Added and removed types, and changes to protocols.
+    pub(super) claims: Vec<StatedClaim>,
+    pub(super) invalid_files: Vec<InvalidFile>,
+    pub(super) errors: Vec<InputError>,
+    /// How many checked files were edited, added or deleted.
+    pub(super) changed_files: usize,
+}
+
+/// One of the two versions of a plan.
+#[derive(Clone, Copy)]
+pub(super) struct IndexedSet<'a> {
+    pub(super) index: usize,
+    /// `None` if the version has no Avro files.
+    pub(super) set: Option<&'a AvroSet>,
+}
+
+impl AvroPlan {
+    /// Plans the comparison of two versions. For a first version, both have the same index, and the
+    /// old one has no set.
+    pub(super) fn new(options: &EngineOptions, versions: OldNew<IndexedSet<'_>>) -> Self {
+        let mut planner = Planner {
+            options,
+            versions,
+            reported: HashSet::default(),
+            plan: Self::default(),
+        };
+        if let Err(error) = planner.run() {
+            planner.plan.errors.push(error);
+        }
+        planner.plan
+    }
+}
+
+struct Planner<'a> {
+    options: &'a EngineOptions,
+    versions: OldNew<IndexedSet<'a>>,
+    /// The errors so far, and whether only tests are affected. One error can affect many types.
+    reported: HashSet<(Origin, Option<Location>, bool)>,
+    plan: AvroPlan,
+}
+
+impl Planner<'_> {
+    fn run(&mut self) -> Result<()> {
+        let options = self.options;
+        let sets = self.versions.map(|version| version.set);
+        let file_sets = sets.map(|set| set?.files());
+        if let Some(OldNew { old, new }) = file_sets.both()
+            && old.checked == new.checked
+            && old.index().is_same(new.index())
+        {
+            return Ok(());
+        }
+
+        let files = file_sets.map(|set| {
+            set.map(|set| paired_files(set, &options.exclusions))
+                .unwrap_or_default()
+        });
+        self.scan(&files);
+
+        // A union in a directory is one schema for a registry, and beside a file that the user named.
+        let has_one_schema = [sets.old, sets.new]
+            .iter()
+            .any(|set| matches!(set, Some(AvroSet::Schema(_))));
+        let unions = if options.levels.profile == Profile::Confluent
+            || (has_one_schema && files.old.len() + files.new.len() == 1)
+        {
+            UnionFiles::AreSchemas
+        } else {
+            UnionFiles::AreLists
+        };
+        let types = list_types(sets, &files, unions);
+        if let Some(pair) = only_schemas(sets, &files, &types) {
+            let is_excluded = pair.map(|only| options.exclusions.has_namespace(only.namespace()));
+            if !(is_excluded.old && is_excluded.new) {
+                self.add_changed(pair);
+            }
+            return Ok(());
+        }
+
+        let origin = &options.versions[self.versions.new.index].origin;
+        self.add_types(TypeChanges::new(
+            &types,
+            &options.exclusions,
+            self.max_predecessors(),
+            origin,
+        )?)?;
+        if !self.proposes_one_schema() {
+            for pair in pair_collections(&files, &options.exclusions) {
+                self.add_collection(&pair)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Scans all files, and counts those that changed.
+    fn scan(&mut self, files: &OldNew<Vec<PairedFile<'_>>>) {
+        let by_path = files
+            .old
+            .iter()
+            .merge_join_by(&files.new, |old, new| old.path.cmp(new.path));
+
+        let mut texts = Vec::new();
+        for versions in by_path {
+            let (old, new) = versions.left_and_right();
+            let pair = OldNew { old, new }.map(|file| Some(file?.text));
+            let is_same = pair
+                .both()
+                .is_some_and(|texts| texts.old.is_same(texts.new));
+            if !is_same
+                && let Some(file) = new.or(old)
+                && file.is_checked(&self.options.exclusions)
+            {
+                self.plan.changed_files += 1;
+            }
+            texts.push(pair);
+        }
+        ScannedText::scan_all(texts);
+    }
+
+    /// Whether the user has named one schema. The other types of the old version then do not matter.
+    fn proposes_one_schema(&self) -> bool {
+        matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
+    }
+
+    /// Returns how many lower version directories a new type is compared with.
+    fn max_predecessors(&self) -> usize {
+        if self.versions.old.index + 1 != self.versions.new.index {
+            return 0;
+        }
+        // An audit would report the changes between the lower directories again.
+        if self.options.mode == Mode::Check && self.options.strategy.is_transitive() {
+            usize::MAX
+        } else {
+            1
+        }
+    }
+
+    fn add_types(&mut self, changes: TypeChanges<'_>) -> Result<()> {
+        let OldNew { old, new } = self.versions;
+        if self.proposes_one_schema() && old.set.is_some() && !changes.added.is_empty() {
+            let versions = &self.options.versions;
+            let message = format!(
+                "there is no version to compare with in {}",
+                versions[old.index].name()
+            );
+            let error = InputError::new(
+                ErrorKind::NothingToCompare,
+                &versions[new.index].origin,
+                message,
+            );
+            return Err(error.help("name the file that has the older version"));
+        }
+
+        for pair in changes.changed {
+            self.add_changed(pair);
+        }
+        for added in changes.added {
+            self.add_added(&added);
+        }
+        if !self.proposes_one_schema() {
+            for removed in changes.removed {
+                self.report(
+                    &message_removed::RULE,
+                    removed,
+                    message_removed::describe_removed,
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn add_changed(&mut self, types: VersionedTypePair<'_>) {
+        if let Some(new) = self.parse(self.versions.new, types.new) {
+            let old = self.parse(self.versions.old, types.old);
+            self.plan.pairs.push(Arc::new(SchemaPair { old, new }));
+        }
+    }
+
+    fn add_added(&mut self, added: &AddedType<'_>) {
+        let Some(new) = self.parse(self.versions.new, added.new) else {
+            return;
+        };
+        if added.predecessors.is_empty() {
+            self.report(&added::RULE, added.new, added::describe);
+            self.plan
+                .pairs
+                .push(Arc::new(SchemaPair { old: None, new }));
+            return;
+        }
+
+        // A predecessor is in the proposed files, but counts as an existing version.
+        let existing = IndexedSet {
+            index: self.versions.old.index,
+            ..self.versions.new
+        };
+        for predecessor in &added.predecessors {
+            let old = self.parse(existing, predecessor);
+            self.plan.pairs.push(Arc::new(SchemaPair {
+                old,
+                new: new.clone(),
+            }));
+        }
+    }
+
+    /// Reports the changes to an IDL file or a protocol, apart from its types.
+    fn add_collection(&mut self, pair: &CollectionPair<'_>) -> Result<()> {
+        let claims = header_claims(pair)?;
+
+        // Such a change can make the file invalid, although none of its types has changed.
+        if (!claims.is_empty() || has_other_statements(pair))
+            && let Some(new) = pair.new
+            && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
+            && let Err(error) = files.parse(new.file, None)
+        {
+            self.add_invalid(
+                self.versions.new.index,
+                with_slashes(new.file),
+                &new.to_source_file(),
+                error,
+            );
+        }
+
+        for claim in claims {
+            let files = pair.new.into_iter().chain(pair.old);
+            self.plan
+                .claims
+                .push(claim.affecting(files.map(PairedFile::to_source_file)));
+        }
+        Ok(())
+    }
+
+    fn report(
+        &mut self,
+        rule: &'static Rule,
+        avro_type: &VersionedType<'_>,
+        describe: fn(&str, &str) -> Description,
+    ) {
+        let name = avro_type.element();
+        let mut claim = StatedClaim::stated(rule, &name, describe("schema", &name))
+            .affecting([avro_type.to_source_file()]);
+        if let Some(definition) = avro_type.definition {
+            claim = claim.in_file(&definition.index.files[definition.file].origin);
+        }
+        self.plan.claims.push(claim);
+    }
+
+    /// Parses a type as a schema of its own. If it is invalid, records that and returns `None`.
+    fn parse(
+        &mut self,
+        version: IndexedSet<'_>,
+        avro_type: &VersionedType<'_>,
+    ) -> Option<TopLevelSchema> {
+        let set = version.set?;
+        let Some(definition) = avro_type.definition else {
+            return self.whole_version(version.index, set.document()?);
+        };
+
+        let file = avro_type.to_source_file();
+        match set.files()?.parse(definition.file, avro_type.name) {
+            Ok(document) => TopLevelSchema::new(&document, Some(file)),
+            Err(error) => {
+                self.add_invalid(version.index, avro_type.file_name(), &file, error);
+                None
+            }
+        }
+    }
+
+    /// An invalid schema in a registry cannot be corrected, so it is a finding that can be accepted.
+    fn whole_version(
+        &mut self,
+        index: usize,
+        document: &Arc<AvroDocument>,
+    ) -> Option<TopLevelSchema> {
+        if let Err(error) = document.schema() {
+            let version = &self.options.versions[index];
+            let description =
+                schema_reconstruction_failed::describe(version, &document.explain(error));
+            let mut claim = StatedClaim::stated(
+                &schema_reconstruction_failed::RULE,
+                version.origin.to_string(),
+                description,
+            );
+            claim.blames_existing = index != self.versions.new.index;
+            self.plan.claims.push(claim);
+        }
+        TopLevelSchema::new(document, None)
+    }
+
+    fn add_invalid(&mut self, version: usize, name: String, file: &SourceFile, error: InputError) {
+        let is_test_only = file.is_test_or_third_party();
+        let origin = error
+            .location
+            .as_ref()
+            .map_or(&error.input, |location| &location.file);
+        if !self
+            .reported
+            .insert((origin.clone(), error.location.clone(), is_test_only))
+        {
+            return;
+        }
+
+        if error.kind == ErrorKind::InvalidSchema {
+            self.plan.invalid_files.push(InvalidFile {
+                version,
+                name,
+                errors: vec![error],
+                is_test_only,
+            });
+        } else {
+            self.plan.errors.push(error);
+        }
+    }
+}
+
+/// If each version has exactly one schema, returns both, whatever their names. In a repository,
+/// one schema may have been replaced by an unrelated one, so that is no evidence there.
+fn only_schemas<'a>(
+    sets: OldNew<Option<&AvroSet>>,
+    files: &OldNew<Vec<PairedFile<'_>>>,
+    types: &'a OldNew<Vec<VersionedType<'a>>>,
+) -> Option<VersionedTypePair<'a>> {
+    let sides = sets.zip(files.as_ref()).zip(types.as_ref());
+    let only = sides.map(|((set, files), types)| {
+        let is_single = match (set?, &files[..]) {
+            (AvroSet::Schema(_), _) => true,
+            (AvroSet::Directory(directory), [file]) => {
+                directory.scope == Some(SearchScope::Directory) && !file.text.form.is_collection()
+            }
+            _ => false,
+        };
+        let top_level = types.iter().filter(|avro_type| !avro_type.is_nested);
+        if is_single {
+            top_level.exactly_one().ok()
+        } else {
+            None
+        }
+    });
+    only.both()
+}

@@ -1,0 +1,184 @@
+//! Finds the other files that an Avro schema needs.
+//!
+//! IDL imports them. An `.avsc` file has no import statement: build tools parse several files
+//! together. So for each type that it uses without defining it, we look for the nearest file that
+//! defines it.
+
+use std::path::Path;
+use std::ptr;
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+
+use foldhash::HashSet;
+
+use super::index::AvroIndex;
+use super::indexer::index_children;
+use crate::lang::avro::document::AvroDocument;
+use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
+use crate::lang::loader::Loader;
+use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::vfs::{FileTree, MaxSize, conceal, disk, refuse_escaping_links};
+use crate::wording;
+
+/// How often the files of one version may be imported. Each schema is parsed with its imports, so
+/// long chains take quadratic time.
+const MAX_IMPORTS: usize = 100_000;
+
+/// Parses files together with the files that they need.
+#[derive(Debug)]
+pub struct AvroImporter {
+    pub index: Arc<AvroIndex>,
+    /// The `-I` directories, which are searched last.
+    import_paths: Vec<Arc<AvroIndex>>,
+    max_size: MaxSize,
+    import_count: AtomicUsize,
+}
+
+impl AvroImporter {
+    pub(super) fn new(loader: &Loader, index: Arc<AvroIndex>) -> Result<Self> {
+        let mut import_paths = Vec::new();
+        for directory in &loader.options.import_paths {
+            refuse_escaping_links(directory)?;
+            if disk::is_dir(directory)? {
+                import_paths.push(index_children(loader, &FileTree::Disk, directory)?);
+            }
+        }
+        Ok(Self {
+            index,
+            import_paths,
+            max_size: loader.options.max_size,
+            import_count: AtomicUsize::new(0),
+        })
+    }
+
+    /// Parses a file of the index. Errors never quote a confidential file.
+    pub(super) fn parse(&self, file: &Path, version: &Version) -> Result<AvroDocument> {
+        let main = self.index.open(file)?;
+        let imports = self.needed_files(file, &self.index.outline(file).names, &version.origin);
+        let parsed = imports.and_then(|imports| {
+            let document = AvroDocument::new(main, imports);
+            document.validate(version)?;
+            Ok(document)
+        });
+
+        parsed.map_err(|error| {
+            let quoted = error.location.as_ref().map(|location| &location.file);
+            let mut entries = self
+                .index
+                .with_imports(file)
+                .map(|file| &self.index.files[file]);
+            match entries.find(|entry| entry.is_confidential && Some(&entry.origin) == quoted) {
+                Some(entry) => conceal(&entry.origin),
+                None => error,
+            }
+        })
+    }
+
+    /// Returns the files that the schema at `path` needs, directly or not. Errors are about `importer`.
+    ///
+    /// A type that no file defines is reported later, when the schema is parsed.
+    pub(super) fn needed_files(
+        &self,
+        path: &Path,
+        names: &AvroNames,
+        importer: &Origin,
+    ) -> Result<Vec<AvroFile>> {
+        let mut needed = NeededAvroFiles {
+            search: self,
+            importer,
+            defined: names.defined.iter().collect(),
+            missing: Vec::new(),
+            seen: HashSet::from_iter([(Arc::as_ptr(&self.index), path)]),
+            files: Vec::new(),
+            total_size: 0,
+        };
+
+        // IDL files and protocols list their imports. A plain schema has only the names of types.
+        if self.index.is_collection(path) {
+            needed.add_with_imports(&self.index, path)?;
+        } else {
+            needed.missing.extend(&names.missing);
+        }
+
+        while let Some(name) = needed.missing.pop() {
+            if !needed.defined.contains(name)
+                && let Some((index, file)) = self.find_definition(name, path)
+            {
+                needed.add_with_imports(index, file)?;
+            }
+        }
+        Ok(needed.files)
+    }
+
+    /// Finds the first index that defines a type, and the file with the definition.
+    fn find_definition(&self, name: &str, importer: &Path) -> Option<(&AvroIndex, &Path)> {
+        let mut indexes = std::iter::once(&self.index).chain(&self.import_paths);
+        indexes.find_map(|index| Some((&**index, index.nearest(name, importer)?)))
+    }
+}
+
+/// The files that were found to be needed.
+struct NeededAvroFiles<'a> {
+    search: &'a AvroImporter,
+    /// What errors call the schema that needs them.
+    importer: &'a Origin,
+    defined: HashSet<&'a String>,
+    /// The types that `.avsc` files use, and that may not be among the `defined` ones.
+    missing: Vec<&'a String>,
+    /// The schema and the `files`, each by its index and its path there.
+    seen: HashSet<(*const AvroIndex, &'a Path)>,
+    files: Vec<AvroFile>,
+    total_size: u64,
+}
+
+impl<'a> NeededAvroFiles<'a> {
+    /// Adds a file and all that it imports, unless they are there. Fails if an import is missing.
+    fn add_with_imports(&mut self, index: &'a AvroIndex, start: &'a Path) -> Result<()> {
+        for file in index.with_imports(start) {
+            if let Some(import) = index.missing_import(file) {
+                return Err(self.missing_import_error(index, file, import)?);
+            }
+            if self.seen.insert((ptr::from_ref(index), file)) {
+                self.add(index, file)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, index: &'a AvroIndex, file: &Path) -> Result<()> {
+        let outline = index.outline(file);
+        self.defined.extend(&outline.names.defined);
+        if !outline.form.is_collection() {
+            self.missing.extend(&outline.names.missing);
+        }
+
+        if self.search.import_count.fetch_add(1, Relaxed) >= MAX_IMPORTS {
+            let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
+            let error = InputError::new(ErrorKind::TooLarge, self.importer, message);
+            return Err(error.help("check fewer at a time"));
+        }
+
+        let imported = index.open(file)?;
+        self.total_size += imported.size();
+        let max_size = self.search.max_size;
+        max_size.check(self.total_size, self.importer)?;
+        self.files.push(imported);
+        Ok(())
+    }
+
+    fn missing_import_error(
+        &self,
+        index: &AvroIndex,
+        file: &Path,
+        import: &AvroImport,
+    ) -> Result<InputError> {
+        let message = format!("cannot find the import `{}`", wording::cut(&import.path));
+        let help = "its path starts at the importing file, and cannot leave the repository; \
+                    for a file from elsewhere, name its directory: `-I DIR`";
+        let mut error =
+            InputError::new(ErrorKind::InvalidSchema, self.importer, message).help(help);
+        error.location = Some(index.open(file)?.locate_token(import.offset));
+        Ok(error)
+    }
+}

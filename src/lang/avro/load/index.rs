@@ -1,0 +1,179 @@
+//! Indexes Avro files by the types that they define and the files that they import.
+//!
+//! An `.avsc` file has no import statements, so finding one type means scanning all files. The
+//! index holds their texts, and scans them only when a type is looked up or a file has changed.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::avro::document::AvroFile;
+use crate::lang::avro::parse::{AvroForm, AvroImport, AvroOutline};
+use crate::model::{InputError, OldNew, Origin, Result, is_for_tests};
+use crate::parallel;
+
+/// Smaller batches of files are processed on one thread.
+pub(super) const MIN_PARALLEL_FILES: usize = 64;
+
+/// The Avro files of a repository or directory. All paths are relative to it.
+#[derive(Debug, Default)]
+pub struct AvroIndex {
+    /// Includes all imported files, whatever their names and locations.
+    pub files: BTreeMap<PathBuf, IndexEntry>,
+    /// The targets of the files that are symlinks.
+    pub link_targets: HashMap<PathBuf, PathBuf>,
+    /// The number of unchanged files that a sparse partial clone lacks.
+    pub unfetched: usize,
+    /// For each file with imports, the file that each import resolves to.
+    pub(super) imports: HashMap<PathBuf, Vec<Option<PathBuf>>>,
+    /// The files that define each type at their top level.
+    by_name: OnceLock<HashMap<String, Vec<PathBuf>>>,
+}
+
+/// A file in an [`AvroIndex`].
+#[derive(Debug)]
+pub struct IndexEntry {
+    pub origin: Origin,
+    pub text: Arc<ScannedText>,
+    /// Whether its text must not be quoted, because it may be a secret.
+    pub is_confidential: bool,
+}
+
+/// The contents of a file. Versions share them where git knows that the file is unchanged.
+#[derive(Debug)]
+pub struct ScannedText {
+    pub form: AvroForm,
+    /// Like a syntax error, a read error is reported only if the file is checked.
+    pub bytes: Result<Arc<[u8]>, Box<InputError>>,
+    outline: OnceLock<Arc<AvroOutline>>,
+}
+
+impl ScannedText {
+    pub(super) fn new(form: AvroForm, bytes: Result<Vec<u8>>) -> Arc<Self> {
+        Arc::new(Self {
+            form,
+            bytes: bytes.map(Arc::from).map_err(Box::new),
+            outline: OnceLock::new(),
+        })
+    }
+
+    /// Scans the text on first use. An invalid or unreadable file defines no type.
+    pub fn outline(&self) -> &Arc<AvroOutline> {
+        self.outline.get_or_init(|| match &self.bytes {
+            Ok(bytes) => Arc::new(AvroOutline::new(self.form, bytes)),
+            Err(_) => Arc::new(AvroOutline::unreadable(self.form)),
+        })
+    }
+
+    /// Whether both texts are known to be equal.
+    pub fn is_same(&self, other: &Self) -> bool {
+        self.bytes.is_ok() && self.form == other.form && self.bytes == other.bytes
+    }
+
+    /// Scans some files in parallel. A text that is the same in both versions is scanned once.
+    pub fn scan_all(files: Vec<OldNew<Option<&Self>>>) {
+        parallel::map(files, MIN_PARALLEL_FILES, |versions| {
+            if let Some(OldNew { old, new }) = versions.both()
+                && old.is_same(new)
+            {
+                let shared = Arc::clone(old.outline());
+                new.outline.get_or_init(|| shared);
+            }
+            versions.map(|text| text.map(Self::outline));
+        });
+    }
+}
+
+impl AvroIndex {
+    /// Returns the outline of a file, which must be in the index.
+    pub fn outline(&self, file: &Path) -> &AvroOutline {
+        self.files[file].text.outline()
+    }
+
+    /// Whether a file is in the index, and is IDL or a protocol.
+    pub fn is_collection(&self, file: &Path) -> bool {
+        self.files
+            .get(file)
+            .is_some_and(|entry| entry.text.form.is_collection())
+    }
+
+    /// Whether both indexes have the same files with the same texts.
+    pub fn is_same(&self, other: &Self) -> bool {
+        let mut pairs = self.files.iter().zip(&other.files);
+        self.files.len() == other.files.len()
+            && pairs.all(|((path, entry), (other_path, other))| {
+                path == other_path && entry.text.is_same(&other.text)
+            })
+    }
+
+    /// Returns a file and then, each once, those that it imports directly or through others.
+    pub fn with_imports<'a>(&'a self, file: &'a Path) -> impl Iterator<Item = &'a Path> {
+        let mut seen = HashSet::from_iter([file]);
+        let mut pending = VecDeque::from([file]);
+        std::iter::from_fn(move || {
+            let next = pending.pop_front()?;
+            for target in self.imports.get(next).into_iter().flatten().flatten() {
+                if seen.insert(target) {
+                    pending.push_back(target);
+                }
+            }
+            Some(next)
+        })
+    }
+
+    /// Returns the first import of a file for which there is no file.
+    pub fn missing_import(&self, file: &Path) -> Option<&AvroImport> {
+        let position = self.imports.get(file)?.iter().position(Option::is_none)?;
+        Some(&self.outline(file).imports[position])
+    }
+
+    /// Returns the file from which the file `user` gets a type: the one that shares the most
+    /// directories with it, and then the one with the shortest path. A copy for tests is only the
+    /// last resort, unless the user is in the same directory for tests.
+    pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
+        let candidates = self.defining(name);
+        if let [only] = candidates {
+            return Some(only);
+        }
+
+        let nearest = candidates.iter().min_by_key(|file| {
+            let shared = file.ancestors().find(|around| user.starts_with(around));
+            let shared = shared.unwrap_or(Path::new(""));
+            let is_foreign_fixture = is_for_tests(file) && !is_for_tests(shared);
+            let closeness = shared.iter().count();
+            (is_foreign_fixture, Reverse(closeness), file.iter().count())
+        });
+        nearest.map(PathBuf::as_path)
+    }
+
+    /// Returns the files that define a type at their top level.
+    pub fn defining(&self, name: &str) -> &[PathBuf] {
+        let by_name = self.by_name.get_or_init(|| {
+            let mut by_name: HashMap<_, Vec<_>> = HashMap::default();
+            for (file, entry) in self.files.iter().filter(|(file, _)| !is_outside(file)) {
+                for name in &entry.text.outline().names.defined {
+                    by_name.entry(name.clone()).or_default().push(file.clone());
+                }
+            }
+            by_name
+        });
+        by_name.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns a file for parsing. Fails if it could not be read.
+    pub fn open(&self, file: &Path) -> Result<AvroFile> {
+        let entry = &self.files[file];
+        let bytes = entry.text.bytes.clone().map_err(|error| *error)?;
+        let mut opened = AvroFile::in_form(entry.text.form, entry.origin.clone(), bytes);
+        opened.is_confidential = entry.is_confidential;
+        Ok(opened)
+    }
+}
+
+/// Whether a path in an index names a file that is imported from another directory.
+pub fn is_outside(file: &Path) -> bool {
+    file.has_root() || file.starts_with("..")
+}

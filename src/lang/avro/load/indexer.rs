@@ -1,0 +1,357 @@
+//! Reads the files of an [`AvroIndex`].
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use foldhash::{HashMap, HashSet};
+
+use super::idl::{IdlSearchPath, without_dots};
+use super::index::{AvroIndex, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
+use super::is_avro;
+use crate::lang::avro::parse::AvroForm;
+use crate::lang::loader::Loader;
+use crate::lang::{is_importable, is_schema};
+use crate::model::{ErrorKind, Origin, Result};
+use crate::parallel;
+use crate::vfs::{
+    Cache, FileTree, FileTreeId, Repository, Snapshot, TreePath, absolute_path, cached, disk,
+    reject_secret_import, relative_to, working_directory,
+};
+
+/// With this many files, it is faster to read the unchanged ones from disk than from git.
+const MANY_FILES: usize = 200;
+
+/// Indexes and texts that have been read.
+#[derive(Default)]
+pub struct AvroCache {
+    /// By tree and repository.
+    repositories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
+    /// The files directly in a directory, by tree and directory.
+    directories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
+    /// By path and object id.
+    blobs: Cache<(PathBuf, Option<Rc<str>>), Arc<ScannedText>>,
+}
+
+/// Indexes the Avro files that git knows in a tree of a repository.
+pub(super) fn index_repository(
+    loader: &Loader,
+    repository: &Rc<Repository>,
+    tree: &FileTree,
+) -> Result<Arc<AvroIndex>> {
+    let key = (tree.id(), repository.directory().to_owned());
+    cached(&loader.caches.avro.repositories, &key, || {
+        let listed = loader.file_index(repository, tree.snapshot())?;
+        let files = listed.files().iter().filter(|file| is_avro(file));
+
+        let top = if tree.is_disk() {
+            repository.directory()
+        } else {
+            Path::new("")
+        };
+        let mut indexer = Indexer::new(loader, tree, top);
+        if let Some(snapshot) = tree.snapshot() {
+            indexer.add_from_git(snapshot, files.collect())?;
+        } else {
+            let (staged, on_disk): (Vec<_>, _) =
+                files.partition(|file| listed.left_out.contains(*file));
+            indexer.add_from_disk(&on_disk)?;
+            for file in staged {
+                indexer.add_blob(&Snapshot::of_index(repository)?, file.as_ref())?;
+            }
+        }
+
+        for link in listed.links().iter().filter(|link| is_avro(&link.path)) {
+            if let Some(target) = &link.target {
+                indexer.add_symlink(link.path.as_ref(), target.as_ref())?;
+            }
+        }
+        indexer.finish()
+    })
+}
+
+/// Indexes the Avro files directly in a directory. Symlinks are skipped, as they may lead anywhere.
+pub(super) fn index_children(
+    loader: &Loader,
+    tree: &FileTree,
+    directory: &Path,
+) -> Result<Arc<AvroIndex>> {
+    let key = (tree.id(), directory.to_owned());
+    cached(&loader.caches.avro.directories, &key, || {
+        let mut names = Vec::new();
+        for child in tree.list(directory)? {
+            if !child.is_dir && is_avro(&child.name) && !tree.is_link(&child.path)? {
+                names.push(child.name);
+            }
+        }
+        index_files(loader, tree, directory, &names)
+    })
+}
+
+/// Indexes some files of a directory, and those that they import.
+pub(super) fn index_files(
+    loader: &Loader,
+    tree: &FileTree,
+    directory: &Path,
+    files: &[impl AsRef<Path>],
+) -> Result<Arc<AvroIndex>> {
+    let mut indexer = Indexer::new(loader, tree, directory);
+    for file in files.iter().map(AsRef::as_ref) {
+        indexer.add(file, &indexer.locate(file), None)?;
+    }
+    indexer.finish()
+}
+
+struct Indexer<'a> {
+    loader: &'a Loader,
+    tree: &'a FileTree,
+    /// The indexed directory. On disk, the path is absolute.
+    top: PathBuf,
+    working_directory: PathBuf,
+    /// The locations of imported files that are not below `top`.
+    outside: HashMap<PathBuf, TreePath>,
+    /// The total size of the texts in bytes.
+    size: u64,
+    index: AvroIndex,
+}
+
+impl<'a> Indexer<'a> {
+    fn new(loader: &'a Loader, tree: &'a FileTree, top: &Path) -> Self {
+        let absolute = if tree.is_disk() {
+            absolute_path(top)
+        } else {
+            None
+        };
+        Self {
+            loader,
+            tree,
+            top: absolute.unwrap_or_else(|| top.to_owned()),
+            working_directory: working_directory().unwrap_or_default(),
+            outside: HashMap::default(),
+            size: 0,
+            index: AvroIndex::default(),
+        }
+    }
+
+    /// Adds regular files of a work tree.
+    fn add_from_disk(&mut self, files: &[&String]) -> Result<()> {
+        let max_size = self.loader.options.max_size;
+        let total = AtomicU64::new(0);
+        let (top, here) = (&self.top, &self.working_directory);
+
+        let entries = parallel::map(files.to_vec(), MIN_PARALLEL_FILES, |file| {
+            // Once the limit is exceeded, `insert` fails, so the remaining files are not needed.
+            if total.load(Relaxed) > max_size.bytes() {
+                return None;
+            }
+            let path = relative_to(here, &top.join(file));
+            let bytes = disk::read(&path, max_size);
+            total.fetch_add(bytes.as_ref().map_or(0, Vec::len) as u64, Relaxed);
+
+            let text = ScannedText::new(AvroForm::detect(&path, &[]), bytes);
+            Some((
+                file,
+                IndexEntry {
+                    origin: Origin::from(&*path),
+                    text,
+                    is_confidential: false,
+                },
+            ))
+        });
+
+        for (file, entry) in entries.into_iter().flatten() {
+            self.insert(file.as_ref(), entry)?;
+        }
+        Ok(())
+    }
+
+    /// Adds regular files of a snapshot.
+    fn add_from_git(&mut self, snapshot: &Snapshot, files: Vec<&String>) -> Result<()> {
+        let repository = &snapshot.repository;
+        let mut work_tree = Arc::default();
+        let mut changed = HashSet::default();
+        if files.len() >= MANY_FILES && repository.top.is_some() {
+            // The work tree only saves time, so its errors do not matter.
+            work_tree =
+                index_repository(self.loader, repository, &FileTree::Disk).unwrap_or_default();
+            changed = snapshot.changed_in(None)?;
+        }
+
+        for file in files {
+            match work_tree.files.get(Path::new(file)) {
+                Some(same) if !changed.contains(file) => {
+                    self.add_tracked(file.as_ref(), Arc::clone(&same.text))?
+                }
+                _ => self.add_blob(snapshot, file.as_ref())?,
+            }
+        }
+        Ok(())
+    }
+
+    fn add_blob(&mut self, snapshot: &Snapshot, file: &Path) -> Result<()> {
+        let key = (file.to_owned(), snapshot.object_id(file)?);
+        let text = cached(&self.loader.caches.avro.blobs, &key, || {
+            match snapshot.read(file, self.loader.options.max_size) {
+                Err(error) if error.kind == ErrorKind::Git => Err(error),
+                bytes => Ok(ScannedText::new(AvroForm::detect(file, &[]), bytes)),
+            }
+        });
+
+        if text.is_err() && snapshot.is_outside_sparse_checkout(file)? {
+            self.index.unfetched += 1;
+            return Ok(());
+        }
+        self.add_tracked(file, text?)
+    }
+
+    fn add_tracked(&mut self, file: &Path, text: Arc<ScannedText>) -> Result<()> {
+        let origin = self.tree.editable(&self.locate(file).path);
+        self.insert(
+            file,
+            IndexEntry {
+                origin,
+                text,
+                is_confidential: false,
+            },
+        )
+    }
+
+    /// Reads the target instead of the symlink, which may have been checked out as text.
+    fn add_symlink(&mut self, link: &Path, target: &Path) -> Result<()> {
+        self.index
+            .link_targets
+            .insert(link.to_owned(), target.to_owned());
+        self.add_reference(link, &self.locate(target), None)
+    }
+
+    /// Adds a file that an import or a symlink selects, and that must not be a secret.
+    fn add_reference(
+        &mut self,
+        file: &Path,
+        source: &TreePath,
+        form: Option<AvroForm>,
+    ) -> Result<()> {
+        if source.tree.is_disk()
+            && let Err(error) = reject_secret_import(&source.path, is_importable)
+        {
+            return self.add_tracked(file, ScannedText::new(AvroForm::Schema, Err(error)));
+        }
+        self.add(file, source, form)
+    }
+
+    /// Adds any file. Without a `form`, that is detected.
+    fn add(&mut self, file: &Path, source: &TreePath, form: Option<AvroForm>) -> Result<()> {
+        let TreePath { tree, path } = source;
+        let is_plain = is_avro(path) && !tree.is_link(path)?;
+        let confined = if is_plain {
+            Ok(())
+        } else {
+            tree.refuse_escaping_links(path)
+        };
+        let bytes = match confined.and_then(|()| tree.read(path, self.loader.options.max_size)) {
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            bytes => bytes,
+        };
+
+        let form =
+            form.unwrap_or_else(|| AvroForm::detect(file, bytes.as_deref().unwrap_or_default()));
+        let entry = IndexEntry {
+            origin: tree.editable(&self.locate(file).path),
+            text: ScannedText::new(form, bytes),
+            is_confidential: !is_plain && tree.is_confidential(path, is_schema)?,
+        };
+        self.insert(file, entry)
+    }
+
+    /// Fails if the files are too large together.
+    fn insert(&mut self, file: &Path, entry: IndexEntry) -> Result<()> {
+        self.size += entry.text.bytes.as_deref().map_or(0, <[u8]>::len) as u64;
+        let max_size = self.loader.options.max_size;
+        if self.size > max_size.bytes() {
+            return Err(max_size.exceeded(&self.tree.origin(&self.locate(Path::new("")).path)));
+        }
+        self.index.files.insert(file.to_owned(), entry);
+        Ok(())
+    }
+
+    /// Resolves the imports of IDL files, and adds the imported files that are not indexed yet.
+    fn finish(mut self) -> Result<Arc<AvroIndex>> {
+        let idl_files = self
+            .index
+            .files
+            .iter()
+            .filter(|(_, entry)| entry.text.form == AvroForm::Idl);
+        let mut pending: Vec<PathBuf> = idl_files.map(|(file, _)| file.clone()).collect();
+        if pending.is_empty() {
+            return Ok(Arc::new(self.index));
+        }
+
+        let search_path = IdlSearchPath::new(self.tree, &self.top, &self.loader.options)?;
+        while let Some(importer) = pending.pop() {
+            let mut targets = Vec::new();
+            for import in self.index.outline(&importer).imports.clone() {
+                let target = self.find_import(&import.path, &importer, &search_path)?;
+                if let Some(file) = &target
+                    && !self.index.files.contains_key(file)
+                {
+                    let form = AvroForm::of_name(file).unwrap_or(import.form);
+                    self.add_reference(file, &self.locate(file), Some(form))?;
+                    pending.push(file.clone());
+                }
+                targets.push(target);
+            }
+            self.index.imports.insert(importer, targets);
+        }
+        Ok(Arc::new(self.index))
+    }
+
+    /// Returns the path by which this index knows an imported file, or `None` if there is no such
+    /// file. A file outside of the indexed directory gets a made-up path, which is recorded.
+    fn find_import(
+        &mut self,
+        import: &str,
+        importer: &Path,
+        search_path: &IdlSearchPath,
+    ) -> Result<Option<PathBuf>> {
+        // Most imports mean a file that is known, which may not even be on disk.
+        if !self.outside.contains_key(importer)
+            && let Some(beside) = without_dots(&importer.with_file_name("").join(import))
+            && beside.is_relative()
+            && self.index.files.contains_key(&beside)
+        {
+            return Ok(Some(beside));
+        }
+
+        let Some(found) = search_path.find(import, &self.locate(importer))? else {
+            return Ok(None);
+        };
+
+        // The search may have led to a file inside of the indexed directory after all.
+        if found.tree.id() == self.tree.id()
+            && let Some(top) = self.tree.real_path(&self.top)?
+            && let Ok(inside) = found.path.strip_prefix(top)
+        {
+            return Ok(Some(inside.to_owned()));
+        }
+        let name = Path::new("..").join(&found.path);
+        self.outside.insert(name.clone(), found);
+        Ok(Some(name))
+    }
+
+    /// Returns the tree that has a file, and its path there.
+    fn locate(&self, file: &Path) -> TreePath {
+        let TreePath { tree, mut path } = match self.outside.get(file) {
+            Some(outside) => outside.clone(),
+            None => TreePath {
+                tree: self.tree.clone(),
+                path: self.top.join(file),
+            },
+        };
+        if tree.is_disk() {
+            path = relative_to(&self.working_directory, &path);
+        }
+        TreePath { tree, path }
+    }
+}

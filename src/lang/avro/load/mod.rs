@@ -1,0 +1,154 @@
+//! Loads Avro files into an [`AvroSet`].
+//!
+//! `indexer` reads the files of a repository or directory into an `index`. `imports` finds the
+//! files that a schema needs there, and `idl` resolves import statements.
+
+mod idl;
+mod index;
+mod indexer;
+mod imports;
+mod set;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use imports::AvroImporter;
+pub use index::{AvroIndex, ScannedText, is_outside};
+pub use indexer::AvroCache;
+use indexer::{index_children, index_files, index_repository};
+pub use set::{AvroFiles, AvroSet};
+
+use super::document::{AvroDocument, AvroFile};
+use super::parse::{AvroForm, AvroNames, AvroOutline};
+use crate::lang::is_schema;
+use crate::lang::loader::{DirectoryInput, FileInput, Loader};
+use crate::model::{Result, Version};
+use crate::vfs::{FileTree, has_suffix};
+
+/// Whether a file is an Avro schema, a protocol or IDL, by its extension.
+pub fn is_avro(path: impl AsRef<Path>) -> bool {
+    [".avsc", ".avpr", ".avdl"]
+        .iter()
+        .any(|extension| has_suffix(path.as_ref(), extension))
+}
+
+/// Returns the namespace of the first type that a file defines.
+pub fn scan_namespace(path: &Path, text: &[u8]) -> String {
+    AvroOutline::new(AvroForm::detect(path, text), text)
+        .namespace()
+        .to_owned()
+}
+
+/// Loads a single file with the files that it needs. Fails if it is invalid.
+pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
+    let FileInput {
+        version,
+        tree,
+        path,
+        bytes,
+    } = file;
+    let form = AvroForm::detect(path.unwrap_or(Path::new("")), &bytes);
+
+    let document = match path {
+        Some(path) if !form.is_collection() => {
+            let imports = imports_of_schema(loader, tree, path, &bytes)?;
+            let mut main = AvroFile::new(tree.editable(path), bytes);
+            main.is_confidential = tree.is_confidential(path, is_schema)?;
+            AvroDocument::new(main, imports)
+        }
+        Some(path) if !tree.is_disk() || path.is_file() => {
+            return load_collection(loader, tree, path, version);
+        }
+        // A pipe has no directory to import from.
+        _ => AvroDocument::new(
+            AvroFile::in_form(form, version.origin.clone(), bytes),
+            Vec::new(),
+        ),
+    };
+    document.validate(version)?;
+    Ok(AvroSet::Schema(Arc::new(document)))
+}
+
+/// Loads a directory. If git knows its files, they can use types from the whole repository.
+pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<AvroSet> {
+    let DirectoryInput {
+        version,
+        tree,
+        path,
+        ref files,
+        scope,
+        ..
+    } = *directory;
+    let is_in_git = files.iter().all(|file| file.path_in_git.is_some());
+
+    let (index, checked) = match loader.locate(tree, path)? {
+        Some(located) if is_in_git => (
+            index_repository(loader, &located.repository, tree)?,
+            located.path,
+        ),
+        _ => {
+            let names: Vec<_> = files.iter().map(|file| &file.name).collect();
+            (index_files(loader, tree, path, &names)?, PathBuf::new())
+        }
+    };
+    let importer = AvroImporter::new(loader, index)?;
+    Ok(AvroSet::Directory(AvroFiles::new(
+        importer,
+        version,
+        checked,
+        Some(scope),
+    )))
+}
+
+fn load_collection(
+    loader: &Loader,
+    tree: &FileTree,
+    path: &Path,
+    version: &Arc<Version>,
+) -> Result<AvroSet> {
+    let name = Path::new(path.file_name().unwrap_or_default());
+    let index = index_files(
+        loader,
+        tree,
+        path.parent().unwrap_or(Path::new("")),
+        &[name],
+    )?;
+    let files = AvroFiles::new(
+        AvroImporter::new(loader, index)?,
+        version,
+        name.to_owned(),
+        None,
+    );
+    Ok(AvroSet::Collection(files.parse(name, None)?, files))
+}
+
+/// Returns the files that define the types that a plain schema lacks. They are searched for in the
+/// whole repository if git knows the schema, and otherwise in its directory.
+fn imports_of_schema(
+    loader: &Loader,
+    tree: &FileTree,
+    path: &Path,
+    text: &[u8],
+) -> Result<Vec<AvroFile>> {
+    let names = AvroNames::parse(text).unwrap_or_default();
+    if names.missing.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let origin = tree.origin(path);
+    if let Some(located) = loader.locate(tree, path)? {
+        let index = index_repository(loader, &located.repository, tree)?;
+        if !tree.is_disk() || index.files.contains_key(&located.path) {
+            return AvroImporter::new(loader, index)?.needed_files(&located.path, &names, &origin);
+        }
+    }
+
+    let mut directory = path.parent().unwrap_or(path).to_owned();
+    if tree.is_disk() {
+        // The working directory cannot be listed by its empty path.
+        directory = Path::new(".").join(directory);
+    }
+    let name = Path::new(path.file_name().unwrap_or_default());
+    AvroImporter::new(loader, index_children(loader, tree, &directory)?)?
+        .needed_files(name, &names, &origin)
+}

@@ -1,0 +1,215 @@
+//! The Avro schemas of one version.
+
+use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex};
+
+use foldhash::HashMap;
+use itertools::Itertools;
+
+use super::imports::AvroImporter;
+use super::index::{AvroIndex, IndexEntry, is_outside};
+use crate::lang::avro::document::{AvroDocument, AvroRoot};
+use crate::lang::loader::SearchScope;
+use crate::lang::schemas::SetContents;
+use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::parallel::lock;
+use crate::wording;
+use crate::wording::simple_name;
+
+/// How many types and members may be copied out of the files that define several types. Each type
+/// gets those that it uses, which takes quadratic memory for a long chain.
+const MAX_EXTRACTED_SIZE: usize = 5_000_000;
+
+/// Finding a type takes time, too, however small it is. This many types in its file count as one
+/// that is copied.
+const SEARCHED_TYPES_PER_COPY: usize = 100;
+
+/// The Avro schemas of one version.
+#[derive(Debug)]
+pub enum AvroSet {
+    /// A single schema. One from a registry may be invalid.
+    Schema(Arc<AvroDocument>),
+    /// An IDL file or a protocol, with its imports.
+    Collection(Arc<AvroDocument>, AvroFiles),
+    Directory(AvroFiles),
+}
+
+/// Files whose types are compared one by one. They are parsed on demand.
+#[derive(Debug)]
+pub struct AvroFiles {
+    importer: AvroImporter,
+    version: Arc<Version>,
+    /// The path in the index of the checked directory or file.
+    pub checked: PathBuf,
+    /// Where other versions of the checked types are looked for. `None` for a collection, whose
+    /// index has only the file and its imports.
+    pub scope: Option<SearchScope>,
+    documents: Mutex<HashMap<DocumentKey, Result<Arc<AvroDocument>>>>,
+    /// The total size of the types that were copied out of their files.
+    extracted_size: AtomicUsize,
+}
+
+/// A file, and the name of a type in it unless the whole file is meant.
+type DocumentKey = (PathBuf, Option<String>);
+
+impl AvroSet {
+    /// Returns the parsed file, unless the version is a directory.
+    pub fn document(&self) -> Option<&Arc<AvroDocument>> {
+        match self {
+            Self::Schema(document) | Self::Collection(document, _) => Some(document),
+            Self::Directory(_) => None,
+        }
+    }
+
+    /// Returns `None` for a single schema.
+    pub fn files(&self) -> Option<&AvroFiles> {
+        match self {
+            Self::Collection(_, files) | Self::Directory(files) => Some(files),
+            Self::Schema(_) => None,
+        }
+    }
+
+    /// Returns the one schema that a registry would store. Fails if the choice is ambiguous.
+    pub fn choose_root(&self, root: AvroRoot<'_>, origin: &Origin) -> Result<Arc<AvroDocument>> {
+        let document = match self {
+            Self::Schema(document) | Self::Collection(document, _) => Arc::clone(document),
+            Self::Directory(files) => files.choose_root(root)?,
+        };
+        if document.is_collection() {
+            return document.choose_root(root, origin).map(Arc::new);
+        }
+        Ok(document)
+    }
+}
+
+impl SetContents for AvroSet {
+    fn file_origins(&self) -> Vec<&Origin> {
+        match self {
+            Self::Schema(document) | Self::Collection(document, _) => document.origins().collect(),
+            Self::Directory(files) => files
+                .checked_files()
+                .map(|(_, entry)| &entry.origin)
+                .collect(),
+        }
+    }
+
+    fn declared_names(&self) -> Vec<&str> {
+        let files = self.files().into_iter().flat_map(AvroFiles::checked_files);
+        files
+            .flat_map(|(_, entry)| &entry.text.outline().names.defined)
+            .map(String::as_str)
+            .collect()
+    }
+}
+
+impl AvroFiles {
+    pub(super) fn new(
+        importer: AvroImporter,
+        version: &Arc<Version>,
+        checked: PathBuf,
+        scope: Option<SearchScope>,
+    ) -> Self {
+        Self {
+            importer,
+            version: Arc::clone(version),
+            checked,
+            scope,
+            documents: Mutex::default(),
+            extracted_size: AtomicUsize::new(0),
+        }
+    }
+
+    pub fn index(&self) -> &AvroIndex {
+        &self.importer.index
+    }
+
+    /// Returns the files at or below the checked path.
+    pub fn checked_files(&self) -> impl Iterator<Item = (&Path, &IndexEntry)> {
+        let files = self
+            .index()
+            .files
+            .iter()
+            .map(|(file, entry)| (file.as_path(), entry));
+        files.filter(|(file, _)| file.starts_with(&self.checked) && !is_outside(file))
+    }
+
+    /// Parses a whole file or, with a `name`, returns one of its types as a schema.
+    pub fn parse(&self, file: &Path, name: Option<&str>) -> Result<Arc<AvroDocument>> {
+        let key = (file.to_owned(), name.map(str::to_owned));
+        if let Some(known) = lock(&self.documents).get(&key) {
+            return known.clone();
+        }
+
+        let document = if let Some(name) = name {
+            self.extract(file, name)
+        } else {
+            let version = Version {
+                origin: self.index().files[file].origin.clone(),
+                number: self.version.number,
+            };
+            self.importer.parse(file, &version).map(Arc::new)
+        };
+        lock(&self.documents).insert(key, document.clone());
+        document
+    }
+
+    /// Copies a type out of its file, with the types that it uses.
+    fn extract(&self, file: &Path, name: &str) -> Result<Arc<AvroDocument>> {
+        let whole = self.parse(file, None)?;
+        if whole.name() == Some(name) && !whole.is_collection() {
+            return Ok(whole);
+        }
+        if self.extracted_size.load(Relaxed) > MAX_EXTRACTED_SIZE {
+            let message = "too many Avro types in one file use each other";
+            let error = InputError::new(
+                ErrorKind::TooLarge,
+                &self.index().files[file].origin,
+                message,
+            );
+            return Err(error.help("name the file, to compare it as one schema"));
+        }
+
+        let Some(extracted) = whole.with_root(name) else {
+            return Ok(whole);
+        };
+        let searched = self.index().outline(file).types.len() / SEARCHED_TYPES_PER_COPY;
+        let copied = extracted.schema().map_or(0, |schema| schema.size());
+        self.extracted_size.fetch_add(searched + copied, Relaxed);
+        Ok(Arc::new(extracted))
+    }
+
+    /// Returns the only type with the name of the root, or else the only file.
+    fn choose_root(&self, root: AvroRoot<'_>) -> Result<Arc<AvroDocument>> {
+        let mut names = Vec::new();
+        let mut candidates = Vec::new();
+        for (file, entry) in self.checked_files() {
+            for name in &entry.text.outline().names.defined {
+                let is_root = match root {
+                    AvroRoot::Named(root) => name == root || simple_name(name) == root,
+                    AvroRoot::Like(other) => other == Some(name),
+                };
+                if is_root {
+                    candidates.push((file, name));
+                }
+                names.push(name);
+            }
+        }
+
+        if let [(file, name)] = candidates[..] {
+            return self.parse(file, Some(name));
+        }
+        if let (AvroRoot::Like(_), Ok((file, _))) = (root, self.checked_files().exactly_one()) {
+            return self.parse(file, None);
+        }
+
+        let origin = &self.version.origin;
+        let message = format!("cannot determine the root type in `{origin}`");
+        let help = format!(
+            "name a file, or one type with `--root`: {}",
+            wording::list(names)
+        );
+        Err(InputError::new(ErrorKind::UnknownRoot, origin, message).help(help))
+    }
+}

@@ -1,0 +1,83 @@
+//! Decides which IDL files and protocols are versions of each other.
+//!
+//! Their types are paired one by one, wherever they are. This is for the rest: a protocol's
+//! messages, and the statements that can make a file invalid although no type has changed.
+
+use std::collections::VecDeque;
+use std::hash::Hash;
+
+use foldhash::HashMap;
+
+use super::types::PairedFile;
+use crate::model::{Exclusions, OldNew};
+
+/// The versions of a collection. One of them may not exist.
+pub type CollectionPair<'a> = OldNew<Option<PairedFile<'a>>>;
+
+/// Pairs the collections of two versions, and returns those that the user asks about.
+pub fn pair_collections<'a>(
+    files: &OldNew<Vec<PairedFile<'a>>>,
+    exclusions: &Exclusions,
+) -> Vec<CollectionPair<'a>> {
+    let mut left = files.as_ref().map(|files| {
+        files
+            .iter()
+            .copied()
+            .filter(|file| file.text.form.is_collection())
+            .collect()
+    });
+
+    let mut pairs = pair_by(&mut left, |file| Some(file.path));
+    pairs.extend(pair_by(&mut left, |file| {
+        Some(&file.outline().protocol()?.name)
+    }));
+    pairs.extend(left.old.into_iter().map(OldNew::only_old));
+    pairs.extend(left.new.into_iter().map(OldNew::only_new));
+
+    pairs.retain(|pair| {
+        pair.old
+            .iter()
+            .chain(&pair.new)
+            .any(|file| file.is_checked(exclusions))
+    });
+    pairs
+}
+
+/// Pairs the old and new files that have the same key, in their order, and takes them out of those
+/// that are `left`.
+fn pair_by<'a, K: Eq + Hash>(
+    left: &mut OldNew<Vec<PairedFile<'a>>>,
+    key: impl Fn(&PairedFile<'a>) -> Option<K>,
+) -> Vec<CollectionPair<'a>> {
+    let mut old_by_key: HashMap<K, VecDeque<usize>> = HashMap::default();
+    for (position, file) in left.old.iter().enumerate() {
+        if let Some(key) = key(file) {
+            old_by_key.entry(key).or_default().push_back(position);
+        }
+    }
+
+    let mut old_files: Vec<_> = left.old.drain(..).map(Some).collect();
+    let mut pairs = Vec::new();
+    for new in std::mem::take(&mut left.new) {
+        match key(&new).and_then(|key| old_by_key.get_mut(&key)?.pop_front()) {
+            Some(position) => pairs.push(OldNew {
+                old: old_files[position].take(),
+                new: Some(new),
+            }),
+            None => left.new.push(new),
+        }
+    }
+    left.old.extend(old_files.into_iter().flatten());
+    pairs
+}
+
+/// Whether a collection is new, has other imports or another list of types, or has lost a file that
+/// it imports.
+pub fn has_other_statements(pair: &CollectionPair<'_>) -> bool {
+    let statements = pair.as_ref().map(|file| {
+        let file = file.as_ref()?;
+        let is_complete = file.index.missing_import(file.file).is_none();
+        Some((file.outline().whole.digest, is_complete))
+    });
+    statements.old != statements.new
+}

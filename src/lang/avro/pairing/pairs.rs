@@ -1,0 +1,247 @@
+//! Decides which types are versions of each other.
+//!
+//! The best evidence comes first, and each step only pairs what the earlier ones have left over.
+
+use std::cmp::Reverse;
+use std::hash::Hash;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::folders::{FolderLikeness, FolderVersions};
+use super::types::VersionedType;
+use crate::model::{OldNew, is_for_tests, shared_parts};
+
+/// How many possible pairs of copies are ranked by their paths. More are paired in order.
+const MAX_RANKED_PAIRS: usize = 10_000;
+
+/// An old and a new type.
+pub type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
+
+/// The pairs between two sets of types.
+pub(super) struct AvroPairing<'a> {
+    pub(super) pairs: Vec<VersionedTypePair<'a>>,
+    /// The types that have no partner.
+    pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
+    /// The ids of the types that have one.
+    paired: HashSet<usize>,
+    /// The ids of the new types whose next lower version folder is still there. They continue that,
+    /// so no copy elsewhere is their old version.
+    successors: HashSet<usize>,
+}
+
+impl<'a> AvroPairing<'a> {
+    pub(super) fn new(old: &[&'a VersionedType<'a>], new: Vec<&'a VersionedType<'a>>) -> Self {
+        let mut pairing = Self {
+            pairs: Vec::new(),
+            left: OldNew {
+                old: old.to_vec(),
+                new,
+            },
+            paired: HashSet::default(),
+            successors: HashSet::default(),
+        };
+        pairing.pair_by_full_name(old);
+        pairing.pair_renamed(old);
+        pairing
+    }
+
+    /// Pairs the types that kept their full name, starting with those that also kept their place.
+    fn pair_by_full_name(&mut self, old: &[&'a VersionedType<'a>]) {
+        self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
+        self.pair_anywhere(|avro_type| {
+            Some((top_level(avro_type)?.name?, &avro_type.folder.numbers))
+        });
+        self.pair_with_lower_folder(old, FolderLikeness::FullName);
+        self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
+
+        // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
+        for pair in self.sole_pairs_in_files() {
+            if pair.old.name.is_none() || pair.new.name.is_none() {
+                self.add(pair);
+            }
+        }
+
+        // What remains is nested on at least one side. Schemas often have their own copies of
+        // nested types, which have nothing to do with each other.
+        self.pair_in_file(|avro_type| avro_type.name);
+        for group in self.groups(|avro_type| avro_type.name) {
+            for pair in ranked_pairs(&group) {
+                let is_nested = pair.old.is_nested && pair.new.is_nested;
+                let has_copies = pair.old.has_copies || pair.new.has_copies;
+                if !(is_nested && has_copies) {
+                    self.add_unless_successor(pair);
+                }
+            }
+        }
+    }
+
+    /// Pairs the remaining types by weaker evidence, such as their simple name or an alias.
+    fn pair_renamed(&mut self, old: &[&'a VersionedType<'a>]) {
+        self.pair_in_file(|avro_type| top_level(avro_type)?.simple_name());
+        self.pair_by_alias();
+        for pair in self.sole_pairs_in_files() {
+            self.add(pair);
+        }
+        self.pair_with_lower_folder(old, FolderLikeness::AnyName);
+
+        // A file has moved with its namespace, or has no name but its own.
+        self.pair_anywhere(|avro_type| {
+            Some((
+                top_level(avro_type)?.simple_name(),
+                avro_type.path.file_name()?,
+            ))
+        });
+        self.drop_paired();
+    }
+
+    /// Pairs each new type with an old one whose name is among its aliases.
+    fn pair_by_alias(&mut self) {
+        self.drop_paired();
+        let old_types = self.left.old.iter().copied().filter_map(top_level);
+        let old_by_name: HashMap<_, _> = old_types
+            .map(|avro_type| (avro_type.name, avro_type))
+            .collect();
+
+        for new in self.left.new.clone() {
+            let Some(definition) = new.definition else {
+                continue;
+            };
+            for alias in &definition.shape.aliases {
+                if let Some(&old) = old_by_name.get(&Some(&**alias)) {
+                    self.add_unless_successor(OldNew { old, new });
+                }
+            }
+        }
+    }
+
+    /// Pairs the types that have the same path and the same key.
+    fn pair_in_file<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
+        for group in self.groups(|avro_type| Some((avro_type.path, key(avro_type)?))) {
+            for pair in ranked_pairs(&group) {
+                self.add(pair);
+            }
+        }
+    }
+
+    /// Pairs the types that have the same key.
+    fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
+        for group in self.groups(key) {
+            for pair in ranked_pairs(&group) {
+                self.add_unless_successor(pair);
+            }
+        }
+    }
+
+    /// Pairs each new type with the one in its next lower version folder, if that one is gone.
+    fn pair_with_lower_folder(&mut self, old: &[&'a VersionedType<'a>], likeness: FolderLikeness) {
+        self.drop_paired();
+        let mut versioned = self.left.new.clone();
+        versioned.retain(|avro_type| !avro_type.folder.numbers.is_empty());
+        if versioned.is_empty() {
+            return;
+        }
+        versioned.sort_by_key(|avro_type| &avro_type.folder.numbers);
+
+        let folders = FolderVersions::new(old.iter().copied(), likeness);
+        for new in versioned {
+            let Some(old) = folders.next_lower(new) else {
+                continue;
+            };
+            if self.paired.contains(&old.id) {
+                self.successors.insert(new.id);
+            } else {
+                self.add_unless_successor(OldNew { old, new });
+            }
+        }
+    }
+
+    /// Returns the types that are the only ones left at the top level of both versions of a file.
+    ///
+    /// Types come and go in a collection, so there this is no sign of a rename.
+    fn sole_pairs_in_files(&mut self) -> Vec<VersionedTypePair<'a>> {
+        let mut pairs = Vec::new();
+        for group in self.groups(|avro_type| Some(top_level(avro_type)?.path)) {
+            if let (&[old], &[new]) = (&group.old[..], &group.new[..])
+                && !old.is_one_of_many()
+                && !new.is_one_of_many()
+            {
+                pairs.push(OldNew { old, new });
+            }
+        }
+        pairs
+    }
+
+    /// Groups the types that are left by a key. Each group has new types, and may have old ones.
+    fn groups<K: Eq + Hash>(
+        &mut self,
+        key: impl Fn(&'a VersionedType<'a>) -> Option<K>,
+    ) -> Vec<OldNew<Vec<&'a VersionedType<'a>>>> {
+        self.drop_paired();
+
+        let mut groups: HashMap<K, OldNew<Vec<_>>> = HashMap::default();
+        for &avro_type in &self.left.new {
+            if let Some(key) = key(avro_type) {
+                groups.entry(key).or_default().new.push(avro_type);
+            }
+        }
+        for &avro_type in &self.left.old {
+            if let Some(group) = key(avro_type).and_then(|key| groups.get_mut(&key)) {
+                group.old.push(avro_type);
+            }
+        }
+        groups.into_values().collect()
+    }
+
+    fn add_unless_successor(&mut self, pair: VersionedTypePair<'a>) {
+        if !self.successors.contains(&pair.new.id) {
+            self.add(pair);
+        }
+    }
+
+    /// Pairs two types, unless one of them already has a partner.
+    fn add(&mut self, pair: VersionedTypePair<'a>) {
+        if self.paired.contains(&pair.old.id) || self.paired.contains(&pair.new.id) {
+            return;
+        }
+        self.paired.insert(pair.old.id);
+        self.paired.insert(pair.new.id);
+        self.pairs.push(pair);
+    }
+
+    fn drop_paired(&mut self) {
+        self.left
+            .old
+            .retain(|avro_type| !self.paired.contains(&avro_type.id));
+        self.left
+            .new
+            .retain(|avro_type| !self.paired.contains(&avro_type.id));
+    }
+}
+
+/// Returns a type unless it is nested.
+fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'a>> {
+    if avro_type.is_nested {
+        None
+    } else {
+        Some(avro_type)
+    }
+}
+
+/// Returns the possible pairs in a group, starting with those whose paths are the most similar.
+/// A copy for tests does not take the place of a real schema.
+fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
+    let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
+    let to_pair = |(old, new)| OldNew { old, new };
+    if old.len().saturating_mul(new.len()) > MAX_RANKED_PAIRS {
+        return old.zip(new).map(to_pair).collect();
+    }
+
+    let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
+    pairs.sort_by_cached_key(|pair| {
+        let OldNew { old, new } = pair.map(|avro_type| avro_type.path);
+        let has_one_fixture = is_for_tests(old) != is_for_tests(new);
+        (has_one_fixture, Reverse(shared_parts(old, new)))
+    });
+    pairs
+}

@@ -1,0 +1,145 @@
+//! Reports what changed in a collection besides its types.
+//!
+//! The messages of a protocol are remote procedures, which no rule judges. Their edits must not
+//! pass unseen, so they are undecided until somebody accepts them.
+
+use std::collections::BTreeSet;
+
+use super::collections::CollectionPair;
+use super::types::PairedFile;
+use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
+use crate::model::rules::{added, edited, not_compared};
+use crate::model::{Description, OldNew, Result, StatedClaim, with_slashes};
+
+/// A claim, and the byte offset that it points at in the file of each version that has its element.
+struct HeaderClaim {
+    claim: StatedClaim,
+    offsets: OldNew<Option<usize>>,
+}
+
+/// Returns the claims about what two versions of a file have besides types: the messages and the
+/// name of a protocol, or the `schema` statement.
+///
+/// There are none if a version has errors, because these are reported instead.
+pub fn header_claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
+    let files = pair.as_ref().map(Option::as_ref);
+    let has_errors = |file: &PairedFile<'_>| file.outline().header.is_none();
+    let Some(latest) = files.new.or(files.old) else {
+        return Ok(Vec::new());
+    };
+    if files.old.is_some_and(has_errors) || files.new.is_some_and(has_errors) {
+        return Ok(Vec::new());
+    }
+
+    let headers = files.map(|file| file?.outline().header.as_deref());
+    let mut found = message_claims(headers.map(|header| header?.protocol()));
+    if let Some(headers) = headers.both() {
+        found.extend(header_claim(headers, &with_slashes(latest.file)));
+    }
+    if found.is_empty() {
+        return Ok(Vec::new());
+    }
+    locate(found, files)
+}
+
+/// Reads the `files` again, to point each claim at its element in the latest version that has it.
+fn locate(
+    found: Vec<HeaderClaim>,
+    files: OldNew<Option<&PairedFile<'_>>>,
+) -> Result<Vec<StatedClaim>> {
+    let texts = OldNew {
+        old: files.old.map(open).transpose()?,
+        new: files.new.map(open).transpose()?,
+    };
+    let mut claims = Vec::new();
+    for HeaderClaim { claim, offsets } in found {
+        let positions = texts.as_ref().zip(offsets);
+        let locations = positions.map(|(text, offset)| Some(text.as_ref()?.locate_token(offset?)));
+        claims.push(claim.located(locations.new.or(locations.old)));
+    }
+    Ok(claims)
+}
+
+fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
+    file.index.open(file.file)
+}
+
+/// Claims an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
+fn header_claim(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderClaim> {
+    let claim = match (headers.old, headers.new) {
+        (AvroHeader::Empty, AvroHeader::Empty) => return None,
+        (AvroHeader::Schema { json: old, .. }, AvroHeader::Schema { json: new, .. })
+            if old == new =>
+        {
+            return None;
+        }
+        (AvroHeader::Protocol(old), AvroHeader::Protocol(new)) => {
+            protocol_claim(OldNew { old, new })?
+        }
+        _ => edit_claim(
+            file,
+            format!("the `schema` or `protocol` of `{file}` changed"),
+        ),
+    };
+    let offsets = headers.map(|header| Some(header.offset()));
+    Some(HeaderClaim { claim, offsets })
+}
+
+fn protocol_claim(protocols: OldNew<&AvroProtocol>) -> Option<StatedClaim> {
+    let OldNew { old, new } = protocols.map(|protocol| &protocol.name);
+    let message = if old != new {
+        format!("protocol `{old}` is now called `{new}`")
+    } else if protocols.old.attributes != protocols.new.attributes {
+        format!("the documentation or the annotations of protocol `{new}` changed")
+    } else {
+        return None;
+    };
+    Some(edit_claim(new, message))
+}
+
+fn edit_claim(element: &str, message: String) -> StatedClaim {
+    StatedClaim::stated(&edited::RULE, element, Description::new(message, ""))
+}
+
+fn message_claims(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderClaim> {
+    let Some(latest) = protocols.new.or(protocols.old) else {
+        return Vec::new();
+    };
+    let mut names = BTreeSet::new();
+    for protocol in protocols.old.into_iter().chain(protocols.new) {
+        names.extend(protocol.messages.keys());
+    }
+
+    let mut claims = Vec::new();
+    for name in names {
+        let messages = protocols.map(|protocol| protocol?.messages.get(name));
+        if let Some(claim) = message_claim(&format!("{}.{name}", latest.name), messages) {
+            let offsets = messages.map(|message| Some(message?.offset));
+            claims.push(HeaderClaim { claim, offsets });
+        }
+    }
+    claims
+}
+
+/// Claims what happened to the message with this full `name`. Returns `None` if it is the same.
+fn message_claim(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<StatedClaim> {
+    let what_happened = match (messages.old, messages.new) {
+        (None, _) => {
+            let description = added::describe("message", name);
+            return Some(StatedClaim::stated(&added::RULE, name, description));
+        }
+        (Some(_), None) => "was removed",
+        (Some(old), Some(new)) if old.signature != new.signature => "changed",
+        (Some(old), Some(new)) if old.docs != new.docs => {
+            let message = format!("the documentation of message `{name}` changed");
+            return Some(edit_claim(name, message));
+        }
+        (Some(_), Some(_)) => return None,
+    };
+
+    let message =
+        format!("message `{name}` {what_happened}, but the messages of protocols are not compared");
+    let help = "make sure that its clients and servers still agree, and accept the change";
+    let signatures = messages.map(|message| message.map_or("", |message| &message.signature));
+    Some(not_compared::change(name, message, help).with_content(signatures.map(str::to_owned)))
+}

@@ -1,0 +1,308 @@
+//! Lists the named types of a version, and the schemas that have no name.
+
+use std::path::Path;
+use std::rc::Rc;
+
+use foldhash::{HashMap, HashSet};
+
+use super::version_folder::VersionFolder;
+use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
+use crate::lang::avro::schema::namespace_of;
+use crate::lang::avro::{AvroOutline, AvroShape};
+use crate::lang::loader::SearchScope;
+use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
+use crate::wording::simple_name;
+
+/// One version of a named type. The top level of a file counts as a type, too, if it is compared
+/// as a whole.
+pub struct VersionedType<'a> {
+    /// Its position among the types of all versions.
+    pub id: usize,
+
+    /// Its full name. A file has none if it has errors, or is more than a list of named types.
+    pub name: Option<&'a str>,
+    /// Its file, from the paired directory. Empty if the version is that file.
+    pub path: &'a Path,
+    /// Where it is defined. `None` if the version is one schema.
+    pub definition: Option<AvroDefinition<'a>>,
+    /// What its path says about its version.
+    pub(super) folder: Rc<VersionFolder<'a>>,
+    /// Whether it is defined inside of another type.
+    pub is_nested: bool,
+    /// Whether its version defines its name more than once.
+    pub(super) has_copies: bool,
+    /// See [`PairedFile::checked_path`].
+    pub(super) checked_path: Option<&'a Path>,
+}
+
+/// The definition of a type, or the top level of a file.
+#[derive(Clone, Copy)]
+pub struct AvroDefinition<'a> {
+    /// The index that has its file.
+    pub index: &'a AvroIndex,
+    /// The path of its file in that index.
+    pub file: &'a Path,
+    pub(super) shape: &'a AvroShape,
+}
+
+impl<'a> VersionedType<'a> {
+    /// Returns what findings call it: its full name, or else its path.
+    pub fn element(&self) -> String {
+        match self.name {
+            Some(name) => name.to_owned(),
+            None => self.file_name(),
+        }
+    }
+
+    /// Returns what findings call its file.
+    pub fn file_name(&self) -> String {
+        match self.definition {
+            Some(definition) if self.path.as_os_str().is_empty() => with_slashes(definition.file),
+            _ => with_slashes(self.path),
+        }
+    }
+
+    pub fn namespace(&self) -> &'a str {
+        match (self.name, self.definition) {
+            (Some(name), _) => namespace_of(name),
+            (None, Some(definition)) => definition.index.outline(definition.file).namespace(),
+            (None, None) => "",
+        }
+    }
+
+    pub fn to_source_file(&self) -> SourceFile {
+        SourceFile::new(
+            with_slashes(self.checked_path.unwrap_or(self.path)),
+            self.namespace(),
+        )
+    }
+
+    pub(super) fn simple_name(&self) -> Option<&'a str> {
+        self.name.map(simple_name)
+    }
+
+    /// Whether it is only one of the types in a collection, and not what that file stands for.
+    pub(super) fn is_one_of_many(&self) -> bool {
+        let (Some(name), Some(AvroDefinition { index, file, .. })) = (self.name, self.definition)
+        else {
+            return false;
+        };
+        index.is_collection(file) && !index.outline(file).stands_for(name)
+    }
+
+    /// Whether it is all that its file has at the top level.
+    pub(super) fn fills_file(&self) -> bool {
+        let Some(AvroDefinition { index, file, .. }) = self.definition else {
+            return false;
+        };
+        !self.is_nested && (self.name.is_none() || index.outline(file).names.defined.len() == 1)
+    }
+}
+
+/// A file whose types are paired.
+#[derive(Clone, Copy)]
+pub struct PairedFile<'a> {
+    pub index: &'a AvroIndex,
+    /// Its path in the index.
+    pub file: &'a Path,
+    /// Its path from the paired directory. Empty if the version is this file.
+    pub path: &'a Path,
+    pub text: &'a ScannedText,
+    /// Its path from the checked directory. `None` if it is elsewhere.
+    pub checked_path: Option<&'a Path>,
+    is_named_by_user: bool,
+}
+
+impl<'a> PairedFile<'a> {
+    pub fn outline(&self) -> &'a AvroOutline {
+        self.text.outline()
+    }
+
+    /// Whether it is below the checked path, and its namespace is not excluded.
+    pub fn is_checked(&self, exclusions: &Exclusions) -> bool {
+        self.checked_path.is_some()
+            && !(exclusions.has_namespaces()
+                && exclusions.has_namespace(self.outline().namespace()))
+    }
+
+    pub fn to_source_file(self) -> SourceFile {
+        SourceFile::new(
+            with_slashes(self.checked_path.unwrap_or(self.path)),
+            self.outline().namespace(),
+        )
+    }
+
+    /// Whether it is more than a list of types.
+    fn is_one_schema(&self, unions: UnionFiles) -> bool {
+        if !self.outline().is_named {
+            return true;
+        }
+        let is_meant_as_schema = self.is_named_by_user || unions == UnionFiles::AreSchemas;
+        is_meant_as_schema && !self.outline().form.is_collection()
+    }
+}
+
+/// Returns the files of a version whose types are paired: those in scope that are not excluded.
+pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
+    let index = set.index();
+    let is_excluded =
+        |path: &Path| exclusions.has_paths() && exclusions.has_path(&with_slashes(path));
+
+    let mut files = Vec::new();
+    for (file, entry) in &index.files {
+        let Some(path) = paired_path(set, file) else {
+            continue;
+        };
+        let checked_path = match set.scope {
+            Some(_) => file.strip_prefix(&set.checked).ok(),
+            None => Some(Path::new("")),
+        };
+
+        let is_named_by_user = *file == set.checked;
+        if is_named_by_user || !(is_excluded(file) || checked_path.is_some_and(is_excluded)) {
+            files.push(PairedFile {
+                index,
+                file,
+                path,
+                text: &entry.text,
+                checked_path,
+                is_named_by_user,
+            });
+        }
+    }
+    files
+}
+
+/// Returns the path by which a file is paired, or `None` if it is not part of the version.
+fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
+    let index = set.index();
+    let is_alias = index
+        .link_targets
+        .get(file)
+        .is_some_and(|target| target.starts_with(&set.checked) && index.files.contains_key(target));
+
+    match set.scope {
+        // The versions of a collection can have any names, such as `v1.avdl` and `v2.avdl`.
+        None if file == set.checked => Some(Path::new("")),
+        Some(_) if is_outside(file) || is_alias => None,
+        None | Some(SearchScope::Repository) => Some(file),
+        Some(SearchScope::Directory) => file.strip_prefix(&set.checked).ok(),
+    }
+}
+
+/// Lists the types of two versions, each ordered by path.
+pub fn list_types<'a>(
+    sets: OldNew<Option<&'a AvroSet>>,
+    files: &OldNew<Vec<PairedFile<'a>>>,
+    unions: UnionFiles,
+) -> OldNew<Vec<VersionedType<'a>>> {
+    let whole_paths = whole_paths(files, unions);
+    let mut ids = 0..;
+
+    sets.zip(files.as_ref()).map(|(set, files)| {
+        let mut types = Vec::with_capacity(files.len());
+        if let Some(AvroSet::Schema(document)) = set {
+            types.push(whole_version(document.name()));
+        }
+        for file in files {
+            add_file(&mut types, file, &whole_paths);
+        }
+
+        let mut counts: HashMap<_, usize> = HashMap::default();
+        for avro_type in &types {
+            *counts.entry(avro_type.name).or_default() += 1;
+        }
+        for (avro_type, id) in types.iter_mut().zip(&mut ids) {
+            avro_type.id = id;
+            avro_type.has_copies = counts[&avro_type.name] > 1;
+        }
+        types
+    })
+}
+
+/// What an `.avsc` file means if it is a union of named types, and the user has not named it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum UnionFiles {
+    /// It only lists some types, as for a code generator.
+    AreLists,
+    /// It is a schema, as it is for a registry.
+    AreSchemas,
+}
+
+/// Returns the files whose top level is compared as one schema, and not just type by type. That is
+/// so if it is one in any version, or if their `schema` statement names another type than before.
+fn whole_paths<'a>(files: &OldNew<Vec<PairedFile<'a>>>, unions: UnionFiles) -> HashSet<&'a Path> {
+    let mut whole = HashSet::default();
+    let mut stated_types = HashMap::default();
+    for file in files.old.iter().chain(&files.new) {
+        if file.is_one_schema(unions) {
+            whole.insert(file.path);
+        }
+        if file.outline().has_schema_statement() {
+            let types = &file.outline().whole.uses;
+            let before = stated_types.insert(file.path, types);
+            if before.is_some_and(|before| before != types) {
+                whole.insert(file.path);
+            }
+        }
+    }
+    whole
+}
+
+fn whole_version(name: Option<&str>) -> VersionedType<'_> {
+    VersionedType {
+        id: 0,
+        name,
+        path: Path::new(""),
+        definition: None,
+        folder: Rc::default(),
+        is_nested: false,
+        has_copies: false,
+        checked_path: Some(Path::new("")),
+    }
+}
+
+/// Adds the named types of a file. If the file is compared as one schema, its top level is added
+/// first, as a type without a name.
+fn add_file<'a>(
+    types: &mut Vec<VersionedType<'a>>,
+
+    file: &PairedFile<'a>,
+    whole_paths: &HashSet<&Path>,
+) {
+    let outline = file.outline();
+    let folder = Rc::new(VersionFolder::around(file.path));
+    let new_type = |name, shape| VersionedType {
+        id: 0,
+        name,
+        path: file.path,
+        definition: Some(AvroDefinition {
+            index: file.index,
+            file: file.file,
+            shape,
+        }),
+        folder: Rc::clone(&folder),
+        is_nested: false,
+        has_copies: false,
+        checked_path: file.checked_path,
+    };
+
+    let is_list = outline.form.is_collection() || outline.is_union;
+    let is_whole = !outline.is_named || (is_list && whole_paths.contains(file.path));
+    if is_whole {
+        types.push(new_type(None, &outline.whole));
+    }
+
+    // With `schema array<Order>;`, the types stand beside the schema, and not inside of it.
+    let mut top_level: HashSet<&String> = HashSet::default();
+    if !is_whole || outline.has_schema_statement() {
+        top_level.extend(&outline.names.defined);
+    }
+
+    for (name, shape) in &outline.types {
+        types.push(VersionedType {
+            is_nested: !top_level.contains(name),
+            ..new_type(Some(name), shape)
+        });
+    }
+}

@@ -1,0 +1,270 @@
+//! Parses the declarations of an IDL file: its protocol or main schema, its imports, its named
+//! types and its messages.
+
+use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
+use super::types;
+use super::value::{self, IdlObject};
+use crate::lang::avro::error::ParseError;
+use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::parse::form::{
+    AvroForm, AvroImport, WrittenFile, WrittenProtocol, protocol_namespace,
+};
+
+/// The keys that no annotation of a message can have.
+const RESERVED_FOR_MESSAGES: [&str; 5] = ["doc", "errors", "one-way", "request", "response"];
+
+/// What precedes the keyword of a declaration.
+struct IdlPreamble<'a> {
+    /// The first token, which has the doc comment.
+    first: IdlToken<'a>,
+    annotations: IdlObject,
+}
+
+impl<'a> IdlPreamble<'a> {
+    fn parse(tokens: &mut IdlTokens<'a>) -> Result<Self, ParseError> {
+        let first = tokens.next;
+        let annotations = value::annotations(tokens)?;
+        Ok(Self { first, annotations })
+    }
+}
+
+/// Parses a file, and stops at its first mistake.
+///
+/// All offsets, including that of an error, count as if the text began at the offset `start`.
+pub(in crate::lang::avro::parse) fn parse(
+    bytes: &[u8],
+    start: usize,
+) -> Result<WrittenFile, ParseError> {
+    let text = &decode(bytes);
+    let tokens = &mut IdlTokens::new(text, start)?;
+    if tokens.next.kind == IdlTokenKind::End {
+        return Err(tokens.unexpected("a protocol or a named type"));
+    }
+
+    // Only the word after the first annotations tells the two syntaxes apart.
+    IdlPreamble::parse(tokens)?;
+    let is_protocol = tokens.next.text == "protocol";
+
+    let tokens = &mut IdlTokens::new(text, start)?;
+    if is_protocol {
+        protocol_file(tokens)
+    } else {
+        schema_file(tokens)
+    }
+}
+
+/// Turns bytes into a text with the same offsets. Avro's compiler does not mind a comment in
+/// another encoding, so each byte that is not UTF-8 becomes a character that is only allowed where
+/// any is.
+fn decode(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|_| '#'));
+    }
+    text
+}
+
+/// Parses `protocol Name { … }`.
+fn protocol_file(tokens: &mut IdlTokens<'_>) -> Result<WrittenFile, ParseError> {
+    let preamble = IdlPreamble::parse(tokens)?;
+    let mut attributes = preamble.annotations;
+    attributes.set_optional("doc", preamble.first.doc());
+    tokens.expect("protocol")?;
+    let name = tokens.take_name()?;
+
+    let mut file = WrittenFile::default();
+    let stated_namespace = take_namespace(&mut attributes)?;
+    file.namespace = protocol_namespace(&name.text, stated_namespace.as_deref());
+
+    let mut messages = Vec::new();
+    tokens.expect("{")?;
+    while !tokens.accept("}")? {
+        if tokens.next.kind == IdlTokenKind::End {
+            return Err(tokens.unexpected("`}`"));
+        }
+        if tokens.accept("import")? {
+            file.imports.push(import(tokens)?);
+            continue;
+        }
+        let preamble = IdlPreamble::parse(tokens)?;
+        if is_at_named_type(tokens) {
+            file.types.push(named_type(tokens, preamble)?);
+        } else {
+            messages.push(message(tokens, preamble)?);
+        }
+    }
+    if tokens.next.kind != IdlTokenKind::End {
+        return Err(tokens.unexpected("the end of the file"));
+    }
+
+    file.protocol = Some(WrittenProtocol {
+        name,
+        attributes: attributes.into_members(),
+        messages,
+    });
+    Ok(file)
+}
+
+/// Parses `namespace …; schema …;`, both of which are optional, and the declarations after them.
+fn schema_file(tokens: &mut IdlTokens<'_>) -> Result<WrittenFile, ParseError> {
+    let mut file = WrittenFile::default();
+    if tokens.accept("namespace")? {
+        file.namespace = tokens.take_name()?.text;
+        tokens.expect(";")?;
+    }
+    if tokens.accept("schema")? {
+        file.schema = Some(types::full_type(tokens)?);
+        tokens.expect(";")?;
+    }
+
+    while tokens.next.kind != IdlTokenKind::End {
+        if tokens.accept("import")? {
+            file.imports.push(import(tokens)?);
+            continue;
+        }
+        let preamble = IdlPreamble::parse(tokens)?;
+        if !is_at_named_type(tokens) {
+            return Err(tokens.unexpected("`record`, `error`, `enum`, `fixed` or `import`"));
+        }
+        file.types.push(named_type(tokens, preamble)?);
+    }
+    Ok(file)
+}
+
+/// Takes `@namespace` out of some annotations.
+fn take_namespace(annotations: &mut IdlObject) -> Result<Option<Box<str>>, ParseError> {
+    let Some(JsonNode { offset, value }) = annotations.take("namespace") else {
+        return Ok(None);
+    };
+    match value {
+        JsonValue::String(namespace) => Ok(Some(namespace)),
+        _ => Err(ParseError::new(offset, "`@namespace` is not a string")),
+    }
+}
+
+/// Parses what follows `import`.
+fn import(tokens: &mut IdlTokens<'_>) -> Result<AvroImport, ParseError> {
+    let form = match tokens.next.text {
+        "idl" => AvroForm::Idl,
+        "protocol" => AvroForm::Protocol,
+        "schema" => AvroForm::Schema,
+        _ => return Err(tokens.unexpected("`idl`, `protocol` or `schema`")),
+    };
+    tokens.take()?;
+    let path = tokens.take_string()?;
+    tokens.expect(";")?;
+
+    Ok(AvroImport {
+        form,
+        path: path.text.into(),
+        offset: path.offset,
+    })
+}
+
+fn is_at_named_type(tokens: &IdlTokens<'_>) -> bool {
+    matches!(tokens.next.text, "record" | "error" | "enum" | "fixed")
+}
+
+/// Parses a record, an error, an enum or a fixed type.
+fn named_type(
+    tokens: &mut IdlTokens<'_>,
+    preamble: IdlPreamble<'_>,
+) -> Result<JsonNode, ParseError> {
+    let IdlToken { text, offset, .. } = tokens.take()?;
+    let mut object = types::type_object(offset, text, preamble.annotations)?;
+    if let Some(namespace) = take_namespace(&mut object)? {
+        object.set("namespace", JsonNode::string(offset, namespace));
+    }
+    object.set_optional("doc", preamble.first.doc());
+    object.set("name", tokens.take_name()?.into());
+
+    match text {
+        "enum" => add_symbols(tokens, &mut object)?,
+        "fixed" => object.set("size", fixed_size(tokens)?),
+        _ => object.set("fields", record_fields(tokens)?),
+    }
+    Ok(object.into_node(offset))
+}
+
+/// Parses `{ A, B }`, and the `= A;` that may follow.
+fn add_symbols(tokens: &mut IdlTokens<'_>, object: &mut IdlObject) -> Result<(), ParseError> {
+    let offset = tokens.next.offset;
+    tokens.expect("{")?;
+    let symbols = tokens.list("}", symbol)?;
+    object.set("symbols", JsonNode::array(offset, symbols));
+
+    if tokens.accept("=")? {
+        object.set("default", tokens.take_name()?.into());
+        tokens.expect(";")?;
+    }
+    Ok(())
+}
+
+/// Parses a symbol. A schema has no place for its annotations.
+fn symbol(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
+    value::annotations(tokens)?;
+    Ok(tokens.take_name()?.into())
+}
+
+/// Parses `(16);`.
+fn fixed_size(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
+    tokens.expect("(")?;
+    let offset = tokens.next.offset;
+    let size = value::count(tokens)?;
+    tokens.expect(")")?;
+    tokens.expect(";")?;
+    Ok(JsonNode::integer(offset, size))
+}
+
+/// Parses the braces of a record.
+fn record_fields(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
+    let offset = tokens.next.offset;
+    tokens.expect("{")?;
+
+    let mut fields = Vec::new();
+    while !tokens.accept("}")? {
+        types::add_fields(tokens, &mut fields)?;
+    }
+    Ok(JsonNode::array(offset, fields))
+}
+
+/// Parses a message such as `Order get(string id) throws Missing;`.
+fn message(
+    tokens: &mut IdlTokens<'_>,
+    preamble: IdlPreamble<'_>,
+) -> Result<JsonMember, ParseError> {
+    let mut object = preamble.annotations;
+    object.refuse(&RESERVED_FOR_MESSAGES)?;
+    object.set_optional("doc", preamble.first.doc());
+
+    let response = if tokens.next.text == "void" {
+        JsonNode::string(tokens.take()?.offset, "null")
+    } else {
+        types::full_type(tokens)?
+    };
+    object.set("response", response);
+
+    let name = tokens.take_name()?;
+    let offset = name.offset;
+    tokens.expect("(")?;
+    let parameters = tokens.list(")", types::parameter)?;
+    object.set("request", JsonNode::array(offset, parameters));
+
+    if tokens.accept("oneway")? {
+        let value = JsonValue::Bool(true);
+        object.set("one-way", JsonNode { offset, value });
+    } else if tokens.accept("throws")? {
+        let mut errors = vec![tokens.take_name()?.into()];
+        while tokens.accept(",")? {
+            errors.push(tokens.take_name()?.into());
+        }
+        object.set("errors", JsonNode::array(offset, errors));
+    }
+    tokens.expect(";")?;
+
+    Ok(JsonMember {
+        key: name.text,
+        node: object.into_node(offset),
+    })
+}

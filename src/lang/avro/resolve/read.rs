@@ -1,0 +1,385 @@
+//! Walks through two schemas side by side to find out what the reader can read, like Avro's own
+//! check (section 4 of the contract).
+//!
+//! The reader chooses a member of a union by comparing all records in it, so the walk also visits
+//! pairs that turn out not to matter. Afterwards, only the pairs that the top level leads to count.
+
+use std::collections::{HashMap, HashSet};
+
+use super::endless::endless_types;
+use super::problem::ProblemKind;
+use super::resolution::{
+    ENDLESS, Fault, LeafUse, RecordPair, RecordPairId, RecordUse, Resolution, UseSite,
+};
+use crate::lang::avro::schema::{
+    AvroField, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, TypeId, TypeRelation,
+};
+use crate::lang::avro::stack::MAX_DEPTH;
+use crate::model::WriterReader;
+
+/// Limits the time and memory for unions of thousands of records, where all pairs are compared.
+const MAX_STEPS: usize = 4_000_000;
+
+/// How many steps a pair of records costs, whatever it contains.
+const STEPS_PER_PAIR: usize = 20;
+
+/// How many members of a union can be looked at for the cost of one step.
+const MEMBERS_PER_STEP: usize = 16;
+
+/// Works out which type of the reader reads each type of the writer. Aliases are not applied here.
+pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Resolution<'a> {
+    let schemas = WriterReader { writer, reader };
+    let mut resolver = AvroResolver {
+        schemas,
+        resolution: Resolution::new(schemas),
+        known_pairs: HashMap::new(),
+        counted_enums: HashSet::new(),
+        alike: TypeRelation::alike(writer, reader),
+        reader_defaults: DefaultChecker::new(reader, DefaultCriterion::CanBeWritten),
+        is_endless: schemas.map(endless_types),
+        steps: 0,
+        depth: 0,
+    };
+
+    let roots = schemas.map(|schema| schema.root);
+    resolver.visit(roots, UseSite::top_level());
+
+    let mut resolution = resolver.resolution;
+    resolution.finish();
+    resolution
+}
+
+/// The state of a walk.
+struct AvroResolver<'a> {
+    schemas: WriterReader<&'a AvroSchema>,
+    /// What has been found so far.
+    resolution: Resolution<'a>,
+    /// The pairs of records that have been compared, or are being compared.
+    known_pairs: HashMap<WriterReader<TypeId>, RecordPairId>,
+    /// The pairs of enums whose symbols have been counted as steps.
+    counted_enums: HashSet<WriterReader<TypeId>>,
+    /// Knows which types of the two schemas have the same shape and the same short names.
+    alike: TypeRelation<'a>,
+    reader_defaults: DefaultChecker<'a>,
+    /// For each type of each schema, whether it has no finite value or contains such a type.
+    is_endless: WriterReader<Vec<bool>>,
+    /// How much work has been done, to be compared with [`MAX_STEPS`].
+    steps: usize,
+    depth: usize,
+}
+
+impl AvroResolver<'_> {
+    /// Resolves a type of the writer against one of the reader, and records all faults in them.
+    ///
+    /// Returns whether the types themselves fit, whatever faults there are inside them: an
+    /// `array<int>` fits an `array<string>`, although its items do not. Beyond the limits,
+    /// everything fits, and the resolution is marked as incomplete.
+    fn visit(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        self.steps += 1;
+        if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
+            self.resolution.is_incomplete = true;
+            return true;
+        }
+
+        self.depth += 1;
+        let fits = self.visit_by_kind(ids, site);
+        self.depth -= 1;
+        fits
+    }
+
+    /// Applies the rule for the kinds of the two types. Returns whether the types themselves fit.
+    /// Faults inside them, such as in the items of an array, are recorded but do not count.
+    fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let types = self.schemas.types(ids);
+        match (&types.writer.kind, &types.reader.kind) {
+            (AvroKind::Union(_), _) => {
+                self.visit_writer_union(ids, site);
+                true
+            }
+            (_, AvroKind::Union(members)) => self.visit_reader_union(ids.writer, members, site),
+            (&AvroKind::Array(writer), &AvroKind::Array(reader))
+            | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
+                self.visit(WriterReader { writer, reader }, site.nested());
+                true
+            }
+            (AvroKind::Record(_), AvroKind::Record(_)) => self.visit_records(ids, site),
+            (AvroKind::Fixed(_), AvroKind::Fixed(_)) => self.visit_fixed_types(ids, site),
+            (AvroKind::Enum { .. }, AvroKind::Enum { .. }) => self.visit_enums(ids, site),
+            (AvroKind::Primitive(_), AvroKind::Primitive(_)) => self.visit_primitives(ids, site),
+            _ => {
+                self.add_fault(Fault::mismatch(site));
+                false
+            }
+        }
+    }
+
+    /// Resolves every member of the writer's union, because any of them can be in the data.
+    fn visit_writer_union(&mut self, ids: WriterReader<TypeId>, site: UseSite) {
+        let types = self.schemas.types(ids);
+        let members = types.map(|avro_type| avro_type.kind.members());
+
+        // If both unions have members of the same shape in the same order, Avro matches them by
+        // position.
+        if types.reader.kind.is_union() && self.alike.are_related(ids.writer, ids.reader) {
+            for (&writer, &reader) in members.writer.iter().zip(members.reader) {
+                self.visit(WriterReader { writer, reader }, site.nested());
+            }
+            return;
+        }
+
+        // Otherwise, the reader's whole type has to read each member.
+        let member_site = UseSite {
+            writer_union: Some(ids.writer),
+            ..site.nested()
+        };
+        for &member in members.writer {
+            let member_ids = WriterReader {
+                writer: member,
+                reader: ids.reader,
+            };
+            self.visit(member_ids, member_site);
+        }
+    }
+
+    /// Resolves a type against the member of the reader's union that Avro chooses for it. Returns
+    /// whether there is one.
+    fn visit_reader_union(&mut self, writer: TypeId, members: &[TypeId], site: UseSite) -> bool {
+        let Some(reader) = self.choose_member(writer, members) else {
+            self.add_fault(Fault::mismatch(site));
+            return false;
+        };
+        self.visit(WriterReader { writer, reader }, site.nested());
+        true
+    }
+
+    /// Chooses the member of the reader's union that reads a type of the writer.
+    ///
+    /// In order of preference, that is:
+    ///
+    /// 1. the member of the same kind and with the same full name, if the kind has names;
+    /// 2. a record whose fields fit: the last one with the same short name, or else the first one;
+    /// 3. the first member that the type can be promoted to.
+    fn choose_member(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
+        let writer_type = &self.schemas.writer.types[writer];
+        let reader_types = &self.schemas.reader.types;
+
+        self.steps += members.len() / MEMBERS_PER_STEP;
+
+        let mut fitting_record = None;
+        for &reader in members {
+            let reader_type = &reader_types[reader];
+            if reader_type.kind.keyword() != writer_type.kind.keyword() {
+                continue;
+            }
+            if self.steps > MAX_STEPS {
+                // Give up, but with a member: choosing none would be reported as a fault.
+                self.resolution.is_incomplete = true;
+                return Some(reader);
+            }
+            if reader_type.full_name() == writer_type.full_name() {
+                return Some(reader);
+            }
+
+            if writer_type.kind.is_record() {
+                let pair = self.compare_records(WriterReader { writer, reader });
+                let is_preferred = fitting_record.is_none()
+                    || reader_type.short_name() == writer_type.short_name();
+                if is_preferred && self.resolution.pairs[pair].fits_at_a_glance {
+                    fitting_record = Some(reader);
+                }
+            }
+        }
+
+        fitting_record.or_else(|| {
+            let mut members = members.iter().copied();
+            members.find(|&reader| writer_type.promotes_to(&reader_types[reader]))
+        })
+    }
+
+    /// Resolves two fixed types, which fit if they have the same short name and the same size.
+    fn visit_fixed_types(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        let has_same_size = writer.kind.fixed_size() == reader.kind.fixed_size();
+
+        if has_same_size && writer.short_name() == reader.short_name() {
+            self.resolution.leaves.push(LeafUse { site, ids });
+            return true;
+        }
+
+        // If the name is the same, it is the definition that changed, not the field that uses it.
+        if writer.full_name() == reader.full_name() {
+            self.add_fault(Fault {
+                site,
+                kind: ProblemKind::Type,
+                resized: Some(ids),
+            });
+        } else {
+            self.add_fault(Fault::mismatch(site));
+        }
+        false
+    }
+
+    /// Resolves two enums, which fit if they have the same short name, whatever their symbols.
+    fn visit_enums(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        if writer.short_name() != reader.short_name() {
+            self.add_fault(Fault::mismatch(site));
+            return false;
+        }
+
+        // The symbols are compared later, once for each pair of enums. Counting that work as steps
+        // now keeps it within the limit, too.
+        if self.counted_enums.insert(ids) {
+            self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
+        }
+        self.resolution.leaves.push(LeafUse { site, ids });
+        true
+    }
+
+    /// Resolves two primitives, which fit if they are the same or the writer's can be promoted.
+    fn visit_primitives(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        let is_promoted = writer.promotes_to(reader);
+        if !is_promoted && writer.kind.keyword() != reader.kind.keyword() {
+            self.add_fault(Fault::mismatch(site));
+            return false;
+        }
+
+        // Properties include logical types, which say what a value means.
+        let has_properties = !writer.properties.is_empty() || !reader.properties.is_empty();
+        if is_promoted || has_properties {
+            self.resolution.leaves.push(LeafUse { site, ids });
+        }
+        true
+    }
+
+    /// Resolves two records, whose names never matter. Returns `false` if the reader lacks a
+    /// default that it needs. Faults in the fields that both have are recorded, but do not count.
+    fn visit_records(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let pair = self.compare_records(ids);
+        self.resolution.record_uses.push(RecordUse { site, pair });
+        !self.resolution.pairs[pair].lacks_default
+    }
+
+    /// Compares the fields of two records, unless that has been done or is being done further up.
+    /// Returns the pair that has the result.
+    fn compare_records(&mut self, ids: WriterReader<TypeId>) -> RecordPairId {
+        if let Some(&pair) = self.known_pairs.get(&ids) {
+            return pair;
+        }
+
+        // Register the pair first, so that a record that contains itself does not recurse forever.
+        let pair = self.resolution.pairs.len();
+        self.resolution.pairs.push(RecordPair::new(ids));
+        self.known_pairs.insert(ids, pair);
+
+        self.compare_fields(pair);
+        pair
+    }
+
+    /// Matches the fields of a pair of records by name, and records a fault for each field that
+    /// cannot be read.
+    fn compare_fields(&mut self, pair: RecordPairId) {
+        let records = self.resolution.records(pair);
+        let fields = records.map(|record| record.kind.fields());
+        self.steps += fields.writer.len() + fields.reader.len() + STEPS_PER_PAIR;
+
+        // Each field that the writer has, too, is removed below. The reader's own fields remain.
+        let mut remaining_in_reader = indices_by_name(fields.reader);
+
+        for (writer, writer_field) in fields.writer.iter().enumerate() {
+            match remaining_in_reader.remove(&*writer_field.name) {
+                Some(reader) => self.visit_common_field(pair, WriterReader { writer, reader }),
+                None => self.visit_writer_only_field(pair, writer, writer_field),
+            }
+        }
+
+        for (reader, reader_field) in fields.reader.iter().enumerate() {
+            if remaining_in_reader.contains_key(&*reader_field.name) {
+                self.visit_reader_only_field(pair, reader, reader_field);
+            }
+        }
+    }
+
+    /// Resolves the types of a field that both records of a pair have, at these `indices`.
+    fn visit_common_field(&mut self, pair: RecordPairId, indices: WriterReader<usize>) {
+        let records = self.resolution.records(pair);
+        let ids = records
+            .zip(indices)
+            .map(|(record, index)| record.kind.fields()[index].type_id);
+
+        let fits = self.visit(ids, UseSite::field(pair, indices.map(Some)));
+        if !fits {
+            self.resolution.pairs[pair].fits_at_a_glance = false;
+        }
+    }
+
+    /// Notes a field that only the writer's record has, at `index`. The reader skips it, which only
+    /// fails if its value never ends.
+    fn visit_writer_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        self.resolution.pairs[pair].unmatched.writer.push(index);
+
+        if self.is_endless.writer[field.type_id] {
+            let indices = WriterReader {
+                writer: Some(index),
+                reader: None,
+            };
+            self.add_fault(Fault::new(UseSite::field(pair, indices), ENDLESS));
+        }
+    }
+
+    /// Notes a field that only the reader's record has, at `index`. The data lacks the field, so it
+    /// is a fault if there is no valid default.
+    fn visit_reader_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        self.resolution.pairs[pair].unmatched.reader.push(index);
+
+        let Some(mut kind) = self.default_problem(field) else {
+            return;
+        };
+        let record_pair = &mut self.resolution.pairs[pair];
+
+        // Avro stops at the first field without a default. It never looks at the defaults of later
+        // fields, so an invalid one among them only counts as missing.
+        if kind == ProblemKind::InvalidDefault && record_pair.lacks_default {
+            kind = ProblemKind::MissingDefault;
+        }
+
+        if kind == ProblemKind::MissingDefault {
+            record_pair.lacks_default = true;
+            record_pair.fits_at_a_glance = false;
+        }
+
+        let indices = WriterReader {
+            writer: None,
+            reader: Some(index),
+        };
+        self.add_fault(Fault::new(UseSite::field(pair, indices), kind));
+    }
+
+    /// Returns why the reader cannot fill one of its fields with the default, or `None` if it can.
+    fn default_problem(&mut self, field: &AvroField) -> Option<ProblemKind> {
+        let Some(default) = &field.default else {
+            return Some(ProblemKind::MissingDefault);
+        };
+        if !self.reader_defaults.is_valid(default, field.type_id) {
+            return Some(ProblemKind::InvalidDefault);
+        }
+        if self.is_endless.reader[field.type_id] {
+            return Some(ENDLESS);
+        }
+        None
+    }
+
+    fn add_fault(&mut self, fault: Fault) {
+        self.resolution.faults.push(fault);
+    }
+}
+
+/// Returns the index of each field, by its name.
+fn indices_by_name(fields: &[AvroField]) -> HashMap<&str, usize> {
+    fields
+        .iter()
+        .enumerate()
+        .map(|(index, field)| (&*field.name, index))
+        .collect()
+}

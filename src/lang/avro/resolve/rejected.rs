@@ -1,0 +1,257 @@
+//! Turns the failures of Avro's own check into problems.
+//!
+//! The walk only knows the ids of types and the indices of fields. A problem names the declaration
+//! that people have to edit, and says what each version has there.
+
+use itertools::Itertools;
+
+use super::aliases::RefusedDeclaration;
+use super::problem::{ChangeKey, Problem, ProblemKind};
+use super::resolution::{Fault, Resolution};
+use crate::lang::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
+use crate::model::{Change, Direction, OldNew, Property, WriterReader};
+use crate::wording::{shorten, shorten_value};
+
+/// Returns a problem for each declaration at which Avro's own check fails, in the order of the new
+/// version's text.
+///
+/// `schemas` are those from before aliases were applied, because people know the names in them.
+pub(super) fn problems(
+    schemas: WriterReader<&AvroSchema>,
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> Vec<Problem> {
+    let describer = FaultDescriber {
+        schemas,
+        resolution,
+        direction,
+    };
+    resolution
+        .faults
+        .iter()
+        .unique_by(|fault| describer.place(fault))
+        .map(|fault| describer.problem(fault))
+        .sorted_by_key(|problem| problem.offsets.new)
+        .collect()
+}
+
+/// Returns the problem for a declaration of the writer that aliases cannot be applied to.
+pub(super) fn alias_problem(
+    writer: &AvroSchema,
+    refused: &RefusedDeclaration,
+    direction: Direction,
+) -> Problem {
+    let avro_type = &writer.types[refused.type_id];
+    let type_name = shorten(writer.describe(refused.type_id));
+
+    let (element, value, offset) = match refused.field_index {
+        Some(index) => {
+            let field = &avro_type.kind.fields()[index];
+            let element = format!("{type_name}.{}", field.name);
+            let field_type = shorten(writer.describe(field.type_id));
+            (element, field_type, field.offset)
+        }
+        None => (type_name.clone(), type_name, avro_type.offset),
+    };
+
+    // The comparison ended before anything was matched with the reader's schema, so the writer's
+    // type is shown for both versions.
+    let values = OldNew {
+        old: value.clone(),
+        new: value,
+    };
+    let offsets = WriterReader {
+        writer: Some(offset),
+        reader: None,
+    };
+    Problem {
+        kind: ProblemKind::Unresolvable(refused.reason),
+        element,
+        change: Change::new(Property::Type, values),
+        offsets: offsets.versions(direction),
+        direction,
+        causes: Vec::new(),
+    }
+}
+
+/// The type or field that people have to edit to correct a fault.
+struct FaultyDeclaration {
+    /// Its full name, which is the same whichever version reads.
+    name: String,
+    /// Its byte offset in each schema that has it.
+    offsets: WriterReader<Option<usize>>,
+}
+
+/// Tells the declarations with faults apart. It is small, however long their names are.
+#[derive(PartialEq, Eq, Hash)]
+struct FaultPlace<'a> {
+    /// The type in the new version.
+    type_id: TypeId,
+    field_name: Option<&'a str>,
+}
+
+/// Describes the faults of a resolution in terms of the schemas as people wrote them.
+struct FaultDescriber<'a> {
+    /// The schemas before aliases were applied. Renaming keeps the ids of types, so the ids in the
+    /// resolution are valid for these schemas, too.
+    schemas: WriterReader<&'a AvroSchema>,
+    resolution: &'a Resolution<'a>,
+    direction: Direction,
+}
+
+impl<'a> FaultDescriber<'a> {
+    /// Returns what all faults of one declaration have in common.
+    fn place(&self, fault: &Fault) -> FaultPlace<'a> {
+        match fault.resized {
+            Some(fixed_types) => FaultPlace {
+                type_id: fixed_types.in_new_version(self.direction),
+                field_name: None,
+            },
+            None => FaultPlace {
+                type_id: self.owner_ids(fault).in_new_version(self.direction),
+                field_name: self.field_name(fault),
+            },
+        }
+    }
+
+    /// Creates the problem for a fault.
+    fn problem(&self, fault: &Fault) -> Problem {
+        let declaration = self.declaration(fault);
+        let values = self.values(fault).versions(self.direction);
+
+        let property = match fault.resized {
+            Some(_) => Property::option("size"),
+            None => Property::Type,
+        };
+
+        Problem {
+            kind: self.kind(fault),
+            element: shorten(declaration.name),
+            change: Change::optional(property, values.map(|value| value.map(shorten_value))),
+            offsets: declaration.offsets.versions(self.direction),
+            direction: self.direction,
+            causes: self.causes(fault),
+        }
+    }
+
+    /// Returns the kind of problem for a fault. That is its own kind, unless the type of the whole
+    /// schema has changed.
+    fn kind(&self, fault: &Fault) -> ProblemKind {
+        // A union at the top level is reported like a field that is called `top-level union`.
+        let has_union = self.schemas.writer.is_union() || self.schemas.reader.is_union();
+        let is_root_type = fault.site.is_top_level() && fault.resized.is_none() && !has_union;
+
+        match fault.kind {
+            ProblemKind::Type if is_root_type => ProblemKind::Root,
+            kind => kind,
+        }
+    }
+
+    /// Returns the changes that can lead to a fault: the size of a fixed type, or else the type of
+    /// the field or the schema, and the names in that type. Other faults, such as a missing
+    /// default, have no such changes.
+    fn causes(&self, fault: &Fault) -> Vec<ChangeKey> {
+        if let Some(fixed_types) = fault.resized {
+            let fixed_type = AvroDeclaration::Type(fixed_types.in_new_version(self.direction));
+            return vec![ChangeKey::new(fixed_type, Property::option("size"))];
+        }
+        if !matches!(fault.kind, ProblemKind::Type | ProblemKind::UnionMember) {
+            return Vec::new();
+        }
+        let Some(declaration) = self.resolution.new_declaration(fault.site, self.direction) else {
+            return Vec::new();
+        };
+
+        let schema = self.schemas.in_new_version(self.direction);
+        let field = self.fields(fault).in_new_version(self.direction);
+        let type_id = field.map_or(schema.root, |field| field.type_id);
+
+        // An enum or a fixed type can also stop fitting because it was renamed.
+        let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
+        for id in schema.named_types_in(type_id) {
+            causes.extend(ChangeKey::names_of(id));
+        }
+        causes
+    }
+
+    /// Returns the declaration that people have to edit to correct a fault: a fixed type whose size
+    /// changed, the root type, or else a field.
+    fn declaration(&self, fault: &Fault) -> FaultyDeclaration {
+        if let Some(fixed_types) = fault.resized {
+            return self.type_declaration(self.describe_new_type(fixed_types), fixed_types);
+        }
+        if fault.site.is_top_level() {
+            let name = self.schemas.versions(self.direction).top_level_name();
+            return self.type_declaration(name, self.owner_ids(fault));
+        }
+
+        let record_name = self.describe_new_type(self.owner_ids(fault));
+        let fields = self.fields(fault);
+        let field_name = self.field_name(fault).unwrap_or_default();
+
+        FaultyDeclaration {
+            name: format!("{record_name}.{field_name}"),
+            offsets: WriterReader {
+                writer: fields.writer.map(|field| field.offset),
+                reader: fields.reader.map(|field| field.offset),
+            },
+        }
+    }
+
+    /// Returns the declaration of two fixed types, or of the two root types.
+    fn type_declaration(&self, name: String, ids: WriterReader<TypeId>) -> FaultyDeclaration {
+        let types = self.schemas.types(ids);
+        FaultyDeclaration {
+            name,
+            offsets: types.map(|avro_type| Some(avro_type.offset)),
+        }
+    }
+
+    /// Describes what each schema has at a fault, such as `fixed(16)` or `null | int`. A side is
+    /// `None` if it lacks the field.
+    fn values(&self, fault: &Fault) -> WriterReader<Option<String>> {
+        if let Some(fixed_types) = fault.resized {
+            let types = self.schemas.types(fixed_types);
+            return types.map(|fixed_type| Some(fixed_type.kind.describe_size()));
+        }
+        if fault.site.is_top_level() {
+            return self
+                .schemas
+                .map(|schema| Some(schema.describe(schema.root)));
+        }
+
+        let fields = self.fields(fault);
+        WriterReader {
+            writer: describe_field_type(self.schemas.writer, fields.writer),
+            reader: describe_field_type(self.schemas.reader, fields.reader),
+        }
+    }
+
+    /// Returns the records that a fault is in, or the root types if it is in none.
+    fn owner_ids(&self, fault: &Fault) -> WriterReader<TypeId> {
+        self.resolution.pairs[fault.site.owner].ids
+    }
+
+    /// Returns the field that a fault is in, for each schema that has it.
+    fn fields(&self, fault: &Fault) -> WriterReader<Option<&'a AvroField>> {
+        let records = self.schemas.types(self.owner_ids(fault));
+        fault.site.fields_in(records)
+    }
+
+    /// Returns the name of the field that a fault is in, as in the new version if that has it.
+    fn field_name(&self, fault: &Fault) -> Option<&'a str> {
+        let OldNew { old, new } = self.fields(fault).versions(self.direction);
+        Some(&new.or(old)?.name)
+    }
+
+    /// Describes the one of two types that belongs to the new version.
+    fn describe_new_type(&self, ids: WriterReader<TypeId>) -> String {
+        let schema = self.schemas.in_new_version(self.direction);
+        schema.describe(ids.in_new_version(self.direction))
+    }
+}
+
+/// Describes the type of a field, if the schema has the field.
+fn describe_field_type(schema: &AvroSchema, field: Option<&AvroField>) -> Option<String> {
+    Some(schema.describe(field?.type_id))
+}

@@ -1,0 +1,96 @@
+//! Finds members of a union that are read as a different record.
+//!
+//! If the reader's union lacks a record, Avro chooses any other whose fields fit. That is right for
+//! a record that was renamed, but it also turns a removed `Refund` into a `Payment`.
+
+use std::collections::HashSet;
+
+use super::{name_or_empty, type_offsets};
+use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
+use crate::lang::avro::resolve::resolution::{RecordPairId, RecordUse, Resolution};
+use crate::lang::avro::schema::{AvroSchema, AvroType, TypeId};
+use crate::model::{Change, Direction, Property, WriterReader};
+
+/// Returns the pairs in which a member of the writer's union is read as a different record.
+///
+/// The reader's record has another name in these pairs, and a rename does not explain that: either
+/// the two records have little in common, or the writer's union contains both names.
+pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId> {
+    // A pair can be used in many unions, but its fields should only be compared once.
+    let mut confused = HashSet::new();
+    for RecordUse { site, pair } in &resolution.record_uses {
+        if site.writer_union.is_some() {
+            confused.insert(*pair);
+        }
+    }
+    confused.retain(|&pair| !could_be_same_record(resolution.records(pair)));
+
+    // `Refund` was not renamed to `Payment` if the writer's union has a `Payment` as well.
+    let writer_members = named_members(resolution.schemas.writer);
+    for RecordUse { site, pair } in &resolution.record_uses {
+        let Some(union) = site.writer_union else {
+            continue;
+        };
+        let reader_name = name_or_empty(resolution.records(*pair).reader);
+        if writer_members.contains(&(union, reader_name)) {
+            confused.insert(*pair);
+        }
+    }
+
+    // A record that kept its name is the same record, however much its fields changed.
+    confused.retain(|&pair| {
+        let records = resolution.records(pair);
+        records.writer.full_name() != records.reader.full_name()
+    });
+    confused
+}
+
+/// Returns the problem that the writer's record is read as the reader's, which is a different one.
+pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direction) -> Problem {
+    let names = records.map(name_or_empty);
+    Problem::new(
+        ProblemKind::ConfusedMember,
+        names.writer.to_owned(),
+        Change::new(Property::Name, names.versions(direction)),
+        type_offsets(records),
+        direction,
+    )
+}
+
+/// Returns whether two records could be versions of the same one, whatever their names.
+///
+/// They could if the writer's record has the name of the reader's as an alias, if both are empty,
+/// or if they share more than half of the fields of the smaller one.
+fn could_be_same_record(records: WriterReader<&AvroType>) -> bool {
+    if records.writer.has_alias(name_or_empty(records.reader)) {
+        return true;
+    }
+
+    let fields = records.map(|record| record.kind.fields());
+    if fields.writer.is_empty() && fields.reader.is_empty() {
+        return true;
+    }
+
+    let writer_names: HashSet<&str> = fields.writer.iter().map(|field| &*field.name).collect();
+    let shared_count = fields
+        .reader
+        .iter()
+        .filter(|field| writer_names.contains(&*field.name))
+        .count();
+    let smaller_count = fields.writer.len().min(fields.reader.len());
+    2 * shared_count > smaller_count
+}
+
+/// Lists the records, enums and fixed types in all unions of a schema. Each entry is the id of the
+/// union and the full name of the member.
+fn named_members(schema: &AvroSchema) -> HashSet<(TypeId, &str)> {
+    let mut members = HashSet::new();
+    for (union, avro_type) in schema.types.iter().enumerate() {
+        for &member in avro_type.kind.members() {
+            if let Some(name) = schema.types[member].full_name() {
+                members.insert((union, name));
+            }
+        }
+    }
+    members
+}

@@ -1,0 +1,180 @@
+//! Finds values that a reader accepts, but that do not mean to it what they meant to the writer.
+//!
+//! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
+//! microseconds. It also allows promotions that round, such as from `long` to `float`.
+
+use crate::lang::avro::json::JsonValue;
+use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
+use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
+use crate::lang::avro::schema::{
+    AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive,
+};
+use crate::model::{Change, Direction, Property, WriterReader};
+
+/// Returns a problem for each of the `leaves` whose values change when they are read.
+pub(super) fn changed_values(
+    leaves: &[&LeafUse],
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> impl Iterator<Item = Problem> {
+    leaves
+        .iter()
+        .filter_map(move |leaf| changed_value(leaf, resolution, direction))
+}
+
+/// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
+/// exact. Returns `None` if the reader gets all values as they were written.
+fn changed_value(
+    leaf: &LeafUse,
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> Option<Problem> {
+    let types = resolution.schemas.types(leaf.ids);
+    let (kind, change) = if let Some(change) = changed_unit(types, direction) {
+        (ProblemKind::Scale, change)
+    } else if is_inexact_promotion(types, resolution.schemas.reader) {
+        let keywords = types.map(|avro_type| avro_type.kind.keyword());
+        let change = Change::new(Property::Type, keywords.versions(direction));
+        (ProblemKind::Inexact, change)
+    } else {
+        return None;
+    };
+
+    // The diff lists the changes of a type without a name under the field or schema that has it.
+    let declaration = match types.in_new_version(direction).name {
+        Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
+        None => resolution.new_declaration(leaf.site, direction)?,
+    };
+
+    let element = element_name(leaf, resolution, direction);
+    let offsets = offsets(leaf, resolution);
+    Some(Problem {
+        causes: causes(kind, declaration),
+        ..Problem::new(kind, element, change, offsets, direction)
+    })
+}
+
+/// Returns the changes of a declaration that can lead to this kind of problem with its values.
+fn causes(kind: ProblemKind, declaration: AvroDeclaration) -> Vec<ChangeKey> {
+    let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
+    if kind == ProblemKind::Scale {
+        for key in ["logicalType", "precision", "scale"] {
+            causes.push(ChangeKey::new(declaration, Property::option(key)));
+        }
+    }
+    causes
+}
+
+/// Returns the change between two types whose scale or unit differs.
+fn changed_unit(types: WriterReader<&AvroType>, direction: Direction) -> Option<Change> {
+    let meanings = types.map(value_meaning).both()?;
+    if meanings.writer.unit == meanings.reader.unit {
+        return None;
+    }
+    let descriptions = meanings.map(|meaning| meaning.description);
+    let property = Property::option("logicalType");
+    Some(Change::new(property, descriptions.versions(direction)))
+}
+
+/// Returns the byte offsets of a pair of types. A primitive that is only written as a word has no
+/// offset of its own, so it gets that of its field.
+fn offsets(leaf: &LeafUse, resolution: &Resolution<'_>) -> WriterReader<usize> {
+    let types = resolution.schemas.types(leaf.ids);
+    let fields = leaf.site.fields_in(resolution.records(leaf.site.owner));
+    let offset = |avro_type: &AvroType, field: Option<&AvroField>| match field {
+        Some(field) if avro_type.offset == 0 => field.offset,
+        _ => avro_type.offset,
+    };
+    WriterReader {
+        writer: offset(types.writer, fields.writer),
+        reader: offset(types.reader, fields.reader),
+    }
+}
+
+/// Returns the name under which a problem with a pair of types is reported.
+///
+/// That is the type's own name, else that of the field that uses it, such as `shop.Order.amount`.
+/// Outside of all records, it is the type of the whole schema. The names are the new version's.
+fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Direction) -> String {
+    let schema = resolution.schemas.in_new_version(direction);
+    let leaf_type = &schema.types[leaf.ids.in_new_version(direction)];
+    if let Some(name) = leaf_type.full_name() {
+        return name.to_owned();
+    }
+
+    let records = resolution.records(leaf.site.owner);
+    match leaf.site.fields_in(records).in_new_version(direction) {
+        Some(field) => {
+            let record_name = records.in_new_version(direction).label();
+            format!("{record_name}.{}", field.name)
+        }
+        None => schema.describe(schema.root),
+    }
+}
+
+/// Returns whether Avro reads the writer's type as the reader's, although some values change.
+fn is_inexact_promotion(types: WriterReader<&AvroType>, reader_schema: &AvroSchema) -> bool {
+    let AvroKind::Primitive(writer) = types.writer.kind else {
+        return false;
+    };
+    let AvroKind::Primitive(reader) = types.reader.kind else {
+        return false;
+    };
+
+    match (writer, reader) {
+        // Large numbers are rounded, and bytes need not be UTF-8.
+        (Primitive::Int | Primitive::Long, Primitive::Float)
+        | (Primitive::Long, Primitive::Double)
+        | (Primitive::Bytes, Primitive::String) => true,
+        // JSON contains bytes as base64, so the reader would decode the string.
+        (Primitive::String, Primitive::Bytes) => reader_schema.is_json,
+        _ => false,
+    }
+}
+
+/// How the raw values of a type are to be understood.
+struct ValueMeaning<'a> {
+    /// The type for people, such as `decimal(10, 2)` or `timestamp-millis`.
+    description: String,
+    /// The scale of a decimal, the unit of a time, or `text`. A value keeps its meaning between two
+    /// types with the same unit.
+    unit: &'a str,
+}
+
+/// Returns what the values of a string, time or decimal type mean, and `None` for other types.
+fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
+    if matches!(avro_type.kind, AvroKind::Primitive(Primitive::String)) {
+        return Some(ValueMeaning {
+            description: "string".to_owned(),
+            unit: "text",
+        });
+    }
+
+    let logical_type = avro_type.property("logicalType")?.value.as_str()?;
+    if logical_type == "decimal" {
+        let precision = integer_property(avro_type, "precision");
+        let scale = integer_property(avro_type, "scale");
+        return Some(ValueMeaning {
+            description: format!("decimal({precision}, {scale})"),
+            unit: scale,
+        });
+    }
+
+    // `date`, `time-millis`, `local-timestamp-micros` and so on.
+    let last_word = logical_type.rsplit('-').next()?;
+    if matches!(last_word, "date" | "millis" | "micros" | "nanos") {
+        return Some(ValueMeaning {
+            description: logical_type.to_owned(),
+            unit: logical_type.trim_start_matches("local-"),
+        });
+    }
+    None
+}
+
+/// Returns the digits of a property, or `0` if it is missing or not an integer.
+fn integer_property<'a>(avro_type: &'a AvroType, key: &str) -> &'a str {
+    match avro_type.property(key).map(|node| &node.value) {
+        Some(JsonValue::Integer(digits)) => digits,
+        _ => "0",
+    }
+}

@@ -1,0 +1,35 @@
+//! An Avro type changed, and readers cannot convert the writer's values.
+//!
+//! `AVRO_TYPE_NOT_READABLE.md` explains it to users.
+
+use crate::lang::avro::resolve::{Problem, ProblemKind};
+use crate::model::{Description, OldNew, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    AVRO_TYPE_NOT_READABLE,
+    Break,
+    "readers cannot convert a changed Avro type"
+);
+
+/// Describes a type that Avro cannot resolve at all, or the changed type of the schema or a field.
+pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
+    let element = &problem.element;
+    let OldNew { old, new } = problem.change.texts();
+    match problem.kind {
+        ProblemKind::Unresolvable(reason) => Description::new(
+            format!("`{element}` cannot be read ({reason})"),
+            "correct its definition or its aliases",
+        ),
+        ProblemKind::Root => Description::new(
+            format!("the schema changed from {old} to {new}"),
+            "keep the type, or use a new topic",
+        )
+        .label_values(problem.change.texts()),
+        _ => Description::new(
+            format!("`{element}` changed from {old} to {new}"),
+            format!("keep the type, and add a new field of type {new}, with a default"),
+        )
+        .label_values(problem.change.texts()),
+    }
+}

@@ -1,0 +1,378 @@
+//! A schema, its types and their fields.
+//!
+//! A record can contain itself, so the types of a schema form a graph rather than a tree. They are
+//! kept in one list, and refer to each other by index.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
+
+use crate::lang::avro::error::ParseError;
+use crate::lang::avro::json::{JsonMember, JsonNode};
+use crate::model::{OldNew, WriterReader};
+use crate::wording::simple_name;
+
+/// A parsed schema. It remembers the position of each declaration in its text.
+#[derive(Clone, Debug)]
+pub struct AvroSchema {
+    pub(in crate::lang::avro) types: Vec<AvroType>,
+    /// The type at the top level.
+    pub(in crate::lang::avro) root: TypeId,
+    /// Whether this is the schema as readers of JSON use it. See [`Self::for_json`].
+    pub(in crate::lang::avro) is_json: bool,
+    /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
+    pub hyphen_error: Option<ParseError>,
+}
+
+/// An index into [`AvroSchema::types`].
+pub(in crate::lang::avro) type TypeId = usize;
+
+impl AvroSchema {
+    /// Returns the schema as readers of JSON use it: they know neither aliases nor the defaults of
+    /// enums.
+    #[must_use]
+    pub(in crate::lang::avro) fn for_json(&self) -> Self {
+        let mut schema = self.clone();
+        schema.is_json = true;
+        for avro_type in &mut schema.types {
+            if let AvroKind::Enum { default, .. } = &mut avro_type.kind {
+                *default = None;
+            }
+        }
+        schema
+    }
+
+    /// Returns whether the type at the top level is a union.
+    pub fn is_union(&self) -> bool {
+        self.types[self.root].kind.is_union()
+    }
+
+    /// Returns the full name of the type at the top level, if it is a record, enum or fixed type.
+    pub fn name(&self) -> Option<&str> {
+        self.types[self.root].full_name()
+    }
+
+    /// Describes a type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
+    pub(in crate::lang::avro) fn describe(&self, id: TypeId) -> String {
+        let avro_type = &self.types[id];
+        match &avro_type.kind {
+            AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
+            AvroKind::Map(values) => format!("map<{}>", self.describe(*values)),
+            AvroKind::Union(members) if members.is_empty() => "empty union".to_owned(),
+            AvroKind::Union(members) => members
+                .iter()
+                .map(|&member| self.describe(member))
+                .join(" | "),
+            _ => avro_type.label().to_owned(),
+        }
+    }
+
+    /// Returns the named types that a type is or contains, without looking into records.
+    pub(in crate::lang::avro) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
+        let mut named = Vec::new();
+        let mut pending = vec![id];
+        while let Some(id) = pending.pop() {
+            match self.types[id].name {
+                Some(_) => named.push(id),
+                None => pending.extend(self.types[id].kind.parts()),
+            }
+        }
+        named
+    }
+
+    /// Replaces the root and each part of a type with the id that `new_id` returns for it.
+    pub(in crate::lang::avro) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
+        self.root = new_id(self.root);
+        for avro_type in &mut self.types {
+            match &mut avro_type.kind {
+                AvroKind::Array(part) | AvroKind::Map(part) => *part = new_id(*part),
+                AvroKind::Union(members) => {
+                    for member in members {
+                        *member = new_id(*member);
+                    }
+                }
+                AvroKind::Record(fields) => {
+                    for field in fields {
+                        field.type_id = new_id(field.type_id);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+impl<'a> OldNew<&'a AvroSchema> {
+    /// Looks up a type in each of the versions.
+    pub(in crate::lang::avro) fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
+        self.zip(ids).map(|(schema, id)| &schema.types[id])
+    }
+
+    /// Returns the name under which a change of the type at the top level is reported.
+    pub(in crate::lang::avro) fn top_level_name(self) -> String {
+        if self.old.is_union() || self.new.is_union() {
+            return "top-level union".to_owned();
+        }
+        self.new.describe(self.new.root)
+    }
+}
+
+impl<'a> WriterReader<&'a AvroSchema> {
+    /// Looks up a type in each of the schemas.
+    pub(in crate::lang::avro) fn types(
+        self,
+        ids: WriterReader<TypeId>,
+    ) -> WriterReader<&'a AvroType> {
+        self.zip(ids).map(|(schema, id)| &schema.types[id])
+    }
+}
+
+/// Something in one version of a schema that can be edited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in crate::lang::avro) enum AvroDeclaration {
+    /// The schema as a whole. It has a type, as a field does.
+    Schema,
+    /// A record, an enum or a fixed type.
+    Type(TypeId),
+    /// The field of a record with this index.
+    Field { record: TypeId, index: usize },
+    /// One of the symbols of an enum.
+    Symbol,
+}
+
+/// One of the types in a schema.
+#[derive(Clone, Debug)]
+pub(in crate::lang::avro) struct AvroType {
+    /// The byte offset of the type's name or, if it has none, of the type itself.
+    pub offset: usize,
+    /// The keys that mean nothing to the parser, including those of logical types.
+    pub properties: Box<[JsonMember]>,
+    /// The keys that Avro reserves, but does not compare: `doc`, and those that this kind of type
+    /// has no use for. Two types are equal whatever they have here.
+    pub remarks: Box<[JsonMember]>,
+    /// Whether it is a record that is written as `error`. Equal types can differ in that, too.
+    pub is_error: bool,
+    /// Only records, enums and fixed types have a name.
+    pub name: Option<DeclaredName>,
+    pub kind: AvroKind,
+}
+
+impl AvroType {
+    /// Returns the name with its namespace, such as `shop.Order`.
+    pub fn full_name(&self) -> Option<&str> {
+        self.name.as_ref().map(|name| &*name.full)
+    }
+
+    /// Returns the name without its namespace, such as `Order`.
+    pub fn short_name(&self) -> Option<&str> {
+        self.full_name().map(simple_name)
+    }
+
+    /// Returns whether the type has this full name as an alias.
+    pub fn has_alias(&self, full_name: &str) -> bool {
+        let Some(name) = &self.name else {
+            return false;
+        };
+        name.aliases.iter().any(|alias| alias.as_ref() == full_name)
+    }
+
+    /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
+    pub fn label(&self) -> &str {
+        self.full_name().unwrap_or(self.kind.keyword())
+    }
+
+    /// Returns whether the two are different primitives, and a reader converts this one to its own.
+    pub fn promotes_to(&self, reader: &Self) -> bool {
+        match (&self.kind, &reader.kind) {
+            (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => {
+                writer.promotes_to(*reader)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the value of a key such as `logicalType`.
+    pub fn property(&self, key: &str) -> Option<&JsonNode> {
+        let property = self.properties.iter().find(|member| *member.key == *key)?;
+        Some(&property.node)
+    }
+}
+
+/// The name of a record, enum or fixed type, and its aliases.
+#[derive(Clone, Debug)]
+pub(in crate::lang::avro) struct DeclaredName {
+    /// The name with its namespace. Shared, because renaming can give many types the same name.
+    pub full: Arc<str>,
+    /// The other full names under which a reader accepts this type.
+    pub aliases: Box<[Box<str>]>,
+}
+
+/// What kind of type it is, and what it is made of.
+#[derive(Clone, Debug, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub(in crate::lang::avro) enum AvroKind {
+    Primitive(Primitive),
+    /// An array, with the type of its items.
+    Array(TypeId),
+    /// A map, with the type of its values. Keys are always strings.
+    Map(TypeId),
+    Union(Box<[TypeId]>),
+    /// This many bytes.
+    Fixed(u32),
+    Enum {
+        symbols: Box<[Box<str>]>,
+        /// The symbol that a reader uses in place of one that it does not know.
+        default: Option<Box<str>>,
+    },
+    Record(Box<[AvroField]>),
+    /// The full name of a type that was not complete where it was used. Once the schema is linked,
+    /// no type refers to such a placeholder.
+    Reference(Box<str>),
+}
+
+impl AvroKind {
+    /// Returns the word for this kind in a schema, such as `int`, `array` or `record`.
+    pub fn keyword(&self) -> &'static str {
+        match self {
+            Self::Primitive(primitive) => primitive.name(),
+            _ => self.into(),
+        }
+    }
+
+    pub fn is_record(&self) -> bool {
+        matches!(self, Self::Record(_))
+    }
+
+    pub fn is_union(&self) -> bool {
+        matches!(self, Self::Union(_))
+    }
+
+    /// Returns the names of the fields of a record, or the symbols of an enum.
+    pub fn member_names(&self) -> impl Iterator<Item = &str> {
+        let fields = self.fields().iter().map(|field| &*field.name);
+        fields.chain(self.symbols().iter().map(|symbol| &**symbol))
+    }
+
+    /// Returns the fields of a record. Other kinds have none.
+    pub fn fields(&self) -> &[AvroField] {
+        match self {
+            Self::Record(fields) => fields,
+            _ => &[],
+        }
+    }
+
+    /// Returns the members of a union. Other kinds have none.
+    pub fn members(&self) -> &[TypeId] {
+        match self {
+            Self::Union(members) => members,
+            _ => &[],
+        }
+    }
+
+    /// Returns the symbols of an enum. Other kinds have none.
+    pub fn symbols(&self) -> &[Box<str>] {
+        match self {
+            Self::Enum { symbols, .. } => symbols,
+            _ => &[],
+        }
+    }
+
+    /// Returns the default of an enum, if this is an enum and has one.
+    pub fn default_symbol(&self) -> Option<&str> {
+        match self {
+            Self::Enum { default, .. } => default.as_deref(),
+            _ => None,
+        }
+    }
+
+    /// Returns the size of a fixed type in bytes, and `None` for other kinds.
+    pub fn fixed_size(&self) -> Option<u32> {
+        match self {
+            Self::Fixed(size) => Some(*size),
+            _ => None,
+        }
+    }
+
+    /// Describes a fixed type by its size, as in `fixed(16)`.
+    pub fn describe_size(&self) -> String {
+        format!("fixed({})", self.fixed_size().unwrap_or_default())
+    }
+
+    /// Returns the types that this one directly contains, in text order: the contents of an array
+    /// or map, the members of a union, or the types of a record's fields.
+    pub fn parts(&self) -> impl Iterator<Item = TypeId> {
+        let contents = match self {
+            Self::Array(part) | Self::Map(part) => std::slice::from_ref(part),
+            _ => self.members(),
+        };
+        let field_types = self.fields().iter().map(|field| field.type_id);
+        contents.iter().copied().chain(field_types)
+    }
+}
+
+/// A type that is built into Avro, and is not made of others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "lowercase")]
+pub(in crate::lang::avro) enum Primitive {
+    Null,
+    Boolean,
+    Int,
+    Long,
+    Float,
+    Double,
+    Bytes,
+    String,
+}
+
+impl Primitive {
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns whether a reader with a different type converts values of this type to its own.
+    pub fn promotes_to(self, reader: Self) -> bool {
+        match self {
+            Self::Int => matches!(reader, Self::Long | Self::Float | Self::Double),
+            Self::Long => matches!(reader, Self::Float | Self::Double),
+            Self::Float => reader == Self::Double,
+            Self::String => reader == Self::Bytes,
+            Self::Bytes => reader == Self::String,
+            Self::Null | Self::Boolean | Self::Double => false,
+        }
+    }
+}
+
+/// A field of a record.
+#[derive(Clone, Debug)]
+pub(in crate::lang::avro) struct AvroField {
+    /// The byte offset of the field's name.
+    pub offset: usize,
+    pub name: Arc<str>,
+    pub aliases: Box<[Box<str>]>,
+    pub type_id: TypeId,
+    /// The value that a reader uses if the writer lacks the field. It may not fit the type.
+    pub default: Option<JsonNode>,
+    pub order: FieldOrder,
+    /// The keys that mean nothing to the parser.
+    pub properties: Box<[JsonMember]>,
+    /// Its `doc`, if it has one. Two fields are equal whatever they have here.
+    pub remarks: Box<[JsonMember]>,
+}
+
+/// How a field affects the sort order of records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, Display)]
+#[strum(ascii_case_insensitive, serialize_all = "lowercase")]
+pub(in crate::lang::avro) enum FieldOrder {
+    Ascending,
+    Descending,
+    Ignore,
+}
+
+/// Returns what precedes the last dot of a full name. That is empty if there is no dot.
+pub(in crate::lang::avro) fn namespace_of(full_name: &str) -> &str {
+    match full_name.rsplit_once('.') {
+        Some((namespace, _)) => namespace,
+        None => "",
+    }
+}

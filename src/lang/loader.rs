@@ -1,0 +1,180 @@
+//! The options and caches with which languages load files.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::{LanguageCaches, LoadSelection, is_schema};
+use crate::model::{Exclusions, Result, Version, with_slashes};
+use crate::vfs::{
+    Cache, FileFilter, FileIndex, FileTree, FileTreeId, LocatedPath, MaxSize, Repositories,
+    Repository, Snapshot, absolute_path, cached, path_below, repository_top, walk_files,
+};
+
+/// Reads schema files on one thread.
+pub struct Loader {
+    pub options: LoaderOptions,
+    pub repositories: Rc<Repositories>,
+    pub(super) caches: LanguageCaches,
+    /// The schema files in git, by tree and repository.
+    file_indexes: Cache<(FileTreeId, PathBuf), Rc<FileIndex>>,
+}
+
+/// Options that apply to all languages.
+pub struct LoaderOptions {
+    /// The `-I` directories, in order.
+    pub import_paths: Vec<PathBuf>,
+    /// The directory of the settings file. Empty for the working directory.
+    pub base: PathBuf,
+    pub exclusions: Arc<Exclusions>,
+    pub max_size: MaxSize,
+}
+
+/// A single file that has been read.
+pub struct FileInput<'a> {
+    pub version: &'a Arc<Version>,
+    /// The tree to import from.
+    pub tree: &'a FileTree,
+    /// `None` for standard input.
+    pub path: Option<&'a Path>,
+    pub bytes: Vec<u8>,
+}
+
+/// The files of one language in a directory.
+pub struct DirectoryInput<'a> {
+    pub version: &'a Arc<Version>,
+    pub tree: &'a FileTree,
+    /// With [`SearchScope::Repository`], this may also be a file, or may not exist.
+    pub path: &'a Path,
+    /// Sorted by name.
+    pub files: Vec<&'a DirectoryFile>,
+    pub scope: SearchScope,
+    pub selection: Option<&'a LoadSelection>,
+}
+
+/// Where to look for the other versions of the types in a directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SearchScope {
+    Directory,
+    /// The versions are states of one repository, so a type may have moved anywhere in it.
+    Repository,
+}
+
+/// A file in a directory or below it.
+pub struct DirectoryFile {
+    /// The path relative to the directory, with `/` as the separator.
+    pub name: String,
+    /// The path relative to the repository, with symlinks resolved. `None` unless git listed it.
+    pub path_in_git: Option<String>,
+}
+
+impl Loader {
+    pub fn new(options: LoaderOptions, repositories: Rc<Repositories>) -> Self {
+        Self {
+            options,
+            repositories,
+            caches: LanguageCaches::default(),
+            file_indexes: Cache::default(),
+        }
+    }
+
+    /// Returns the schema files of a snapshot or, for `None`, of the work tree.
+    pub fn file_index(
+        &self,
+        repository: &Rc<Repository>,
+        snapshot: Option<&Snapshot>,
+    ) -> Result<Rc<FileIndex>> {
+        let key = (
+            FileTree::of_snapshot(snapshot).id(),
+            repository.directory().to_owned(),
+        );
+        cached(&self.file_indexes, &key, || match snapshot {
+            Some(snapshot) => snapshot.index_files(is_schema).map(Rc::new),
+            None => repository.index_files(is_schema).map(Rc::new),
+        })
+    }
+
+    /// Finds the repository of a path, if it has one. Symlinks to a directory are resolved, because
+    /// git knows its files only by their real paths.
+    pub fn locate(&self, tree: &FileTree, path: &Path) -> Result<Option<LocatedPath>> {
+        let real = if tree.is_dir(path)? {
+            tree.real_path(path)?
+        } else {
+            None
+        };
+        let path = real.unwrap_or_else(|| path.to_owned());
+
+        match tree {
+            FileTree::Git(snapshot) => Ok(Some(LocatedPath {
+                repository: Rc::clone(&snapshot.repository),
+                path,
+            })),
+            FileTree::Disk
+                if repository_top(&path).is_some()
+                    || self.repositories.has_explicit_work_tree() =>
+            {
+                self.repositories.try_locate(&path)
+            }
+            FileTree::Disk | FileTree::Memory(_) => Ok(None),
+        }
+    }
+
+    /// Lists the schema files that git knows below a directory, sorted by name. If there are none, as
+    /// in an ignored directory, lists all files that match `fallback`.
+    pub fn list(
+        &self,
+        tree: &FileTree,
+        directory: &Path,
+        fallback: FileFilter,
+    ) -> Result<Vec<DirectoryFile>> {
+        if let Some(LocatedPath { repository, path }) = self.locate(tree, directory)? {
+            let index = self.file_index(&repository, tree.snapshot())?;
+            let known = index.below(&with_slashes(&path));
+
+            // The top of a repository is never ignored.
+            if known.is_some() || path.as_os_str().is_empty() {
+                let files = known.into_iter().flatten().map(|file| DirectoryFile {
+                    name: file.name.to_owned(),
+                    path_in_git: Some(file.path.to_owned()),
+                });
+                return Ok(files.collect());
+            }
+        }
+
+        let names = walk_files(tree, directory, fallback)?.into_iter();
+        Ok(names
+            .map(|name| DirectoryFile {
+                name,
+                path_in_git: None,
+            })
+            .collect())
+    }
+}
+
+/// Returns the highest directory whose files an input in `directory` can import.
+///
+/// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
+/// the directory of the settings file, and `directory` itself.
+pub(super) fn highest_importable_directory(directory: &Path, options: &LoaderOptions) -> PathBuf {
+    if let Some(top) = repository_top(directory) {
+        return top;
+    }
+    let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());
+
+    let highest_import_directory = options
+        .import_paths
+        .iter()
+        .filter_map(|path| absolute_path(path))
+        .filter(|path| path_below(path, &directory).is_some())
+        .min_by_key(|path| path.components().count());
+    if let Some(highest) = highest_import_directory {
+        return highest;
+    }
+
+    if let Some(base) = absolute_path(&options.base)
+        && path_below(&base, &directory).is_some()
+    {
+        return base;
+    }
+    directory
+}

@@ -1,0 +1,222 @@
+//! The boundary between the pipeline and the schema languages.
+//!
+//! A language loads the files of one version into a [`SchemaSet`], and provides an [`Engine`] that
+//! compares two sets. Its violations point at a [`Node`], from which the pipeline learns all that it
+//! needs for its policies. This file is the only one that dispatches on the language.
+
+mod node;
+mod pair;
+mod job;
+mod engine;
+mod loader;
+mod schemas;
+pub mod protobuf;
+pub mod avro;
+
+use std::path::Path;
+use std::sync::Arc;
+
+use engine::Engine;
+pub use engine::{EngineOptions, InvalidFile, Mode};
+pub use job::ComparisonJob;
+pub use loader::{DirectoryFile, DirectoryInput, FileInput, Loader, LoaderOptions, SearchScope};
+pub use node::{AnyClaim, Fixable, Usage};
+pub use pair::Pair;
+pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
+use strum::VariantArray;
+
+use crate::model::{
+    Change, Description, InputError, OldNew, Property, Result, Rule, StatedClaim, Version,
+};
+use crate::vfs::has_suffix;
+
+/// A schema language.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::Display, VariantArray)]
+pub enum Language {
+    Protobuf,
+    Avro,
+}
+
+impl Language {
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::VARIANTS.iter().copied()
+    }
+
+    /// Returns the language of a source file, by its extension.
+    pub fn of(path: &Path) -> Option<Self> {
+        Self::all().find(|language| language.owns(path))
+    }
+
+    /// Whether a file has one of the language's extensions.
+    pub fn owns(self, path: impl AsRef<Path>) -> bool {
+        match self {
+            Self::Protobuf => protobuf::is_proto(path),
+            Self::Avro => avro::is_avro(path),
+        }
+    }
+
+    pub fn rules(self) -> &'static [&'static Rule] {
+        match self {
+            Self::Protobuf => protobuf::rules::RULES,
+            Self::Avro => avro::rules::RULES,
+        }
+    }
+
+    /// Whether types keep their identity when they move into or out of the checked path. If so,
+    /// versions in git are loaded with [`SearchScope::Repository`].
+    pub fn follows_moves(self) -> bool {
+        self == Self::Avro
+    }
+
+    /// Returns the package or namespace of a file, without loading its imports.
+    pub fn scan_namespace(self, path: &Path, text: &[u8]) -> String {
+        match self {
+            Self::Protobuf => protobuf::syntax::FileHeader::scan(text).package,
+            Self::Avro => avro::scan_namespace(path, text),
+        }
+    }
+
+    /// Loads a single file with its imports. Fails if it is invalid.
+    pub fn load_file(
+        self,
+        loader: &Loader,
+        file: FileInput<'_>,
+    ) -> Result<SchemaSet, Vec<InputError>> {
+        Ok(match self {
+            Self::Protobuf => SchemaSet::Protobuf(protobuf::load_file(loader, file)?),
+            Self::Avro => SchemaSet::Avro(Arc::new(avro::load_file(loader, file)?)),
+        })
+    }
+
+    /// Loads the language's files in a directory. Invalid files are part of the result.
+    pub fn load_directory(
+        self,
+        loader: &Loader,
+        directory: &DirectoryInput<'_>,
+    ) -> Result<SchemaSet> {
+        Ok(match self {
+            Self::Protobuf => SchemaSet::Protobuf(protobuf::load_directory(loader, directory)?),
+            Self::Avro => SchemaSet::Avro(Arc::new(avro::load_directory(loader, directory)?)),
+        })
+    }
+}
+
+/// Whether a file is a source in any language, by its extension.
+pub fn is_schema(path: &Path) -> bool {
+    Language::of(path).is_some()
+}
+
+/// Whether a file may be imported although git does not track it.
+fn is_importable(path: &Path) -> bool {
+    is_schema(path) || has_suffix(path, ".json")
+}
+
+/// The schemas of one version in one language. Cheap to clone.
+#[derive(Clone, Debug)]
+pub enum SchemaSet {
+    Protobuf(Arc<protobuf::FileSet>),
+    Avro(Arc<avro::AvroSet>),
+}
+
+impl SchemaSet {
+    pub fn language(&self) -> Language {
+        match self {
+            Self::Protobuf(_) => Language::Protobuf,
+            Self::Avro(_) => Language::Avro,
+        }
+    }
+
+    pub fn contents(&self) -> &dyn SetContents {
+        match self {
+            Self::Protobuf(set) => &**set,
+            Self::Avro(set) => &**set,
+        }
+    }
+}
+
+impl Schemas {
+    pub fn protobuf(&self) -> Option<&Arc<protobuf::FileSet>> {
+        let SchemaSet::Protobuf(set) = self.get(Language::Protobuf)? else {
+            return None;
+        };
+        Some(set)
+    }
+
+    pub fn avro(&self) -> Option<&Arc<avro::AvroSet>> {
+        let SchemaSet::Avro(set) = self.get(Language::Avro)? else {
+            return None;
+        };
+        Some(set)
+    }
+}
+
+/// Narrows or widens the files that are loaded for one side of a check.
+#[derive(Default)]
+pub struct LoadSelection {
+    /// The languages to load with [`SearchScope::Repository`].
+    pub repository_wide: Vec<Language>,
+    /// The Protobuf files that the change can affect. `None` loads all.
+    pub affected: Option<protobuf::ChosenFiles>,
+}
+
+/// Data that languages share between the versions that one [`Loader`] reads.
+#[derive(Default)]
+struct LanguageCaches {
+    avro: avro::AvroCache,
+}
+
+/// The engines for one history. Registries use the fields to apply their own rules.
+pub struct Engines {
+    pub options: Arc<EngineOptions>,
+    /// The schemas of each version. `None` if it is unreadable.
+    pub versions: Vec<Option<Schemas>>,
+    pub protobuf: Arc<protobuf::ProtobufEngine>,
+    pub avro: avro::AvroEngine,
+}
+
+impl Engines {
+    pub fn new(options: &Arc<EngineOptions>, versions: Vec<Option<Schemas>>) -> Self {
+        Self {
+            options: Arc::clone(options),
+            protobuf: protobuf::ProtobufEngine::for_files(options, &versions),
+            avro: avro::AvroEngine::for_files(options, &versions),
+            versions,
+        }
+    }
+
+    pub fn get(&self, language: Language) -> &dyn Engine {
+        match language {
+            Language::Protobuf => &self.protobuf,
+            Language::Avro => &self.avro,
+        }
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &dyn Engine> {
+        Language::all().map(|language| self.get(language))
+    }
+
+    /// Returns the languages in which two versions are compared.
+    ///
+    /// # Errors
+    ///
+    /// Returns a violation if a schema has changed its language.
+    pub fn languages(&self, indices: OldNew<usize>) -> Result<Vec<Language>, StatedClaim> {
+        let Some(schemas) = indices.map(|index| self.versions[index].as_ref()).both() else {
+            return Ok(Vec::new());
+        };
+        Schemas::compared_languages(schemas)
+            .map_err(|languages| language_change(&self.options.versions[indices.new], languages))
+    }
+}
+
+fn language_change(proposed: &Version, languages: OldNew<Language>) -> StatedClaim {
+    let OldNew { old, new } = languages;
+    let description = Description::new(
+        format!("the schema changed from {old} to {new}, so neither can read the other's data"),
+        format!("keep the schema in {old}, or check that these are versions of the same schema"),
+    );
+    let rule = &avro::rules::avro_type_not_readable::RULE;
+    let mut claim = StatedClaim::stated(rule, proposed.origin.to_string(), description);
+    claim.changes.push(Change::new(Property::Type, languages));
+    claim
+}

@@ -1,0 +1,125 @@
+//! The language-neutral view of the declaration that a violation is about.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use crate::model::{
+    Claim, Description, ElementKind, Evidence, Fix, FixEffect, Location, SourceFile, StatedSite,
+    UsedBy,
+};
+
+/// A violation in any language.
+pub type AnyClaim = Claim<Box<dyn Node>>;
+
+/// A declaration in two versions.
+///
+/// These methods may parse a file again, so they are called only for violations that are reported.
+/// They never run git.
+pub trait Node: Any + Send + Sync {
+    /// Returns the message and the help for the violation that has this node.
+    fn describe(&self, claim: &AnyClaim) -> Description;
+
+    fn element(&self) -> Element;
+
+    /// Returns the position in the existing version.
+    fn old_location(&self) -> Option<Location>;
+
+    /// Returns the position in the proposed version.
+    fn new_location(&self) -> Option<Location>;
+
+    /// Returns the files that declare or use the element, starting with those that declare it. The
+    /// list may stop at the first production file. It is empty if the users are unknown.
+    fn affected_files(&self) -> Vec<SourceFile>;
+
+    /// Whether the element is a service or a method.
+    fn is_about_calls(&self) -> bool {
+        false
+    }
+
+    /// Returns the types and methods that use the element, if they are known.
+    fn usage(&self) -> Option<Usage> {
+        None
+    }
+
+    /// Returns the data for an example value.
+    fn evidence(&self) -> Option<Box<dyn Evidence>> {
+        None
+    }
+
+    /// Returns `None` unless the violation has a kind of fix.
+    fn fixable(&self) -> Option<&dyn Fixable> {
+        None
+    }
+}
+
+/// A violation that an edit of the proposed file can correct.
+pub trait Fixable {
+    /// Returns the edit, or `None` if it cannot be made in this file.
+    fn fix(&self, effect: FixEffect) -> Option<Fix>;
+
+    /// Whether the same edit corrects the violation at another node.
+    fn also_fixes(&self, other: &dyn Node) -> bool;
+
+    /// Whether the baseline may have added the member that the branch seems to remove.
+    fn may_be_from_other_branch(&self) -> bool;
+}
+
+/// The properties of a declaration that suppression and reports use.
+#[derive(Default)]
+pub struct Element {
+    pub kind: Option<ElementKind>,
+    /// The package or namespace. `None` if only a root type is compared.
+    pub namespace: Option<Arc<str>>,
+    /// The full name in the existing version, if it is known.
+    pub old_name: Option<String>,
+    /// Whether the violation is about a whole file or schema.
+    pub is_file_level: bool,
+}
+
+/// The users of one declaration.
+pub struct Usage {
+    /// The messages that contain it, directly or indirectly.
+    pub used_by: UsedBy,
+    /// The methods whose requests or responses contain it.
+    pub methods: UsedBy,
+    /// The methods whose responses contain it.
+    pub responses: UsedBy,
+    /// Whether the request of any method contains it.
+    pub is_in_request: bool,
+}
+
+impl Node for StatedSite {
+    fn describe(&self, _: &AnyClaim) -> Description {
+        self.description.clone()
+    }
+
+    fn element(&self) -> Element {
+        let namespace = self
+            .affected_files
+            .first()
+            .map(|file| file.namespace.as_str());
+        Element {
+            namespace: namespace.filter(|name| !name.is_empty()).map(Arc::from),
+            is_file_level: true,
+            ..Element::default()
+        }
+    }
+
+    fn old_location(&self) -> Option<Location> {
+        None
+    }
+
+    fn new_location(&self) -> Option<Location> {
+        self.location.clone()
+    }
+
+    fn affected_files(&self) -> Vec<SourceFile> {
+        self.affected_files.clone()
+    }
+}
+
+impl<N: Node> From<Claim<N>> for AnyClaim {
+    fn from(claim: Claim<N>) -> Self {
+        claim.map_site(|node| Box::new(node) as Box<dyn Node>)
+    }
+}

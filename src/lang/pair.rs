@@ -1,0 +1,162 @@
+//! The result of comparing two versions, or of rejecting one.
+
+use std::slice;
+
+use super::node::AnyClaim;
+use crate::model::{
+    Cell, Component, Diagnostics, Direction, Impact, InputError, Level, LevelPolicy, StatedClaim,
+    Strategy, Verdict, Work,
+};
+
+/// Two versions, and the claims about them.
+#[derive(Default)]
+pub struct Pair {
+    /// The index of the existing version. `None` if the proposed one is rejected whatever exists.
+    pub existing: Option<usize>,
+    /// The index of the proposed version.
+    pub proposed: usize,
+    /// The part of a `KEY_VALUE` schema.
+    pub component: Option<Component>,
+    /// The strategy of the comparison. `None` if the claims do not come from one.
+    pub strategy: Option<Strategy>,
+    /// Whether both schemas are identical, so that no engine was needed.
+    pub is_identical: bool,
+    /// Whether some declarations could not be compared.
+    pub is_incomplete: bool,
+    pub diagnostics: Diagnostics,
+    /// The broker's work in each direction in which it finishes.
+    pub work: Vec<(Direction, Work)>,
+    /// The claims that count for the strategy, in the broker's order.
+    pub claims: Vec<AnyClaim>,
+    /// The claims about the direction that the strategy does not ask about. They are only for
+    /// advice.
+    pub opposite: Vec<AnyClaim>,
+    /// How many additions were only counted.
+    pub unlisted: usize,
+    /// Whether the proposed version has methods that the existing one lacks.
+    pub adds_methods: bool,
+    /// Whether rules or options were skipped, so that a change may have no violation.
+    pub skips_changes: bool,
+}
+
+impl Pair {
+    /// Makes a pair for a claim that no comparison makes.
+    pub fn stated(existing: Option<usize>, proposed: usize, claim: StatedClaim) -> Self {
+        Self {
+            existing,
+            proposed,
+            claims: vec![claim.into()],
+            ..Self::default()
+        }
+    }
+
+    /// Combines the results for the same two versions in two languages.
+    #[must_use]
+    pub fn join(mut self, other: Self) -> Self {
+        self.is_identical &= other.is_identical;
+        self.is_incomplete |= other.is_incomplete;
+        self.skips_changes |= other.skips_changes;
+        self.adds_methods |= other.adds_methods;
+        self.unlisted += other.unlisted;
+        self.diagnostics.extend(other.diagnostics);
+        self.work.extend(other.work);
+        self.claims.extend(other.claims);
+        self.opposite.extend(other.opposite);
+        self
+    }
+
+    /// Marks the comparison as incomplete because of an error.
+    pub fn fail(&mut self, error: InputError) {
+        self.is_incomplete = true;
+        self.diagnostics.push(error);
+    }
+
+    /// Returns the directions of the comparison. A refusal has none.
+    pub fn directions(&self) -> &'static [Direction] {
+        self.strategy.map_or(&[], Strategy::directions)
+    }
+
+    /// Whether the existing version is the one right before the proposed one.
+    pub fn is_latest(&self) -> bool {
+        self.existing
+            .is_some_and(|existing| existing + 1 == self.proposed)
+    }
+
+    /// Whether nothing was found, of any level and in any direction, and nothing was left out.
+    pub fn is_unchanged(&self) -> bool {
+        self.claims.is_empty()
+            && self.opposite.is_empty()
+            && self.unlisted == 0
+            && !self.is_incomplete
+            && !self.skips_changes
+    }
+
+    /// Returns the level of one of the claims that count.
+    pub fn level(&self, levels: &LevelPolicy, claim: &AnyClaim) -> Level {
+        levels.level_for(claim, self.directions())
+    }
+
+    /// Whether the profile makes any of the claims an error, whatever the settings say.
+    pub fn has_break(&self, levels: &LevelPolicy) -> bool {
+        self.claims
+            .iter()
+            .any(|claim| levels.is_break(claim, self.directions()))
+    }
+
+    /// Returns whether the reader of one direction can read the writer, by the profile alone.
+    pub fn cell(&self, levels: &LevelPolicy, direction: Direction) -> Cell {
+        // What is certain to hurt explains the verdict best, and what hurts data even better.
+        let worst = self.obstacles(levels, direction).min_by_key(|claim| {
+            let is_harmless = claim.impact == Some(Impact::None);
+            (claim.is_undecided, is_harmless, claim.site.is_about_calls())
+        });
+        let verdict = match worst {
+            Some(claim) if claim.is_undecided => Verdict::Undecided,
+            Some(_) => Verdict::Incompatible,
+            None if self.is_incomplete => Verdict::Undecided,
+            None => Verdict::Compatible,
+        };
+
+        let known_impact = self
+            .claims_about_reading(direction)
+            .filter_map(|claim| claim.impact)
+            .max();
+        let impact = match known_impact {
+            None if verdict == Verdict::Compatible => Some(Impact::None),
+            _ => known_impact,
+        };
+
+        Cell {
+            verdict,
+            impact,
+            rule: worst.map(|claim| claim.rule),
+            is_about_calls: worst.is_some_and(|claim| claim.site.is_about_calls()),
+        }
+    }
+
+    /// Returns the claims for which the profile says that the reader of one direction cannot read
+    /// the writer.
+    pub fn obstacles(
+        &self,
+        levels: &LevelPolicy,
+        direction: Direction,
+    ) -> impl Iterator<Item = &AnyClaim> {
+        self.claims_about_reading(direction)
+            .filter(move |claim| levels.is_break(claim, slice::from_ref(&direction)))
+    }
+
+    /// Returns the claims about what the reader of one direction gets. If it is a server, they
+    /// include what its clients get in responses.
+    fn claims_about_reading(&self, direction: Direction) -> impl Iterator<Item = &AnyClaim> {
+        self.claims
+            .iter()
+            .filter(|claim| claim.direction.is_some() || claim.levels.is_about_reading())
+            .filter(move |claim| claim.counts_for(direction))
+    }
+
+    /// Returns the broker's work in one direction, if it has finished.
+    pub fn work_in(&self, direction: Direction) -> Option<Work> {
+        let (_, work) = self.work.iter().find(|(known, _)| *known == direction)?;
+        Some(*work)
+    }
+}

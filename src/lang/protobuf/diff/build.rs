@@ -1,0 +1,284 @@
+//! Compares everything that a matching has paired, and lists what it has not.
+
+use std::collections::VecDeque;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::edit::{Edit, Site};
+use super::files::{file_changes, method_changes, service_changes};
+use super::types::TypeComparer;
+use super::{Diff, Replacement, Substitute, TypeDiff};
+use crate::lang::protobuf::matching::{Coverage, Matching, Member, Members};
+use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
+use crate::model::{Change, OldNew, Property};
+use crate::parallel;
+
+/// How many types one thread compares at a time.
+const TYPES_PER_TASK: usize = 1_000;
+
+/// How many members of replaced types are compared. Each type can be in many pairs. Beyond that,
+/// the replacement is still reported, with what readers get.
+const MAX_SUBSTITUTED_MEMBERS: usize = 100_000;
+
+impl<'a> Diff<'a> {
+    /// Compares all declarations of a matching.
+    pub fn new(matching: &'a Matching<'a>) -> Self {
+        let comparer = TypeComparer::new(matching);
+        let types = type_diffs(matching, &comparer);
+
+        let mut other_edits = kept_edits(matching, &comparer);
+        other_edits.extend(one_sided_edits(matching));
+        other_edits.retain(|edit| is_reported(matching, edit));
+
+        let in_types = types.iter().flat_map(|types| &types.edits);
+        let all_edits = other_edits.iter().chain(in_types);
+        let replacements = replacements(matching, all_edits.clone());
+        Self {
+            matching,
+            pools: matching.pools,
+            enum_users: enum_users(matching, &types),
+            substitutes: substitutes(matching, &comparer, &replacements),
+            file_substitutes: file_substitutes(matching, all_edits),
+            types,
+            other_edits,
+            replacements,
+        }
+    }
+}
+
+/// Compares all matched messages and enums, and returns those that differ. The ones that the
+/// schemas declare are many, so they are compared in parallel.
+fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
+    let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
+    let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
+        let mut diffs = Vec::new();
+        for &ids in pairs {
+            let declarations = ids.map(ElementId::from_target).both();
+            let identity = match declarations {
+                Some(declarations) => comparer.identity_changes(declarations),
+                None => Vec::new(),
+            };
+            diffs.extend(type_diff(matching, comparer, ids, identity));
+        }
+        diffs
+    });
+
+    let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
+    // These have the same full name, and where they are declared is no change of the schema.
+    for &ids in matching.used_types() {
+        diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
+    }
+    diffs
+}
+
+/// Compares two types. Returns `None` if nothing differs that can matter.
+fn type_diff<'a>(
+    matching: &'a Matching<'a>,
+    comparer: &TypeComparer<'a>,
+    ids: OldNew<Target>,
+    identity: Vec<Change>,
+) -> Option<TypeDiff<'a>> {
+    let members = Members::of_both(matching.pools, ids)?;
+    let mut edits = comparer.edits(&members, identity);
+    edits.retain(|edit| matching.coverage(edit.site.declarations) > Coverage::Nothing);
+    if edits.is_empty() {
+        return None;
+    }
+
+    // A third party's type that differs is returned without edits, because only the rules about
+    // reading look at it.
+    edits.retain(|edit| is_reported(matching, edit));
+    Some(TypeDiff {
+        ids,
+        members,
+        edits,
+    })
+}
+
+fn is_reported(matching: &Matching<'_>, edit: &Edit) -> bool {
+    matching.coverage(edit.site.declarations) == Coverage::Everything
+}
+
+/// Returns the edits of the files, services and methods that both versions have.
+fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    for &ids in &matching.files {
+        let site = Site::of(ids.map(ElementId::File));
+        edits.extend(Edit::new(site, file_changes(matching, ids)));
+    }
+    for &ids in &matching.services {
+        let declarations = ids.map(ElementId::Service);
+        let mut changes = service_changes(matching, ids);
+        changes.extend(comparer.file_change(declarations));
+        edits.extend(Edit::new(Site::of(declarations), changes));
+    }
+    for &ids in &matching.methods {
+        edits.extend(Edit::new(Site::of(ids), method_changes(matching, ids)));
+    }
+    edits
+}
+
+/// Returns the edits of the declarations that only one version has, except the members of types.
+fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
+    let removed = matching.removed.iter().map(|removal| Site {
+        declarations: OldNew::only_old(removal.declaration),
+        containers: OldNew {
+            old: None,
+            new: removal.container,
+        },
+    });
+    let added = matching.added.iter().map(|&declaration| Site {
+        declarations: OldNew::only_new(declaration),
+        containers: OldNew::default(),
+    });
+
+    let edit = |site: Site| Edit {
+        site,
+        changes: vec![existence_change(matching.pools, site.declarations)],
+    };
+    removed.chain(added).map(edit).collect()
+}
+
+/// Returns the one change of a declaration that is added or removed.
+fn existence_change(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> Change {
+    let sides = pools.zip(declarations);
+    let numbers = sides.map(|(pool, id)| Some(Member::of(pool, id?)?.number));
+    if numbers.old.is_some() || numbers.new.is_some() {
+        return Change::optional(Property::Number, numbers);
+    }
+    let names = sides.map(|(pool, id)| Some(pool.full_name(id?)));
+    Change::optional(Property::Name, names)
+}
+
+/// Finds the edits after which a message is used instead of another message, or an enum instead of
+/// another enum.
+fn replacements<'e>(
+    matching: &Matching<'_>,
+    edits: impl Iterator<Item = &'e Edit>,
+) -> Vec<Replacement> {
+    let mut replacements = Vec::new();
+    for edit in edits {
+        for change in &edit.changes {
+            let Some(types) = changed_types(matching.pools, edit, change) else {
+                continue;
+            };
+            if types.are_same_kind() && !matching.are_versions(types) {
+                replacements.push(Replacement {
+                    site: edit.site.with_aspect(Aspect::Type),
+                    change: change.clone(),
+                    types,
+                });
+            }
+        }
+    }
+    replacements
+}
+
+/// Returns the old and the new type, if a change is that of the type of a field or method.
+fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
+    let ids = edit.kept()?;
+    match change.property {
+        Property::Type => Some(pools.used_types(pools.fields(ids)?)),
+        Property::Request => Some(pools.methods(ids)?.map(|method| method.request.target())),
+        Property::Response => Some(pools.methods(ids)?.map(|method| method.response.target())),
+        _ => None,
+    }
+}
+
+/// Two types that are yet to become a [`Substitute`].
+struct PendingSubstitute {
+    types: OldNew<Target>,
+    outermost: OldNew<Target>,
+}
+
+/// Compares the old and the new type of each replacement, and then those of the replacements inside
+/// them. Each pair is compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
+fn substitutes<'a>(
+    matching: &'a Matching<'a>,
+    comparer: &TypeComparer<'a>,
+    outer_replacements: &[Replacement],
+) -> Vec<Substitute<'a>> {
+    let mut seen = HashSet::default();
+    let mut pending = VecDeque::new();
+    for &Replacement { types, .. } in outer_replacements {
+        if seen.insert(types) {
+            pending.push_back(PendingSubstitute {
+                types,
+                outermost: types,
+            });
+        }
+    }
+
+    let mut substitutes = Vec::new();
+    let mut member_count = 0;
+    while let Some(PendingSubstitute { types, outermost }) = pending.pop_front() {
+        if let Some(OldNew { old, new }) = Members::of_both(matching.pools, types) {
+            member_count += old.len() + new.len();
+        }
+        if member_count > MAX_SUBSTITUTED_MEMBERS {
+            break;
+        }
+        let Some(diff) = type_diff(matching, comparer, types, Vec::new()) else {
+            continue;
+        };
+
+        for inner in replacements(matching, diff.edits.iter()) {
+            if seen.insert(inner.types) {
+                pending.push_back(PendingSubstitute {
+                    types: inner.types,
+                    outermost,
+                });
+            }
+        }
+        substitutes.push(Substitute { outermost, diff });
+    }
+    substitutes
+}
+
+/// Compares each file that declarations have left with the one that they are in now.
+fn file_substitutes<'e>(
+    matching: &Matching<'_>,
+    edits: impl Iterator<Item = &'e Edit>,
+) -> Vec<Edit> {
+    let relocated = edits.filter(|edit| edit.has(&Property::File));
+    let moves = relocated.filter_map(|edit| Some(matching.pools.file_ids(edit.kept()?)));
+
+    let mut substitutes = Vec::new();
+    for ids in moves.unique() {
+        let site = Site::of(ids.map(ElementId::File));
+        substitutes.extend(Edit::new(site, file_changes(matching, ids)));
+    }
+    substitutes
+}
+
+/// Returns the messages with a field whose enum differs.
+fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<MessageId>> {
+    let mut edited_enums = HashSet::default();
+    for type_diff in types {
+        if type_diff.members.new.is_enum() {
+            edited_enums.insert(type_diff.ids.new);
+        }
+    }
+    if edited_enums.is_empty() {
+        return Vec::new();
+    }
+
+    let mut users = Vec::new();
+    for ids in matching.compared_types() {
+        if let Some(messages) = ids.map(Target::message).both()
+            && uses_any(matching.pools.new, messages.new, &edited_enums)
+        {
+            users.push(messages);
+        }
+    }
+    users
+}
+
+/// Whether a field of a message, or one of its extension fields, uses one of these `types`.
+fn uses_any(pool: &Pool, message: MessageId, types: &HashSet<Target>) -> bool {
+    let fields = &pool[pool.with_extensions(message)].fields;
+    fields
+        .iter()
+        .any(|field| types.contains(&pool.used_type(field)))
+}

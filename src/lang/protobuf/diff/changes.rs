@@ -1,0 +1,40 @@
+//! Collects the changes of one declaration.
+
+use std::fmt::Display;
+
+use crate::lang::protobuf::options;
+use crate::lang::protobuf::schema::{ElementId, Pool, WrittenOptions};
+use crate::model::{Change, OldNew, Property};
+
+/// The changes that were found so far. This runs for every declaration, so it does not allocate
+/// unless there are some.
+#[derive(Default)]
+pub(super) struct ChangeList(pub(super) Vec<Change>);
+
+impl ChangeList {
+    /// Adds a change if two values differ.
+    pub(super) fn compare<T: PartialEq + Display>(&mut self, property: Property, old: T, new: T) {
+        if old != new {
+            self.0.push(Change::new(property, OldNew { old, new }));
+        }
+    }
+
+    /// Adds a change that is known to be one.
+    pub(super) fn add(&mut self, property: Property, values: OldNew<Option<impl Display>>) {
+        self.0.push(Change::optional(property, values));
+    }
+
+    /// Adds a change for each option of two declarations that has another value.
+    pub(super) fn compare_options(
+        &mut self,
+        pools: OldNew<&Pool>,
+        declarations: OldNew<ElementId>,
+        old: &WrittenOptions,
+        new: &WrittenOptions,
+    ) {
+        // Options are many, so they are only parsed where their bytes differ.
+        if old.as_written() != new.as_written() {
+            self.0.extend(options::changes(pools, declarations));
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! Compares two fields.
+
+use super::changes::ChangeList;
+use super::values;
+use crate::lang::protobuf::descriptor::options::Behaviors;
+use crate::lang::protobuf::matching::Matching;
+use crate::lang::protobuf::schema::{
+    DefaultValue, ElementId, Field, Kind, Pool, RareFacts, Target,
+};
+use crate::model::{Change, OldNew, Property};
+
+/// The feature that makes Java treat an open enum as closed.
+const LEGACY_CLOSED_ENUM: &str = "features.(pb.java).legacy_closed_enum";
+
+/// Returns everything that differs between two fields, except for their oneofs and their files.
+pub fn field_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
+    let Some(fields) = matching.pools.fields(ids) else {
+        return Vec::new();
+    };
+    let mut comparison = FieldComparison {
+        matching,
+        ids,
+        fields,
+        changes: ChangeList::default(),
+    };
+    comparison.compare_attributes();
+    comparison.changes.0
+}
+
+struct FieldComparison<'c> {
+    matching: &'c Matching<'c>,
+    ids: OldNew<ElementId>,
+    fields: OldNew<&'c Field>,
+    changes: ChangeList,
+}
+
+impl FieldComparison<'_> {
+    /// Adds a change for each attribute that differs. The pattern names all of them, so that a new
+    /// one cannot be forgotten.
+    fn compare_attributes(&mut self) {
+        let new = self.fields.new;
+        let Field {
+            name,
+            number,
+            kind,
+            target,
+            is_map,
+            is_repeated,
+            is_required,
+            has_presence,
+            is_packed,
+            utf8_validated,
+            legacy_closed_enum,
+            is_deprecated,
+            behaviors,
+            rare,
+            // The oneof lists its fields, and is compared with its own other version.
+            oneof: _,
+            // The order of declarations is no change.
+            index: _,
+        } = self.fields.old;
+
+        let changes = &mut self.changes;
+        changes.compare(Property::Name, name, &new.name);
+        changes.compare(Property::Number, number, &new.number);
+        if *is_repeated != new.is_repeated || *is_required != new.is_required {
+            changes.add(Property::Label, self.fields.map(values::label).map(Some));
+        } else if *is_map {
+            self.compare_labels_in_map();
+        }
+
+        let is_same_scalar = *target == Target::Scalar && *kind == new.kind;
+        if !is_same_scalar || *is_map != new.is_map {
+            self.compare_types();
+        }
+        if *has_presence == new.has_presence {
+            self.compare_optional_keyword();
+        } else {
+            self.compare_presence();
+        }
+
+        // Each of these only means something for some types. For others, it follows from the type.
+        if self.fields.old.is_packable() && new.is_packable() {
+            self.changes
+                .compare(Property::Packed, is_packed, &new.is_packed);
+        }
+        if *kind == Kind::String && new.kind == Kind::String {
+            let property = Property::Utf8Validation;
+            self.changes
+                .compare(property, utf8_validated, &new.utf8_validated);
+        }
+        if *legacy_closed_enum != new.legacy_closed_enum {
+            self.compare_legacy_closed_enum();
+        }
+
+        self.changes
+            .compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+        if *behaviors != new.behaviors {
+            let property = Property::option(Behaviors::OPTION_NAME);
+            self.changes.compare(property, behaviors, &new.behaviors);
+        }
+        if rare.is_some() || new.rare.is_some() {
+            self.compare_rare_attributes();
+        }
+    }
+
+    fn compare_rare_attributes(&mut self) {
+        let none = RareFacts::default();
+        let OldNew { old, new } = self
+            .fields
+            .map(|field| field.rare.as_deref().unwrap_or(&none));
+        let RareFacts {
+            json_name,
+            default,
+            unresolved_default,
+            options,
+            // It is one of the features, which are options.
+            unsupported_feature: _,
+        } = old;
+
+        // Without the option, the name in JSON follows from the name of the field.
+        if *json_name != new.json_name {
+            let names = self.fields.map(Field::json_name);
+            self.changes
+                .compare(Property::JsonName, names.old, names.new);
+        }
+
+        // If an enum is in a missing import, only the names of its values can be compared.
+        let is_unresolved = unresolved_default.is_some() || new.unresolved_default.is_some();
+        if is_unresolved || (*default != new.default && self.chooses_default()) {
+            self.compare_defaults();
+        }
+
+        let pools = self.matching.pools;
+        self.changes
+            .compare_options(pools, self.ids, options, &new.options);
+    }
+
+    /// In a descriptor, the key and the value of a map can inherit that they are required.
+    fn compare_labels_in_map(&mut self) {
+        let Some(entries) = self.fields.map(Field::map_entry).both() else {
+            return;
+        };
+        let OldNew { old, new } = self.matching.pools.get(entries);
+        for (old, new) in old.fields.iter().zip(&new.fields) {
+            if old.is_required != new.is_required {
+                let labels = OldNew { old, new }.map(values::label);
+                self.changes.add(Property::Label, labels.map(Some));
+                return;
+            }
+        }
+    }
+
+    fn compare_types(&mut self) {
+        if !has_same_type(self.matching, self.fields) {
+            let texts = values::type_texts(self.matching.pools, self.ids, self.fields);
+            self.changes.add(Property::Type, texts.map(Some));
+        }
+    }
+
+    fn compare_presence(&mut self) {
+        // Lists, messages and required fields have no choice, so there it follows from another
+        // change.
+        let has_choice =
+            |field: &Field| !field.is_repeated && !field.is_required && !field.kind.is_message();
+        if has_choice(self.fields.old) && has_choice(self.fields.new) {
+            let values = self.fields.map(values::presence);
+            self.changes.add(Property::Presence, values.map(Some));
+        }
+    }
+
+    /// In proto3, a message can be `optional`, although it has presence anyway.
+    fn compare_optional_keyword(&mut self) {
+        let OldNew { old, new } = self.fields;
+        let is_only_keyword =
+            old.oneof.is_some() != new.oneof.is_some() && values::label(old) == values::label(new);
+        if !is_only_keyword {
+            return;
+        }
+
+        let pools = self.matching.pools;
+        let files = pools.files(self.ids);
+        let keywords = pools
+            .zip(self.ids)
+            .map(|(pool, id)| optional_keyword(pool, id));
+        if files.old.dialect == files.new.dialect && keywords.old != keywords.new {
+            self.changes.add(Property::Label, keywords);
+        }
+    }
+
+    fn compare_legacy_closed_enum(&mut self) {
+        let sides = self.matching.pools.zip(self.fields);
+        let is_open = sides.map(|(pool, field)| match pool.used_type(field) {
+            Target::Enum(id) => !pool[id].closed,
+            Target::Scalar | Target::Message(_) => false,
+        });
+
+        if is_open.old && is_open.new {
+            let values = self.fields.map(|field| Some(field.legacy_closed_enum));
+            self.changes
+                .add(Property::option(LEGACY_CLOSED_ENUM), values);
+        }
+    }
+
+    /// Whether either field chooses its default. If not, it follows from their types or their
+    /// labels, and a new first value is a change of the enum.
+    fn chooses_default(&self) -> bool {
+        let pools = self.matching.pools;
+        !has_implied_default(pools.old, self.fields.old)
+            || !has_implied_default(pools.new, self.fields.new)
+    }
+
+    fn compare_defaults(&mut self) {
+        let texts = values::default_texts(self.matching.pools, self.fields);
+        if texts.old != texts.new {
+            self.changes.add(Property::Default, texts);
+        }
+    }
+}
+
+/// Whether two fields have the same scalar type, or types that are versions of each other.
+fn has_same_type(matching: &Matching<'_>, fields: OldNew<&Field>) -> bool {
+    if fields.old.is_map != fields.new.is_map {
+        return false;
+    }
+    let Some(entries) = fields.map(Field::map_entry).both() else {
+        return has_same_value_type(matching, fields);
+    };
+
+    let OldNew { old, new } = matching.pools.get(entries);
+    let mut keys_and_values = old.fields.iter().zip(&new.fields);
+    old.fields.len() == new.fields.len()
+        && keys_and_values.all(|(old, new)| has_same_value_type(matching, OldNew { old, new }))
+}
+
+fn has_same_value_type(matching: &Matching<'_>, fields: OldNew<&Field>) -> bool {
+    let OldNew { old, new } = fields;
+    if old.target == Target::Scalar || new.target == Target::Scalar {
+        return old.kind == new.kind;
+    }
+
+    // The stand-in for an enum from a missing import is a message, so the kinds may differ.
+    let has_same_encoding =
+        old.kind == new.kind || old.kind == Kind::Enum || new.kind == Kind::Enum;
+    has_same_encoding && matching.are_versions(fields.map(|field| field.target))
+}
+
+/// Returns `optional` for a field of proto3 that has this keyword.
+fn optional_keyword(pool: &Pool, id: ElementId) -> Option<&'static str> {
+    let ElementId::Oneof(message, index) = pool.enclosing(id)? else {
+        return None;
+    };
+    let is_synthetic = pool[message].oneofs[index as usize].synthetic;
+    if is_synthetic { Some("optional") } else { None }
+}
+
+/// Whether a field has the default that it would have without the option.
+fn has_implied_default(pool: &Pool, field: &Field) -> bool {
+    match (field.target, field.default_value()) {
+        (_, None) => true,
+        (Target::Enum(id), Some(DefaultValue::Enum(number))) => {
+            let first_value = pool[id].values.first();
+            first_value.is_some_and(|value| value.number == *number)
+        }
+        (_, default) => default == DefaultValue::zero(field.kind),
+    }
+}

@@ -1,0 +1,131 @@
+//! Compares two files, and two services or methods.
+
+use std::collections::BTreeSet;
+
+use super::changes::ChangeList;
+use super::values;
+use crate::lang::protobuf::matching::Matching;
+use crate::lang::protobuf::schema::{
+    ElementId, File, FileId, MessageId, Method, Service, ServiceId,
+};
+use crate::model::{Change, OldNew, Property};
+
+/// Returns what differs between two files, apart from their declarations.
+pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<Change> {
+    let files = matching.pools.get(ids);
+    let new = files.new;
+    let File {
+        name,
+        package,
+        dialect,
+        imports,
+        is_deprecated,
+        options,
+        is_broken,
+        // These follow from the dialect and the features.
+        edition: _,
+        unsupported_syntax: _,
+        unsupported_feature: _,
+        error: _,
+        // Extension fields are members of the messages that they extend.
+        has_extensions: _,
+        // A source and its descriptor are the same file.
+        format: _,
+    } = files.old;
+
+    // Too little is known about a file with errors. These are reported instead.
+    if *is_broken || new.is_broken {
+        return Vec::new();
+    }
+
+    let mut changes = ChangeList::default();
+    if !matching.is_same_place(ids) {
+        changes.compare(Property::Name, name, &new.name);
+    }
+    changes.compare(Property::Package, package, &new.package);
+    changes.compare(Property::Syntax, dialect, &new.dialect);
+
+    // Other imports only matter through the types that fields get from them.
+    if *imports != new.imports {
+        let public: OldNew<BTreeSet<&str>> = files.map(|file| file.public_imports().collect());
+        if public.old != public.new {
+            let texts = public.map(|paths| values::list(paths.iter()));
+            changes.add(Property::PublicImports, texts);
+        }
+    }
+
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(
+        matching.pools,
+        ids.map(ElementId::File),
+        options,
+        &new.options,
+    );
+    changes.0
+}
+
+/// Returns what differs between two services, apart from their methods and their files.
+pub(super) fn service_changes(matching: &Matching<'_>, ids: OldNew<ServiceId>) -> Vec<Change> {
+    let OldNew { old, new } = matching.pools.get(ids);
+    let Service {
+        name,
+        is_deprecated,
+        options,
+        // Whether it left its file is asked in the same way for all declarations.
+        file: _,
+        // They have edits of their own.
+        methods: _,
+        // The order of declarations is no change.
+        index: _,
+    } = old;
+
+    let mut changes = ChangeList::default();
+    changes.compare(Property::Name, name, &new.name);
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(
+        matching.pools,
+        ids.map(ElementId::Service),
+        options,
+        &new.options,
+    );
+    changes.0
+}
+
+/// Returns what differs between two methods.
+pub(super) fn method_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
+    let Some(methods) = matching.pools.methods(ids) else {
+        return Vec::new();
+    };
+    let new = methods.new;
+    let Method {
+        name,
+        request,
+        response,
+        client_streaming,
+        server_streaming,
+        is_deprecated,
+        options,
+    } = methods.old;
+
+    let mut changes = ChangeList::default();
+    changes.compare(Property::Name, name, &new.name);
+    for (property, old, new) in [
+        (Property::Request, *request, new.request),
+        (Property::Response, *response, new.response),
+    ] {
+        let ids = OldNew { old, new };
+        if !matching.are_versions(ids.map(MessageId::target)) {
+            let names = matching.pools.get(ids).map(|message| Some(&message.name));
+            changes.add(property, names);
+        }
+    }
+    if *client_streaming != new.client_streaming || *server_streaming != new.server_streaming {
+        changes.add(
+            Property::Streaming,
+            methods.map(values::streaming).map(Some),
+        );
+    }
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(matching.pools, ids, options, &new.options);
+    changes.0
+}

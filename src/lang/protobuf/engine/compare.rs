@@ -1,0 +1,214 @@
+//! Runs the stages of a comparison: match, diff, search git history, apply the rules.
+
+use std::sync::Arc;
+
+use super::ProtobufEngine;
+use super::node::EngineNode;
+use crate::lang::engine::Mode;
+use crate::lang::job::ComparisonJob;
+use crate::lang::node::AnyClaim;
+use crate::lang::pair::Pair;
+use crate::lang::protobuf::claim::{ComparisonRequest, ProtobufClaim, ProtobufSite};
+use crate::lang::protobuf::comparison::Compared;
+use crate::lang::protobuf::diff::{Diff, Earlier};
+use crate::lang::protobuf::files::FileSet;
+use crate::lang::protobuf::history_search::{ForkPoints, VersionedDeclaration, search_history};
+use crate::lang::protobuf::matching::{Matching, MatchingGap};
+use crate::lang::protobuf::schema::{Pool, Reserved};
+use crate::model::rules::added;
+use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
+
+const SKIPPED_OPTIONS: &str = "between a source and a descriptor, only the options that protoward \
+                               knows are compared, and there are others: \
+                               to compare all, use two of the same kind";
+
+/// Applies the rules to a diff. A registry can replace [`Compared::new`] with its own checker.
+pub type DiffChecker = fn(&Diff<'_>, ComparisonRequest<'_>) -> Compared;
+
+impl ProtobufEngine {
+    /// Compares two versions with a specific checker.
+    pub fn compare_with(self: &Arc<Self>, job: &ComparisonJob<'_>, checker: DiffChecker) -> Pair {
+        let identical = Pair {
+            is_identical: true,
+            ..job.empty_pair()
+        };
+        if let Some(roots) = self.root_messages(job.indices) {
+            return self.compare_matched(job, &Matching::of_roots(roots.as_ref()), checker);
+        }
+        let Some(files) = self.files_of_both(job.indices) else {
+            return identical;
+        };
+
+        let mut pair = if files.old.pool() == files.new.pool() {
+            identical
+        } else {
+            self.compare_matched(job, &Matching::of_files(files, &self.packages), checker)
+        };
+        pair.is_incomplete |= has_changed_broken_file(files);
+        pair
+    }
+
+    /// Ties a violation to two versions, without offering a fix.
+    pub fn attach(self: &Arc<Self>, indices: OldNew<usize>, claim: ProtobufClaim) -> AnyClaim {
+        self.attach_with_fix(indices, claim, None)
+    }
+
+    fn attach_with_fix(
+        self: &Arc<Self>,
+        indices: OldNew<usize>,
+        claim: ProtobufClaim,
+        removed_by_branch: Option<Reserved>,
+    ) -> AnyClaim {
+        let engine = Arc::clone(self);
+        claim
+            .map_site(|site| EngineNode {
+                engine,
+                indices,
+                site,
+                removed_by_branch,
+            })
+            .into()
+    }
+
+    fn compare_matched(
+        self: &Arc<Self>,
+        job: &ComparisonJob<'_>,
+        matching: &Matching<'_>,
+        checker: DiffChecker,
+    ) -> Pair {
+        let diff = Diff::new(matching);
+        let mut diagnostics = Diagnostics::default();
+        let earlier_in_git = self.search_git(job, &diff, &mut diagnostics);
+
+        let counts_additions =
+            self.options.is_brief && job.levels.highest_level(&added::RULE) == Level::Info;
+        let request = ComparisonRequest {
+            directions: job.directions(),
+            is_wanted: &|rule| !(counts_additions && *rule == added::RULE) && job.is_wanted(rule),
+            earlier: &|types| {
+                let mut earlier = earlier_in_git.to_vec();
+                earlier.extend(self.earlier_versions_of(types, job.indices.old));
+                earlier
+            },
+        };
+        let compared = checker(&diff, request);
+
+        let mut forks = ForkPoints::new(&self.options);
+        let mut pair = job.pair(compared.claims.into_iter().map(|claim| {
+            let removed = self
+                .removed_by_branch(&mut forks, job, diff.pools, &claim.site)
+                .unwrap_or_else(|error| {
+                    diagnostics.push(error);
+                    None
+                });
+            self.attach_with_fix(job.indices, claim, removed)
+        }));
+        pair.diagnostics = diagnostics;
+        pair.work = compared.work;
+        pair.adds_methods = compared.adds_methods;
+
+        if counts_additions && job.is_latest() {
+            pair.unlisted = compared.unlisted_additions;
+        }
+        if compared.skips_options {
+            pair.skips_changes = true;
+            pair.diagnostics.note(SKIPPED_OPTIONS);
+        }
+        if let Some(error) = compared
+            .gap
+            .and_then(|gap| self.matching_error(job.indices, gap))
+        {
+            pair.fail(error);
+        }
+        pair
+    }
+
+    /// Returns the versions that other commits have of the changed types. Only a check searches, and
+    /// only from its latest existing version.
+    fn search_git(
+        &self,
+        job: &ComparisonJob<'_>,
+        diff: &Diff<'_>,
+        diagnostics: &mut Diagnostics,
+    ) -> &[Earlier] {
+        let is_needed = self.options.mode == Mode::Check && job.is_latest() && job.is_about_edits;
+        let Some(old) = self.sources(job.indices.old).filter(|_| is_needed) else {
+            return &[];
+        };
+
+        match search_history(&self.options, job.indices, old, diff) {
+            Ok(found) => {
+                diagnostics.extend(found.unseen);
+                self.earlier_in_git.get_or_init(|| found.earlier)
+            }
+            Err(error) => {
+                diagnostics.push(error);
+                &[]
+            }
+        }
+    }
+
+    /// Returns the members to reserve, without those that another branch has added.
+    fn removed_by_branch(
+        &self,
+        forks: &mut ForkPoints<'_>,
+        job: &ComparisonJob<'_>,
+        pools: OldNew<&Pool>,
+        site: &ProtobufSite,
+    ) -> Result<Option<Reserved>> {
+        if site.fix.is_empty() || self.options.mode == Mode::Audit {
+            return Ok(None);
+        }
+        let Some(ids) = site.location.positions().both() else {
+            return Ok(None);
+        };
+
+        let declarations =
+            job.indices
+                .zip(pools)
+                .zip(ids)
+                .map(|((index, pool), id)| VersionedDeclaration {
+                    files: self.sources(index),
+                    pool,
+                    id,
+                });
+        forks
+            .removed_by_branch(job.indices, declarations, &site.fix)
+            .map(Some)
+    }
+
+    fn matching_error(&self, indices: OldNew<usize>, gap: MatchingGap) -> Option<InputError> {
+        let OldNew { old, new } = indices.map(|index| &self.options.versions[index]);
+        if gap == MatchingGap::TooManyNames {
+            let message = "too many moved or renamed declarations have the same name, so some were \
+                           not compared";
+            let error = InputError::new(ErrorKind::TooLarge, &new.origin, message);
+            return Some(error.help("check one directory at a time"));
+        }
+
+        // In git, both sides have the same path, so the user cannot have named the wrong file.
+        let files = self.files_of_both(indices);
+        if old.origin.is_in_git()
+            || files
+                .is_some_and(|files| files.new.unread_count() > 0 || has_changed_broken_file(files))
+        {
+            return None;
+        }
+
+        let message = format!(
+            "the schema has no message or service in common with {}",
+            old.name()
+        );
+        let help = "name an older version of it; if its message was renamed, add \
+                    `--root NEW_NAME --profile wire`";
+        Some(InputError::new(ErrorKind::NothingToCompare, &new.origin, message).help(help))
+    }
+}
+
+/// Whether a file has changed that has errors in either version.
+fn has_changed_broken_file(OldNew { old, new }: OldNew<&FileSet>) -> bool {
+    old.broken()
+        .iter()
+        .chain(new.broken())
+        .any(|file| old.text(&file.name) != new.text(&file.name))
+}

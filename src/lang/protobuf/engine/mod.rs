@@ -1,0 +1,242 @@
+//! Implements [`Engine`] for Protobuf.
+
+mod lineage;
+mod missing_types;
+mod node;
+mod validate;
+mod compare;
+
+use std::ops::Range;
+use std::sync::{Arc, Mutex, OnceLock};
+
+use lineage::Lineage;
+
+use super::claim::Suggestions;
+use super::comparison::Compared;
+use super::diff::Earlier;
+use super::files::{FileSet, PackageHistory};
+use super::fix::Fixer;
+use super::matching::Matching;
+use super::schema::{ElementId, FileId, Pool, Schema};
+use super::users::Users;
+use crate::lang::engine::{Engine, EngineOptions, Validation};
+use crate::lang::job::ComparisonJob;
+use crate::lang::pair::Pair;
+use crate::lang::schemas::Schemas;
+use crate::model::{Location, OldNew, SchemaSize, SourceFile};
+use crate::parallel::lock;
+
+/// One version, in the form in which it is compared.
+pub enum ProtobufVersion {
+    /// All messages, enums and services of some files.
+    Files(Arc<FileSet>),
+    /// One message and the types that it reaches.
+    Rooted(Box<dyn RootedSchema>),
+    /// The version has no Protobuf files.
+    Empty,
+    Unreadable,
+}
+
+/// A schema with a root message, as a registry stores it. It is built only when it is needed.
+pub trait RootedSchema: Send + Sync {
+    /// Returns `None` unless it is a valid Protobuf schema.
+    fn root(&self) -> Option<Schema>;
+
+    fn locate(&self, element: ElementId) -> Option<Location>;
+
+    /// Returns the files that it was built from, if any.
+    fn sources(&self) -> Option<&FileSet>;
+}
+
+/// Compares the Protobuf versions of one history. Its violations keep it alive.
+pub struct ProtobufEngine {
+    options: Arc<EngineOptions>,
+    versions: Vec<ProtobufVersion>,
+    /// The files of an empty version.
+    no_files: FileSet,
+    packages: PackageHistory,
+    lineage: Lineage,
+    /// The result of the history search, once the baseline has been compared.
+    earlier_in_git: OnceLock<Vec<Earlier>>,
+    /// The index of users for the version that was described last.
+    users: Mutex<Option<(usize, Users)>>,
+    suggestions: Mutex<Suggestions>,
+    fixer: Mutex<Fixer>,
+}
+
+impl ProtobufEngine {
+    pub fn new(options: &Arc<EngineOptions>, versions: Vec<ProtobufVersion>) -> Arc<Self> {
+        let files = versions.iter().filter_map(|version| match version {
+            ProtobufVersion::Files(files) => Some(&**files),
+            _ => None,
+        });
+        Arc::new(Self {
+            options: Arc::clone(options),
+            packages: PackageHistory::new(files),
+            versions,
+            no_files: FileSet::default(),
+            lineage: Lineage::default(),
+            earlier_in_git: OnceLock::new(),
+            users: Mutex::default(),
+            suggestions: Mutex::default(),
+            fixer: Mutex::default(),
+        })
+    }
+
+    /// Creates an engine that compares whole files.
+    pub fn for_files(options: &Arc<EngineOptions>, versions: &[Option<Schemas>]) -> Arc<Self> {
+        let versions =
+            versions
+                .iter()
+                .map(|schemas| match schemas.as_ref().map(Schemas::protobuf) {
+                    Some(Some(files)) => ProtobufVersion::Files(Arc::clone(files)),
+                    Some(None) => ProtobufVersion::Empty,
+                    None => ProtobufVersion::Unreadable,
+                });
+        Self::new(options, versions.collect())
+    }
+
+    /// Whether only the root message of a version is compared.
+    pub fn has_root(&self, index: usize) -> bool {
+        matches!(self.versions[index], ProtobufVersion::Rooted(_))
+    }
+
+    /// Returns the files of a version, even if only its root message is compared.
+    pub fn sources(&self, index: usize) -> Option<&FileSet> {
+        match &self.versions[index] {
+            ProtobufVersion::Rooted(schema) => schema.sources(),
+            _ => self.files(index),
+        }
+    }
+
+    /// Returns the declarations of two versions, if both are valid.
+    pub fn pools(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<Pool>>> {
+        indices.map(|index| self.pool(index)).both()
+    }
+
+    /// Pairs the checked files of two versions, or only the files of their root messages.
+    pub fn matching_files(&self, indices: OldNew<usize>) -> Vec<OldNew<FileId>> {
+        if let Some(sets) = self.files_of_both(indices) {
+            let mut files = Matching::of_files(sets, &self.packages).files;
+            files.retain(|ids| sets.new.is_own(ids.new));
+            return files;
+        }
+
+        let Some(roots) = self.root_messages(indices) else {
+            return Vec::new();
+        };
+        vec![roots.map(|schema| schema.pool()[schema.root()].file)]
+    }
+
+    /// Returns the files of a version, if whole files are compared.
+    fn files(&self, index: usize) -> Option<&FileSet> {
+        match &self.versions[index] {
+            ProtobufVersion::Files(files) => Some(files),
+            ProtobufVersion::Empty => Some(&self.no_files),
+            ProtobufVersion::Rooted(_) | ProtobufVersion::Unreadable => None,
+        }
+    }
+
+    fn files_of_both(&self, indices: OldNew<usize>) -> Option<OldNew<&FileSet>> {
+        indices.map(|index| self.files(index)).both()
+    }
+
+    fn root_message(&self, index: usize) -> Option<Schema> {
+        match &self.versions[index] {
+            ProtobufVersion::Rooted(schema) => schema.root(),
+            _ => None,
+        }
+    }
+
+    fn root_messages(&self, indices: OldNew<usize>) -> Option<OldNew<Schema>> {
+        indices.map(|index| self.root_message(index)).both()
+    }
+
+    fn pool(&self, index: usize) -> Option<Arc<Pool>> {
+        match self.files(index) {
+            Some(files) => Some(Arc::clone(files.pool())),
+            None => Some(Arc::clone(self.root_message(index)?.pool())),
+        }
+    }
+
+    fn locate(&self, index: usize, element: ElementId) -> Option<Location> {
+        match &self.versions[index] {
+            ProtobufVersion::Rooted(schema) => schema.locate(element),
+            _ => self.files(index)?.locate(element),
+        }
+    }
+
+    /// Queries the users in a version. `None` unless whole files are compared.
+    fn with_users<T>(
+        &self,
+        index: usize,
+        query: impl FnOnce(&mut Users) -> Option<T>,
+    ) -> Option<T> {
+        let pool = self.files(index)?.pool();
+        let mut cache = lock(&self.users);
+        cache.take_if(|(cached, _)| *cached != index);
+        let (_, users) = cache.get_or_insert_with(|| (index, Users::new(pool)));
+        query(users)
+    }
+
+    /// Returns the file of a declaration and, unless that is a production file, those that use it.
+    fn affected_files(&self, index: usize, declaration: ElementId) -> Option<Vec<SourceFile>> {
+        let pool = self.files(index)?.pool();
+        let mut files = vec![pool.file(declaration)];
+        if pool[files[0]].is_test_or_third_party() {
+            files.extend(self.with_users(index, |users| users.files_using(declaration))?);
+        }
+        Some(
+            files
+                .into_iter()
+                .map(|id| pool[id].to_source_file())
+                .collect(),
+        )
+    }
+}
+
+impl Engine for Arc<ProtobufEngine> {
+    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
+        self.compare_with(job, Compared::new)
+    }
+
+    fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
+        validate::validate(self, existing, proposed)
+    }
+
+    fn declaration_count(&self, index: usize) -> usize {
+        self.pool(index).map_or(0, |pool| pool.declaration_count())
+    }
+
+    fn size(&self, index: usize) -> Option<SchemaSize> {
+        match &self.versions[index] {
+            ProtobufVersion::Files(files) => Some(size(files)),
+            _ => None,
+        }
+    }
+}
+
+fn size(files: &FileSet) -> SchemaSize {
+    let pool = files.pool();
+    let is_counted = |file| files.is_own(file) && !pool[file].is_broken;
+
+    let read_files = files.own_files().iter().filter(|file| is_counted(**file));
+    let messages = pool
+        .messages
+        .iter()
+        .filter(|message| !message.map_entry && is_counted(message.file));
+    let services = pool
+        .services
+        .iter()
+        .filter(|service| is_counted(service.file));
+
+    let unread = files.unread_count();
+    SchemaSize {
+        changed: files.selection.map(|selection| selection.changed),
+        files: read_files.count() + unread,
+        messages: messages.count(),
+        services: services.count(),
+        excluded: files.excluded_count(),
+        unread,
+    }
+}

@@ -1,0 +1,165 @@
+//! Implements [`Node`] for Protobuf declarations.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use super::ProtobufEngine;
+use crate::lang::node::{AnyClaim, Element, Fixable, Node, Usage};
+use crate::lang::protobuf::claim::{Leeway, ProtobufSite};
+use crate::lang::protobuf::schema::{ElementId, Reserved};
+use crate::model::{
+    Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, SourceFile,
+};
+use crate::parallel::lock;
+
+/// A declaration in two versions of a history.
+pub(super) struct EngineNode {
+    pub(super) engine: Arc<ProtobufEngine>,
+    pub(super) indices: OldNew<usize>,
+    pub(super) site: ProtobufSite,
+    /// The members to reserve that this branch has removed. `None` if no fix is offered.
+    pub(super) removed_by_branch: Option<Reserved>,
+}
+
+impl EngineNode {
+    fn declarations(&self) -> OldNew<Option<ElementId>> {
+        self.site.location.positions()
+    }
+
+    /// Like the element's name, the package is the new one, except for services that old clients call.
+    fn package(&self) -> Option<Arc<str>> {
+        let OldNew { old, new } = self.declarations();
+        let (index, declaration) = match new {
+            Some(new) if !old.is_some_and(ElementId::is_about_calls) => (self.indices.new, new),
+            _ => (self.indices.old, old?),
+        };
+        let pool = self.engine.files(index)?.pool();
+        Some(Arc::clone(&pool[pool.file(declaration)].package))
+    }
+
+    fn old_name(&self) -> Option<String> {
+        Some(
+            self.engine
+                .pool(self.indices.old)?
+                .full_name(self.declarations().old?),
+        )
+    }
+}
+
+impl Node for EngineNode {
+    fn describe(&self, claim: &AnyClaim) -> Description {
+        let engine = &self.engine;
+        let Some(pools) = engine.pools(self.indices) else {
+            return Description::default();
+        };
+        let options = &engine.options;
+        let proposed = options.later_version(self.indices.new);
+        let places = Occurrence::places_of(
+            Some(&options.versions[self.indices.old]),
+            proposed.as_deref(),
+        );
+
+        let mut leeway = Leeway {
+            compared: &|| {
+                (0..engine.versions.len())
+                    .filter_map(|index| engine.pool(index))
+                    .collect()
+            },
+            earlier: engine.earlier_in_git.get().map_or(&[], Vec::as_slice),
+            levels: &options.levels,
+            suggestions: &mut lock(&engine.suggestions),
+        };
+        self.site
+            .describe(claim, pools.as_ref().map(Arc::as_ref), &places, &mut leeway)
+    }
+
+    fn element(&self) -> Element {
+        Element {
+            kind: self.site.kind,
+            namespace: self.package(),
+            old_name: self.old_name(),
+            is_file_level: false,
+        }
+    }
+
+    fn old_location(&self) -> Option<Location> {
+        self.engine
+            .locate(self.indices.old, self.declarations().old?)
+    }
+
+    fn new_location(&self) -> Option<Location> {
+        self.engine
+            .locate(self.indices.new, self.declarations().new?)
+    }
+
+    fn affected_files(&self) -> Vec<SourceFile> {
+        let OldNew { old, new } = self.declarations();
+        let mut files = Vec::new();
+
+        // A declaration that this change moves into a test directory still counts as production.
+        if let (Some(old), Some(set)) = (old, self.engine.files(self.indices.old)) {
+            files.push(set.pool()[set.pool().file(old)].to_source_file());
+        }
+        if let Some(new) = new {
+            let Some(users) = self.engine.affected_files(self.indices.new, new) else {
+                return Vec::new();
+            };
+            files.extend(users);
+        }
+        files
+    }
+
+    fn is_about_calls(&self) -> bool {
+        self.site
+            .location
+            .declarations
+            .old
+            .is_some_and(ElementId::is_about_calls)
+    }
+
+    fn usage(&self) -> Option<Usage> {
+        let declaration = self.declarations().new?;
+        self.engine
+            .with_users(self.indices.new, |users| users.usage(declaration))
+    }
+
+    fn evidence(&self) -> Option<Box<dyn Evidence>> {
+        Some(self.site.evidence.clone()?)
+    }
+
+    fn fixable(&self) -> Option<&dyn Fixable> {
+        if self.site.fix.is_empty() {
+            None
+        } else {
+            Some(self)
+        }
+    }
+}
+
+impl Fixable for EngineNode {
+    fn fix(&self, effect: FixEffect) -> Option<Fix> {
+        let removed = self
+            .removed_by_branch
+            .as_ref()
+            .filter(|removed| !removed.is_empty())?;
+        let effect = if *removed == self.site.fix {
+            effect
+        } else {
+            FixEffect::LeavesFinding
+        };
+
+        let files = self.engine.sources(self.indices.new)?;
+        lock(&self.engine.fixer).reserve(files, self.declarations().new?, removed, effect)
+    }
+
+    fn also_fixes(&self, other: &dyn Node) -> bool {
+        let other = (other as &dyn Any).downcast_ref::<Self>();
+        other.is_some_and(|other| other.site.fix == self.site.fix)
+    }
+
+    fn may_be_from_other_branch(&self) -> bool {
+        self.removed_by_branch
+            .as_ref()
+            .is_some_and(Reserved::is_empty)
+    }
+}

@@ -1,0 +1,113 @@
+//! Finds invalid files and unresolved types.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use foldhash::HashSet;
+
+use super::{ProtobufEngine, missing_types};
+use crate::lang::engine::{InvalidFile, Validation};
+use crate::lang::pair::Pair;
+use crate::lang::protobuf::files::{BrokenFile, FileSet};
+use crate::lang::protobuf::syntax::FileHeader;
+use crate::model::{OldNew, is_test_or_third_party};
+
+pub(super) fn validate(
+    engine: &ProtobufEngine,
+    existing: Range<usize>,
+    proposed: usize,
+) -> Validation {
+    let mut validation = Validation {
+        pairs: unresolved_types(engine, existing.clone(), proposed),
+        ..Validation::default()
+    };
+    // With a root message, an invalid source has made the whole version unreadable.
+    let Some(new) = engine.files(proposed) else {
+        return validation;
+    };
+
+    let mut unchanged = HashSet::default();
+    for index in existing {
+        let Some(old) = engine.files(index) else {
+            continue;
+        };
+        if !old.has_sources() {
+            validation.diagnostics.extend(old.errors());
+            continue;
+        }
+        for file in old.broken() {
+            if old.text(&file.name) == new.text(&file.name) {
+                unchanged.insert(&file.name);
+            } else if !new.is_broken(&file.name) {
+                validation.invalid_files.push(invalid_file(index, file));
+            }
+        }
+    }
+
+    let test_only = test_only_broken_files(new);
+    for file in new
+        .broken()
+        .iter()
+        .filter(|file| !unchanged.contains(&file.name))
+    {
+        validation.invalid_files.push(InvalidFile {
+            is_test_only: test_only.contains(&*file.name),
+            ..invalid_file(proposed, file)
+        });
+    }
+    validation
+}
+
+fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {
+    InvalidFile {
+        version,
+        name: file.name.to_string(),
+        errors: file.errors.clone(),
+        is_test_only: false,
+    }
+}
+
+/// Reports each type that the proposed files use, but that only an existing version declares.
+fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: usize) -> Vec<Pair> {
+    let Some(new) = engine.sources(proposed) else {
+        return Vec::new();
+    };
+    if new.pool().unknown_types().next().is_none() {
+        return Vec::new();
+    }
+
+    let mut pairs = Vec::new();
+    for index in existing {
+        let stored = engine
+            .root_message(index)
+            .map(|root| FileSet::new(Arc::clone(root.pool()), &[]));
+        let Some(old) = engine.sources(index).or(stored.as_ref()) else {
+            continue;
+        };
+        for (user, claim) in
+            missing_types::find(&engine.options.versions[index], OldNew { old, new })
+        {
+            let files = engine.affected_files(proposed, user).unwrap_or_default();
+            pairs.push(Pair::stated(Some(index), proposed, claim.affecting(files)));
+        }
+    }
+    pairs
+}
+
+/// Returns the names of the broken sources that nothing depends on: they are in a directory for
+/// tests or third-party code, and no other file imports them, directly or not.
+fn test_only_broken_files(files: &FileSet) -> HashSet<&str> {
+    let mut skippable = HashSet::default();
+    for file in files.broken() {
+        if let Some(text) = files.text(&file.name)
+            && is_test_or_third_party(&file.name, &FileHeader::scan(&text).package)
+        {
+            skippable.insert(&*file.name);
+        }
+    }
+    if skippable.is_empty() {
+        return skippable;
+    }
+
+    &skippable - &files.imported_by_production()
+}

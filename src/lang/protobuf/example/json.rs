@@ -1,0 +1,106 @@
+//! Prints the messages of an example as JSON.
+//!
+//! The descriptors of prost-reflect have made-up names, so the names of fields and enum values come
+//! from the schema. Unlike in Protobuf's own JSON, numbers of 64 bits are printed as numbers.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use prost_reflect::{DynamicMessage, Value};
+use serde_json::{Map, Number, Value as Json};
+
+use super::codec::{Codec, value_if_set, value_or_default};
+use super::content::ValueContent;
+use super::evidence::MatchBy;
+use crate::lang::protobuf::schema::{Field, Kind, MessageId, Target};
+
+impl Codec<'_> {
+    /// Returns an object with the fields that are set in `message`, which has the type `id`.
+    pub(super) fn message_to_json(&self, message: &DynamicMessage, id: MessageId) -> Json {
+        let mut object = Map::new();
+        for field in self.fields_of(message, id) {
+            if let Some(value) = value_if_set(message, field)
+                && let Some(json) = self.value_to_json(field, &value)
+            {
+                object.insert(field.name.to_string(), json);
+            }
+        }
+        Json::Object(object)
+    }
+
+    /// Returns the value of a field in JSON. Returns `None` for a number that a closed enum does
+    /// not declare, and for a list that is empty without such numbers.
+    fn value_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
+        let json = match (value, field.target) {
+            (Value::List(entries), Target::Message(id)) if field.is_map => {
+                self.map_to_json(entries, id)
+            }
+            (Value::List(items), _) => self.list_to_json(field, items)?,
+            (Value::Message(message), Target::Message(id)) => self.message_to_json(message, id),
+            // prost-reflect was told that strings without UTF-8 validation are bytes.
+            (Value::Bytes(bytes), _) if field.kind == Kind::String => {
+                Json::from(String::from_utf8_lossy(bytes))
+            }
+            (Value::Bytes(bytes), _) => Json::from(BASE64_STANDARD.encode(bytes)),
+            (Value::String(text), _) => Json::from(text.as_str()),
+            (Value::Bool(flag), _) => Json::from(*flag),
+            (Value::F32(number), _) => Json::from(with_fewest_digits(*number)),
+            (Value::F64(number), _) => Json::from(*number),
+            _ => self.integer_or_enum_to_json(field, value)?,
+        };
+        Some(json)
+    }
+
+    /// Returns the name of an enum value if it has one, and otherwise the number.
+    fn integer_or_enum_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
+        let content = self
+            .value_content(field, value, MatchBy::Name)
+            .or_else(|| self.value_content(field, value, MatchBy::Number))?;
+        match content {
+            ValueContent::Name(name) => Some(Json::from(name)),
+            ValueContent::Number(number) => Number::from_i128(number).map(Json::Number),
+            _ => None,
+        }
+    }
+
+    /// Returns an array with the items that the reader does not drop, or `None` if none are left.
+    fn list_to_json(&self, field: &Field, items: &[Value]) -> Option<Json> {
+        let array: Vec<Json> = items
+            .iter()
+            .filter_map(|item| self.value_to_json(field, item))
+            .collect();
+        if array.is_empty() {
+            return None;
+        }
+        Some(Json::Array(array))
+    }
+
+    /// Returns an object with the entries of a map, which have the type `entry_id`.
+    fn map_to_json(&self, entries: &[Value], entry_id: MessageId) -> Json {
+        let members = entries
+            .iter()
+            .filter_map(Value::as_message)
+            .filter_map(|entry| self.entry_to_json(entry, entry_id));
+        Json::Object(members.collect())
+    }
+
+    /// Returns the key and the value of an entry of a map. If one is missing, it is the default.
+    fn entry_to_json(&self, entry: &DynamicMessage, id: MessageId) -> Option<(String, Json)> {
+        let [key_field, value_field] = &self.pool[id].fields[..] else {
+            return None;
+        };
+        let key = value_or_default(entry, key_field)?;
+        let value = value_or_default(entry, value_field)?;
+
+        // The keys of an object are strings, also for a map with numbers as keys.
+        let key_text = match self.value_to_json(key_field, &key)? {
+            Json::String(text) => text,
+            other => other.to_string(),
+        };
+        Some((key_text, self.value_to_json(value_field, &value)?))
+    }
+}
+
+/// Converts a `float` to the `double` that is printed with the same digits. A plain conversion
+/// would turn 0.1 into 0.10000000149011612.
+fn with_fewest_digits(number: f32) -> f64 {
+    number.to_string().parse().unwrap_or_default()
+}

@@ -1,0 +1,159 @@
+//! Detects and reads descriptor sets, which `protoc -o` and `buf build -o` write.
+
+use std::sync::Arc;
+
+use super::file_set::FileSet;
+use super::source_info::SourceInfo;
+use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::descriptor::decode::{TOO_MANY, decode_set};
+use crate::lang::protobuf::descriptor::numbers::{file, set};
+use crate::lang::protobuf::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
+use crate::lang::protobuf::link::{Declarations, OPTION_FILES, link};
+use crate::model::{ErrorKind, InputError, Origin, Result};
+
+/// The number of buf's extension of `FileDescriptorProto`.
+const BUF_IMAGE_FILE: u32 = 8042;
+
+/// The field of [`BUF_IMAGE_FILE`] that says whether the file is only imported.
+const BUF_IS_IMPORT: u32 = 1;
+
+/// The first byte of a descriptor set: the tag of its field `file`.
+const FILE_TAG: u8 = 0x0a;
+
+/// Decodes and links a descriptor set. All files belong to the input, except those that buf marks
+/// as imports. It is not an error if the set lacks one of the [`OPTION_FILES`].
+///
+/// # Errors
+///
+/// If the bytes are not a descriptor set, or if it is empty or too large. Files that cannot be
+/// linked are not an error here. They are listed in [`FileSet::broken`].
+pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
+    let descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
+    if descriptors.is_empty() {
+        return Err(invalid_set("is a descriptor set without files", input));
+    }
+
+    let mut declarations: Vec<Declarations> = descriptors
+        .iter()
+        .map(Declarations::from_descriptor)
+        .collect();
+    mark_missing_option_files(&mut declarations, &descriptors);
+    let own_names = own_file_names(&descriptors, &bytes);
+    // The linker only needs the declarations, so free the memory first.
+    drop(descriptors);
+
+    // Without a root file, all files are linked.
+    let root_file = None;
+    let (pool, link_errors) = link(declarations, root_file);
+
+    let mut files = FileSet::new(pool, &own_names);
+    files.source_info = Some(SourceInfo::new(bytes));
+    files.is_tree = true;
+
+    // Only sources can have syntax errors.
+    let unparsed_files = Vec::new();
+    files.add_errors(unparsed_files, link_errors, input);
+    Ok(files)
+}
+
+fn decoding_error(error: WireError, input: &Origin) -> InputError {
+    if error.problem == TOO_MANY {
+        return InputError::new(ErrorKind::TooLarge, input, format!("declares {error}"));
+    }
+    invalid_set(&format!("not a valid descriptor set: {error}"), input)
+}
+
+fn invalid_set(message: &str, input: &Origin) -> InputError {
+    InputError::new(ErrorKind::InvalidInput, input, message)
+        .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
+}
+
+/// Marks an import as missing if it names one of the [`OPTION_FILES`], and the set lacks that file.
+/// The linker then accepts names of types that the file may declare.
+fn mark_missing_option_files(
+    declarations: &mut [Declarations],
+    descriptors: &[FileDescriptor<'_>],
+) {
+    let missing_paths: Vec<&str> = OPTION_FILES
+        .iter()
+        .map(|option_file| option_file.path)
+        .filter(|path| descriptors.iter().all(|file| file.name != *path))
+        .collect();
+
+    for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
+        import.is_missing = missing_paths.contains(&&*import.path);
+    }
+}
+
+/// Returns the names of the files that buf does not mark as imports. `descriptors` were decoded
+/// from `encoded_set`.
+fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
+    let encoded_files = bytes_fields(encoded_set, set::FILE);
+
+    let mut names = Vec::new();
+    for (file, encoded_file) in descriptors.iter().zip(encoded_files) {
+        if !is_marked_as_import(encoded_file) {
+            names.push(Arc::from(&*file.name));
+        }
+    }
+    names
+}
+
+/// Whether buf marked an encoded file as one that is only imported. Of several marks, the last one
+/// counts.
+fn is_marked_as_import(encoded_file: &[u8]) -> bool {
+    let mut is_import = false;
+    for extension in bytes_fields(encoded_file, BUF_IMAGE_FILE) {
+        for record in WireReader::new(extension).well_formed_records() {
+            if record.number == BUF_IS_IMPORT {
+                is_import = record.value != WireValue::Varint(0);
+            }
+        }
+    }
+    is_import
+}
+
+/// Whether the bytes are a descriptor set in which every file has a name. Text never is.
+pub fn is_descriptor_set(bytes: &[u8]) -> bool {
+    is_message_with_field(bytes, set::FILE)
+        && bytes_fields(bytes, set::FILE).all(|file| is_message_with_field(file, file::NAME))
+}
+
+/// Whether the bytes are a well-formed message that has a string or a message in the field with the
+/// number `wanted`.
+fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
+    let mut reader = WireReader::new(bytes);
+    let mut has_field = false;
+    while !reader.is_at_end() {
+        let Ok(Some(record)) = reader.next_record() else {
+            return false;
+        };
+        if record.number == wanted && matches!(record.value, WireValue::Bytes(_)) {
+            has_field = true;
+        }
+    }
+    has_field
+}
+
+/// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends
+/// in `.proto`.
+pub fn is_truncated_set(bytes: &[u8]) -> bool {
+    let Some(after_tag) = bytes.strip_prefix(&[FILE_TAG]) else {
+        return false;
+    };
+
+    // The first file may be cut off, so read its length and its name without the rest of it.
+    let mut reader = WireReader::new(after_tag);
+    let Ok(file_length) = reader.read_varint() else {
+        return false;
+    };
+    let Ok(Some(record)) = reader.next_record() else {
+        return false;
+    };
+    let (file::NAME, WireValue::Bytes(name)) = (record.number, record.value) else {
+        return false;
+    };
+
+    let name_fits_in_file = (name.len() as u64) < file_length;
+    name_fits_in_file && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
+}

@@ -1,0 +1,90 @@
+//! Finds types at the tip of another branch, which may have given numbers away in the meantime.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::archive::{Archive, ReadPurpose, Trail, link_texts};
+use super::moves::{self, SearchedCommit};
+use crate::lang::protobuf::schema::Pool;
+use crate::lang::protobuf::{Earlier, Occasion};
+use crate::model::{OldNew, Result};
+use crate::vfs::BranchTip;
+
+/// What the tip of a branch has at the path of a file.
+enum FileAtTip {
+    /// It is the same as in the compared commit, or out of reach.
+    NoNews,
+    /// What it declares. That is nothing if it is gone.
+    Changed(Arc<Pool>),
+}
+
+/// Returns what some types of the commit `base` are at the tip of a branch.
+pub(super) fn recall(
+    archive: &mut Archive,
+    base: &str,
+    tip: &BranchTip,
+    trails: &[Trail],
+) -> Result<Vec<Earlier>> {
+    let commits = OldNew {
+        old: base,
+        new: &tip.id,
+    };
+    let on_branch = |pool, types| Earlier {
+        pool,
+        types,
+        occasion: Occasion::Branch(tip.name.as_str().into()),
+    };
+
+    let mut by_path: BTreeMap<&str, Vec<&Trail>> = BTreeMap::new();
+    for trail in trails {
+        by_path.entry(&trail.place.file).or_default().push(trail);
+    }
+
+    // Most types are still in the same file. Only the others are searched for in the whole commit.
+    let mut earlier = Vec::new();
+    let mut missing = Vec::new();
+    for (path, trails) in by_path {
+        let FileAtTip::Changed(pool) = read_file(archive, commits, path)? else {
+            continue;
+        };
+        let declared = pool.types_by_address();
+        let mut types = Vec::new();
+        for trail in trails {
+            match declared.get(&trail.place) {
+                Some(&target) => types.push((trail.start.clone(), target)),
+                None => missing.push(trail),
+            }
+        }
+        earlier.push(on_branch(pool, types));
+    }
+
+    let moved = moves::find(archive, commits, SearchedCommit::New, &missing)?;
+    let types = missing
+        .iter()
+        .filter_map(|trail| Some((trail.start.clone(), *moved.found.get(&trail.place)?)))
+        .collect();
+    earlier.push(on_branch(moved.pool, types));
+    Ok(earlier)
+}
+
+/// Reads a file from the newer of two commits, if it differs between them.
+fn read_file(archive: &mut Archive, commits: OldNew<&str>, path: &str) -> Result<FileAtTip> {
+    // The outer `None` means that the clone cannot tell, and the inner one that there is no file.
+    let old_id = archive.within_reach(archive.repository.file_id(commits.old, path))?;
+    let new_id = archive.within_reach(archive.repository.file_id(commits.new, path))?;
+    let (Some(old_id), Some(new_id)) = (old_id, new_id) else {
+        return Ok(FileAtTip::NoNews);
+    };
+    if old_id == new_id {
+        return Ok(FileAtTip::NoNews);
+    }
+    let Some(id) = new_id else {
+        return Ok(FileAtTip::Changed(Arc::default()));
+    };
+
+    let Some(text) = archive.read(path, &id, ReadPurpose::Version)? else {
+        return Ok(FileAtTip::NoNews);
+    };
+    let file = link_texts(vec![text]);
+    Ok(FileAtTip::Changed(Arc::clone(file.pool())))
+}

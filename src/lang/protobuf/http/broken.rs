@@ -1,0 +1,310 @@
+//! Finds the HTTP requests that a method no longer treats as it did.
+//!
+//! Every request that an old route accepts must be accepted by a new one, which fills the same
+//! fields with the same values. Several new routes may share the work of one old route.
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::route::{Binding, HttpBody, Route, bindings, has_route};
+use super::template::SamplePath;
+use crate::lang::protobuf::schema::{ElementId, MessageId, Method, Pool, Target};
+use crate::model::OldNew;
+use crate::wording;
+
+/// The routes of a method that no longer work as they did.
+#[derive(Clone, Debug)]
+pub struct BrokenRoutes {
+    /// The lost routes, and those that are new instead: `POST /v1/orders/{id}, body: order`. A
+    /// route is on both sides if it only names a field that is gone.
+    pub routes: OldNew<Vec<String>>,
+    /// Whether one of the new ones cannot be read.
+    pub is_malformed: bool,
+    /// What happens to one request.
+    pub consequence: String,
+}
+
+/// Compares the routes of two versions of a method. Returns `None` if every request that worked
+/// still works the same.
+///
+/// Routes name fields, so they can also break while the options stay as they are.
+pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option<BrokenRoutes> {
+    let declarations = pools.methods(methods)?;
+    if !has_route(declarations.old) {
+        return None;
+    }
+    let bindings = declarations.map(bindings);
+    let new_routes = resolve_all(pools.new, declarations.new, &bindings.new);
+    let resolve_old = |route| ResolvedRoute::new(pools.old, declarations.old, route);
+
+    let mut lost = Vec::new();
+    let mut kept_texts = HashSet::default();
+    let mut first_consequence = None;
+    for binding in &bindings.old {
+        // Nobody knows which requests a malformed route got, so none can be shown to break.
+        if let Binding::Valid(route) = binding
+            && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
+        {
+            lost.push(binding);
+            if first_consequence.is_none() {
+                first_consequence = Some(request.describe(&pools.old.full_name(methods.old)));
+            }
+        } else {
+            kept_texts.insert(binding.to_string());
+        }
+    }
+    // Without a broken request, no route is lost.
+    let consequence = first_consequence?;
+
+    let is_new = |binding: &&Binding| !kept_texts.contains(&binding.to_string());
+    let instead: Vec<&Binding> = bindings.new.iter().filter(is_new).collect();
+    Some(BrokenRoutes {
+        is_malformed: instead.iter().any(|binding| binding.is_malformed()),
+        routes: OldNew {
+            old: lost.iter().map(ToString::to_string).collect(),
+            new: instead.iter().map(ToString::to_string).collect(),
+        },
+        consequence,
+    })
+}
+
+/// Whether only one version of a method has some binding that cannot be read. Nobody knows whom
+/// that affects.
+pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
+    let Some(declarations) = pools.methods(methods) else {
+        return false;
+    };
+    let malformed = declarations.map(malformed_texts);
+    malformed.old != malformed.new
+}
+
+fn malformed_texts(method: &Method) -> HashSet<String> {
+    let mut texts = HashSet::default();
+    for binding in bindings(method) {
+        if let Binding::Malformed(text) = binding {
+            texts.insert(text);
+        }
+    }
+    texts
+}
+
+/// A route, with the fields that it names in its version of the schema.
+struct ResolvedRoute<'r> {
+    route: &'r Route,
+    variables: Vec<NamedField<'r>>,
+    body: Option<NamedField<'r>>,
+    response_body: Option<NamedField<'r>>,
+}
+
+impl<'r> ResolvedRoute<'r> {
+    fn new(pool: &Pool, method: &Method, route: &'r Route) -> Self {
+        let in_request = |name| NamedField::find(pool, method.request, name);
+        let in_response = |name| NamedField::find(pool, method.response, name);
+        Self {
+            route,
+            variables: route.path.fields().map(in_request).collect(),
+            body: route.body.field().map(in_request),
+            response_body: route.response_body.field().map(in_response),
+        }
+    }
+}
+
+fn resolve_all<'r>(
+    pool: &Pool,
+    method: &Method,
+    bindings: &'r [Binding],
+) -> Vec<ResolvedRoute<'r>> {
+    let mut routes = Vec::new();
+    for binding in bindings {
+        if let Binding::Valid(route) = binding {
+            routes.push(ResolvedRoute::new(pool, method, route));
+        }
+    }
+    routes
+}
+
+/// A field that a route names, such as `order.id`.
+struct NamedField<'r> {
+    name: &'r str,
+    /// The number for each part of the name. `None` if there is no such field, or if its message
+    /// comes from a missing import.
+    numbers: Option<Vec<i32>>,
+}
+
+impl<'r> NamedField<'r> {
+    fn find(pool: &Pool, message: MessageId, name: &'r str) -> Self {
+        Self {
+            name,
+            numbers: field_numbers(pool, message, name),
+        }
+    }
+
+    /// Whether a field that a new route names takes the place of this one.
+    fn is_continued_by(&self, new: &Self) -> bool {
+        let has_same_name = self.name == new.name;
+        match (&self.numbers, &new.numbers) {
+            // Requests still fill a field that only got another name, or only another number.
+            (Some(old), Some(new)) => has_same_name || old == new,
+            (Some(_), None) => false,
+            (None, _) => has_same_name,
+        }
+    }
+}
+
+fn field_numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>> {
+    let mut numbers = Vec::new();
+    let mut owner = Target::Message(message);
+    for name in path.split('.') {
+        let fields = &pool[owner.message()?].fields;
+        let field = fields.iter().find(|field| field.name == name)?;
+        numbers.push(field.number);
+        owner = field.target;
+    }
+    Some(numbers)
+}
+
+/// A request that worked, and that no new route treats in the same way.
+struct BrokenRequest<'r> {
+    old_route: &'r Route,
+    path: SamplePath<'r>,
+    /// A new route that accepts it, and what that does differently.
+    reached: Option<(&'r Route, RouteDifference)>,
+}
+
+/// What two routes do differently with a request that both accept.
+#[derive(Clone, Copy)]
+enum RouteDifference {
+    /// The variables take other parts of the path.
+    Values,
+    /// The variables fill other fields.
+    Fields,
+    Body,
+    ResponseBody,
+}
+
+fn first_broken_request<'r>(
+    old: &ResolvedRoute<'r>,
+    new_routes: &[ResolvedRoute<'r>],
+) -> Option<BrokenRequest<'r>> {
+    let lengths = new_routes.iter().map(|new| new.route.path.segment_count());
+    let paths = old.route.path.samples(lengths.max().unwrap_or(0));
+    paths
+        .into_iter()
+        .find_map(|path| broken_request(old, path, new_routes))
+}
+
+/// Tries one path of an old route. Returns `None` if some new route does the same with it.
+fn broken_request<'r>(
+    old: &ResolvedRoute<'r>,
+    path: SamplePath<'r>,
+    new_routes: &[ResolvedRoute<'r>],
+) -> Option<BrokenRequest<'r>> {
+    let mut reached = None;
+    for new in new_routes {
+        if !new.route.method.covers(&old.route.method) || !new.route.path.matches(path) {
+            continue;
+        }
+        match route_difference(OldNew { old, new }, path) {
+            Some(difference) => reached = Some((new.route, difference)),
+            None => return None,
+        }
+    }
+    Some(BrokenRequest {
+        old_route: old.route,
+        path,
+        reached,
+    })
+}
+
+/// Returns the first thing that two routes do differently with a request to a path that both
+/// match, or `None` if they do the same.
+fn route_difference(
+    routes: OldNew<&ResolvedRoute<'_>>,
+    path: SamplePath<'_>,
+) -> Option<RouteDifference> {
+    let OldNew { old, new } = routes;
+
+    let captures = routes.map(|resolved| resolved.route.path.captures(path));
+    if !captures.old.eq(captures.new) {
+        return Some(RouteDifference::Values);
+    }
+    let mut variables = old.variables.iter().zip(&new.variables);
+    if !variables.all(|(old, new)| old.is_continued_by(new)) {
+        return Some(RouteDifference::Fields);
+    }
+
+    let has_same_body = match (&old.body, &new.body) {
+        (Some(old), Some(new)) => old.is_continued_by(new),
+        _ => old.route.body == new.route.body,
+    };
+    if !has_same_body {
+        return Some(RouteDifference::Body);
+    }
+
+    let has_same_response = match (&old.response_body, &new.response_body) {
+        (Some(old), Some(new)) => old.is_continued_by(new),
+        _ => old.route.response_body == new.route.response_body,
+    };
+    if !has_same_response {
+        return Some(RouteDifference::ResponseBody);
+    }
+    None
+}
+
+impl BrokenRequest<'_> {
+    /// Says what happens to the request: `GET /v1/orders/abc no longer reaches shop.Orders.Get`.
+    fn describe(&self, method_name: &str) -> String {
+        let request = self.old_route.request(self.path);
+        let Some((new_route, difference)) = self.reached else {
+            return format!("{request} no longer reaches {method_name}");
+        };
+        let routes = OldNew {
+            old: self.old_route,
+            new: new_route,
+        };
+
+        let fields = routes.map(describe_variables);
+        match difference {
+            RouteDifference::Values if fields.old == fields.new => {
+                format!("{request} fills {} with other values", fields.new)
+            }
+            RouteDifference::Values | RouteDifference::Fields => {
+                format!("{request} fills {}", instead_of(fields))
+            }
+            RouteDifference::Body => {
+                let bodies = routes.map(|route| describe_body(&route.body));
+                format!("{request} has a body for {}", instead_of(bodies))
+            }
+            RouteDifference::ResponseBody => {
+                let bodies = routes.map(|route| describe_body(&route.response_body));
+                format!("{request} returns {}", instead_of(bodies))
+            }
+        }
+    }
+}
+
+fn describe_variables(route: &Route) -> String {
+    let names = route.path.fields().join("`, `");
+    if names.is_empty() {
+        "no field".to_owned()
+    } else {
+        format!("`{}`", wording::cut(&names))
+    }
+}
+
+fn describe_body(body: &HttpBody) -> String {
+    match body {
+        HttpBody::Empty => "no field".to_owned(),
+        HttpBody::WholeMessage => "the whole message".to_owned(),
+        HttpBody::Field(name) => format!("`{}`", wording::cut(name)),
+    }
+}
+
+/// Contrasts the fields of two routes. If their names are the same, then a field is gone.
+fn instead_of(OldNew { old, new }: OldNew<String>) -> String {
+    if old == new {
+        format!("{new}, which is gone")
+    } else {
+        format!("{new} instead of {old}")
+    }
+}

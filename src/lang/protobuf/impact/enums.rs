@@ -1,0 +1,168 @@
+//! What happens to the values of an enum that is read as another one.
+
+use std::collections::BTreeSet;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::Impacts;
+use crate::lang::protobuf::schema::{Enum, EnumId, Pool, Target};
+use crate::model::{Impact, Side, WriterReader};
+
+/// Why a reader does not get some values of an enum. Values are named by their indices.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UnreadableValue {
+    /// A name has another number.
+    Renumbered(WriterReader<u32>),
+    /// The writer's enum is open, so it may have any number, but the reader's is closed.
+    AnyNumber,
+    /// The reader's enum is closed, and lacks the number of this value of the writer.
+    Unknown(u32),
+}
+
+/// What happens to the values of one enum if it is read as another.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct EnumOutcome {
+    pub(super) impact: Impact,
+    /// Whether the reader treats a field with some values as if it were not set.
+    pub(super) ignores_values: bool,
+}
+
+/// Returns what a reader does not get, in the broker's order (contract, section 2.4).
+pub fn unreadable_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
+    let WriterReader { writer, reader } = enums;
+    let mut unreadable = renumbered_values(enums);
+    if !reader.closed {
+        return unreadable;
+    }
+    if !writer.closed {
+        unreadable.push(UnreadableValue::AnyNumber);
+        return unreadable;
+    }
+
+    let known: HashSet<i32> = reader.values.iter().map(|value| value.number).collect();
+    let unknown = writer
+        .values
+        .iter()
+        .zip(0..)
+        .filter(|(value, _)| !known.contains(&value.number))
+        .sorted_by_key(|(value, _)| value.number)
+        .unique_by(|(value, _)| value.number);
+    unreadable.extend(unknown.map(|(_, index)| UnreadableValue::Unknown(index)));
+    unreadable
+}
+
+/// Returns the names that have different numbers, in the order of the reader.
+fn renumbered_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
+    let WriterReader { writer, reader } = enums;
+
+    // Most values keep their places, so names are only looked up after the first difference.
+    let in_place = writer.values.iter().zip(&reader.values);
+    let in_place_count = in_place
+        .take_while(|(written, read)| written.number == read.number && written.name == read.name)
+        .count();
+    if in_place_count == reader.values.len() {
+        return Vec::new();
+    }
+
+    let written_names = writer.values.iter().map(|value| &*value.name);
+    let index_by_name: HashMap<&str, u32> = written_names.zip(0..).collect();
+
+    let mut renumbered = Vec::new();
+    for (read, reader_index) in reader.values.iter().zip(0..).skip(in_place_count) {
+        if let Some(&writer_index) = index_by_name.get(&*read.name)
+            && writer.values[writer_index as usize].number != read.number
+        {
+            renumbered.push(UnreadableValue::Renumbered(WriterReader {
+                writer: writer_index,
+                reader: reader_index,
+            }));
+        }
+    }
+    renumbered
+}
+
+impl Impacts<'_> {
+    /// Returns what happens to a value that the reader does not get, in any field.
+    pub fn of_enum_value(&mut self, ids: WriterReader<EnumId>, value: UnreadableValue) -> Impact {
+        let impact = self.of_optional_enum_value(ids, value);
+
+        // To a reader that does not know the value, the field is missing.
+        let reader = self.pools.reader;
+        if impact == Impact::Lost && reader[ids.reader].closed {
+            let required = self.required_enums.get_or_init(|| required_enums(reader));
+            if required.contains(&ids.reader) {
+                return Impact::Refused;
+            }
+        }
+        impact
+    }
+
+    fn of_optional_enum_value(
+        &mut self,
+        ids: WriterReader<EnumId>,
+        value: UnreadableValue,
+    ) -> Impact {
+        let UnreadableValue::Renumbered(indices) = value else {
+            return Impact::Lost;
+        };
+        let written = self.pools.writer[ids.writer].values[indices.writer as usize].number;
+        let read = self.pools.reader[ids.reader].values[indices.reader as usize].number;
+
+        // One of the two numbers may belong to another value on the other side.
+        if self.numbers_of(Side::Reader, ids.reader).contains(&written)
+            || self.numbers_of(Side::Writer, ids.writer).contains(&read)
+        {
+            Impact::Misread
+        } else {
+            Impact::Lost
+        }
+    }
+
+    /// Returns the worst outcome for any value of the writer's enum.
+    pub(super) fn of_enum(&mut self, ids: WriterReader<EnumId>) -> EnumOutcome {
+        let mut outcome = EnumOutcome {
+            impact: Impact::None,
+            ignores_values: false,
+        };
+        if self.is_reported_elsewhere(ids.map(Target::Enum)) {
+            return outcome;
+        }
+        if let Some(known) = self.enums.get(&ids) {
+            return *known;
+        }
+
+        for value in unreadable_values(self.pools.get(ids)) {
+            outcome.impact = outcome.impact.max(self.of_optional_enum_value(ids, value));
+            outcome.ignores_values |= !matches!(value, UnreadableValue::Renumbered(_));
+        }
+        self.enums.insert(ids, outcome);
+        outcome
+    }
+
+    /// Returns the numbers of the values of an enum.
+    pub(super) fn numbers_of(&mut self, side: Side, id: EnumId) -> &BTreeSet<i32> {
+        let values = &self.pools.of(side)[id].values;
+        let known = match side {
+            Side::Writer => &mut self.enum_numbers.writer,
+            Side::Reader => &mut self.enum_numbers.reader,
+        };
+        known.entry(id).or_insert_with(|| {
+            self.work_left = self.work_left.saturating_sub(values.len());
+            values.iter().map(|value| value.number).collect()
+        })
+    }
+}
+
+/// Returns the enums that a required field uses.
+fn required_enums(pool: &Pool) -> HashSet<EnumId> {
+    let mut enums = HashSet::default();
+    for field in pool.messages.iter().flat_map(|message| &message.fields) {
+        if field.is_required
+            && let Target::Enum(id) = field.target
+        {
+            enums.insert(id);
+        }
+    }
+    enums
+}

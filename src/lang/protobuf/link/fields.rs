@@ -1,0 +1,348 @@
+//! Determines the type, cardinality, presence and default value of fields (contract, section 6).
+//!
+//! Much of that depends on the type, and a message or enum may be declared in another file. So
+//! [`FieldBuilder::build`] first does what the descriptor alone allows, and [`FieldType::apply_to`]
+//! does the rest once the type is known.
+
+use ecow::EcoString;
+
+use super::error::ElementError;
+use crate::lang::protobuf::descriptor::features::{self, EDITION_2023, Features};
+use crate::lang::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, numbers};
+use crate::lang::protobuf::schema::{DefaultValue, Enum, Field, RareFacts, Target};
+
+/// Builds the fields of one file.
+#[derive(Debug)]
+pub(super) struct FieldBuilder {
+    /// The edition whose defaults apply.
+    pub(super) edition: i32,
+    /// Whether the file imports anything.
+    pub(super) has_imports: bool,
+}
+
+/// A field that may still lack its type.
+pub(super) struct PartialField {
+    pub(super) field: Field,
+    /// The type, if it has a name that must be resolved. With `None`, the field is complete.
+    pub(super) unresolved_type: Option<FieldType>,
+}
+
+impl FieldBuilder {
+    /// Checks the descriptor of a field, and builds as much of the field as is possible without
+    /// other declarations.
+    ///
+    /// `index` is the place of the field among the fields of `message`.
+    pub(super) fn build(
+        &self,
+        descriptor: &FieldDescriptor<'_>,
+        index: u32,
+        message: &MessageDescriptor<'_>,
+        message_features: Features,
+    ) -> Result<PartialField, ElementError> {
+        check_field(descriptor, message)?;
+
+        let oneof = descriptor.oneof_index.map(i32::cast_unsigned);
+        let inherited = match oneof {
+            Some(oneof) => {
+                message_features.merge(message.oneofs[oneof as usize].features.as_bytes())
+            }
+            None => message_features,
+        };
+        let features = self.effective_features(descriptor, inherited);
+        let is_repeated = descriptor.label == Some(Label::Repeated);
+        let validates_strings =
+            message.map_entry || features.utf8_validation || features.java_utf8_validation;
+
+        let mut field = Field {
+            name: descriptor.name.as_ref().into(),
+            number: descriptor.number,
+            is_repeated,
+            is_required: features.required,
+            // Members of a oneof, even of a synthetic one, always have presence.
+            has_presence: !is_repeated && (features.explicit || oneof.is_some()),
+            utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
+            // The reference runtime ignores this feature in files without imports.
+            legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
+            oneof,
+            index,
+            is_deprecated: descriptor.is_deprecated,
+            behaviors: descriptor.behaviors,
+            rare: rare_facts(descriptor),
+            // These are placeholders, which `FieldType::apply_to` replaces.
+            kind: Kind::Message,
+            target: Target::Scalar,
+            is_packed: false,
+            is_map: false,
+        };
+
+        let field_type = FieldType::new(descriptor, message, features);
+        let unresolved_type = if field_type.name.is_some() {
+            Some(field_type)
+        } else {
+            // A scalar type needs no lookup, so the field can be completed right away.
+            field_type.apply_to(&mut field, ResolvedType::SCALAR)?;
+            None
+        };
+        Ok(PartialField {
+            field,
+            unresolved_type,
+        })
+    }
+
+    /// Returns the features of a field: the inherited ones, overridden by what its label and
+    /// options imply, overridden by those that it sets itself.
+    fn effective_features(&self, field: &FieldDescriptor<'_>, inherited: Features) -> Features {
+        let mut features = inherited;
+
+        // proto2 and proto3 say with labels and options what editions say with features.
+        if self.edition < EDITION_2023 {
+            if field.label == Some(Label::Required) {
+                features.required = true;
+                features.explicit = true;
+            }
+            if field.proto3_optional {
+                features.explicit = true;
+            }
+            if let Some(packed) = field.packed {
+                features.packed = packed;
+            }
+        }
+        features.merge(field.features.as_bytes())
+    }
+}
+
+/// Checks what does not depend on the type of a field: its number is positive, it is no extension,
+/// and its oneof exists.
+fn check_field(
+    field: &FieldDescriptor<'_>,
+    message: &MessageDescriptor<'_>,
+) -> Result<(), ElementError> {
+    if field.number <= 0 {
+        let problem = format!("has number {}, but numbers start at 1", field.number);
+        return Err(ElementError::new(numbers::field::NUMBER, problem));
+    }
+
+    if field.extendee.is_some() {
+        let problem = "is not an extension, but names a message that it extends";
+        return Err(ElementError::new(numbers::field::EXTENDEE, problem));
+    }
+
+    let oneof_count = message.oneofs.len();
+    if let Some(oneof) = field.oneof_index
+        && oneof.cast_unsigned() as usize >= oneof_count
+    {
+        let problem = format!("is in oneof number {oneof}, but the message has {oneof_count}");
+        return Err(ElementError::new(numbers::field::ONEOF_INDEX, problem));
+    }
+    Ok(())
+}
+
+/// Returns the JSON name, the unsupported feature and the options of a field, or `None` if it has
+/// none of them. The default value is added later, with the type.
+fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
+    // This runs for every field, and hardly any of them sets features.
+    let unsupported_feature = match field.features.as_bytes() {
+        [] => None,
+        encoded => features::unsupported(encoded),
+    };
+    if field.json_name.is_none() && unsupported_feature.is_none() && field.options.is_empty() {
+        return None;
+    }
+
+    let json_name = field.json_name.as_deref().map(|name| name.as_ref().into());
+    Some(Box::new(RareFacts {
+        json_name,
+        default: None,
+        unresolved_default: None,
+        unsupported_feature,
+        options: field.options.clone(),
+    }))
+}
+
+/// What the descriptor of a field says about its type. If the type has a name, this is kept until
+/// the name is resolved.
+#[derive(Debug)]
+pub(super) struct FieldType {
+    /// The name of a message or enum, as it is written.
+    name: Option<Box<str>>,
+    /// Sources do not say whether a name is that of a message or of an enum, so this may be unset.
+    kind: Option<Kind>,
+    packed_option: Option<bool>,
+    /// The default value as text. It is boxed, because it is rare.
+    default: Option<Box<EcoString>>,
+    features: Features,
+    /// Whether the field is the key or value of a map.
+    in_map_entry: bool,
+}
+
+/// What the name of a field's type turned out to mean.
+#[derive(Clone, Copy)]
+pub(super) struct ResolvedType<'e> {
+    pub(super) target: Target,
+    /// Whether the target is the entry of a map.
+    pub(super) is_map_entry: bool,
+    /// The declaration of the target, if it is an enum.
+    pub(super) enumeration: Option<&'e Enum>,
+}
+
+impl ResolvedType<'_> {
+    /// The type of a field that names no message or enum.
+    const SCALAR: Self = Self {
+        target: Target::Scalar,
+        is_map_entry: false,
+        enumeration: None,
+    };
+}
+
+impl FieldType {
+    fn new(
+        field: &FieldDescriptor<'_>,
+        message: &MessageDescriptor<'_>,
+        features: Features,
+    ) -> Self {
+        let default = field.default.as_deref();
+        Self {
+            name: field.type_name.as_deref().map(Box::from),
+            kind: field.kind,
+            packed_option: field.packed,
+            default: default.map(|text| Box::new(text.as_ref().into())),
+            features,
+            in_map_entry: message.map_entry,
+        }
+    }
+
+    /// The name of the message or enum as it is written. It is empty for a scalar type.
+    pub(super) fn name(&self) -> &str {
+        self.name.as_deref().unwrap_or_default()
+    }
+
+    /// Gives a field whose type is from a missing import the text of its default value, if any.
+    pub(super) fn keep_default_as_written(&self, field: &mut Field) {
+        if let Some(text) = &self.default {
+            field.rare.get_or_insert_default().unresolved_default = Some(text.clone());
+        }
+    }
+
+    /// Completes a field with everything that depends on its type.
+    ///
+    /// Fails, and leaves the field as it is, if the type does not fit the rest of the descriptor.
+    pub(super) fn apply_to(
+        &self,
+        field: &mut Field,
+        resolved: ResolvedType<'_>,
+    ) -> Result<(), ElementError> {
+        let kind = self.resolve_kind(resolved.target)?;
+        let is_packable = field.is_repeated && kind.is_packable();
+        if self.packed_option == Some(true) && !is_packable {
+            let problem = "is packed, but only repeated numbers, bools and enums can be";
+            return Err(ElementError::new(numbers::field::OPTIONS, problem));
+        }
+
+        let default = match &self.default {
+            Some(text) => Some(parse_default(text, field, kind, resolved.enumeration)?),
+            None => implicit_default(field, resolved.enumeration),
+        };
+        // A default of zero is implied. Not storing it saves most fields the allocation of `rare`.
+        if default.is_some() && default.as_ref() != DefaultValue::zero(kind) {
+            field.rare.get_or_insert_default().default = default;
+        }
+
+        // The delimited encoding turns a message into a group, except in a map.
+        let belongs_to_map = resolved.is_map_entry || self.in_map_entry;
+        let is_delimited = kind == Kind::Message && self.features.delimited && !belongs_to_map;
+        field.kind = if is_delimited { Kind::Group } else { kind };
+
+        field.target = resolved.target;
+        field.is_packed = is_packable && self.features.packed;
+        field.is_map = field.is_repeated && resolved.is_map_entry && kind == Kind::Message;
+        if kind.is_message() && !field.is_repeated {
+            field.has_presence = true;
+        }
+        Ok(())
+    }
+
+    /// Determines the kind of the field's type. `target` is what the name of the type refers to.
+    ///
+    /// If the descriptor states a kind, it has to agree with `target`. Otherwise, `target` decides.
+    fn resolve_kind(&self, target: Target) -> Result<Kind, ElementError> {
+        let Some(kind) = self.kind else {
+            return match target {
+                Target::Message(_) => Ok(Kind::Message),
+                Target::Enum(_) => Ok(Kind::Enum),
+                Target::Scalar => {
+                    let problem = "has neither a type nor a type name";
+                    Err(ElementError::new(numbers::field::TYPE, problem))
+                }
+            };
+        };
+
+        let agrees = match target {
+            Target::Message(_) => kind.is_message(),
+            Target::Enum(_) => kind == Kind::Enum,
+            Target::Scalar => !kind.is_message() && kind != Kind::Enum,
+        };
+        if agrees {
+            Ok(kind)
+        } else {
+            Err(self.mismatch_error(kind, target))
+        }
+    }
+
+    /// Says how the stated kind of type contradicts what the name refers to.
+    fn mismatch_error(&self, kind: Kind, target: Target) -> ElementError {
+        if target == Target::Scalar {
+            let problem = format!("has type {} but no type name", kind.name());
+            return ElementError::new(numbers::field::TYPE, problem);
+        }
+
+        let name = self.name();
+        let problem = match kind {
+            Kind::Enum => format!("has type `{name}`, which is not an enum"),
+            Kind::Message | Kind::Group => format!("has type `{name}`, which is not a message"),
+            scalar => format!("has type {}, but also type name `{name}`", scalar.name()),
+        };
+        ElementError::new(numbers::field::TYPE_NAME, problem)
+    }
+}
+
+/// Parses the default value that a field declares. `enumeration` is its type, if that is an enum.
+fn parse_default(
+    text: &str,
+    field: &Field,
+    kind: Kind,
+    enumeration: Option<&Enum>,
+) -> Result<DefaultValue, ElementError> {
+    if field.is_repeated {
+        let problem = "is repeated and cannot have a default value";
+        return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+    }
+    if kind.is_message() {
+        let problem = "is a message and cannot have a default value";
+        return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+    }
+
+    if let Some(enumeration) = enumeration {
+        let Some(value) = enumeration.value_named(text) else {
+            let name = &enumeration.name;
+            let problem = format!("has default value `{text}`, which `{name}` does not declare");
+            return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+        };
+        return Ok(DefaultValue::Enum(value.number));
+    }
+
+    DefaultValue::parse(kind, text).ok_or_else(|| {
+        let kind = kind.name();
+        let problem = format!("has default value {text:?}, which is not a valid {kind}");
+        ElementError::new(numbers::field::DEFAULT_VALUE, problem)
+    })
+}
+
+/// The default of a singular enum field that declares none: the first value of the enum. `None` for
+/// any other field.
+fn implicit_default(field: &Field, enumeration: Option<&Enum>) -> Option<DefaultValue> {
+    if field.is_repeated {
+        return None;
+    }
+    let first = enumeration?.values.first()?;
+    Some(DefaultValue::Enum(first.number))
+}

@@ -1,0 +1,124 @@
+//! Chooses the `.proto` files that a change can affect, before any file is parsed.
+//!
+//! This is one way for all changes and all sizes, in git and on disk. The findings are the same as
+//! if every file were read, which a random test checks.
+//!
+//! `survey` scans how the files depend on each other, and
+//! `reach` follows that from the changed files.
+
+mod changes;
+mod survey;
+mod reach;
+
+use std::path::PathBuf;
+
+use survey::{Age, Survey};
+
+use super::resolver::NamedFile;
+use crate::lang::loader::Loader;
+use crate::lang::protobuf::FileSelection;
+use crate::model::{Exclusions, OldNew, Result, Unseen, UnseenPart};
+use crate::vfs::TreePath;
+
+/// What has to be parsed of two directories.
+pub struct AffectedFiles {
+    /// The files of each version.
+    pub chosen: OldNew<ChosenFiles>,
+    /// The files that could not be scanned, because a partial clone lacks them.
+    pub unseen: Option<Unseen>,
+}
+
+/// The `.proto` files of a directory that a change can affect.
+pub struct ChosenFiles {
+    pub directory: PathBuf,
+    pub files: Vec<NamedFile>,
+    /// The total size of the `.proto` files in bytes, roughly.
+    pub size: u64,
+    pub selection: FileSelection,
+}
+
+/// Selects the files to parse in two directories. Returns `None` if all must be parsed.
+pub fn affected_files(
+    loader: &Loader,
+    directories: OldNew<TreePath>,
+) -> Result<Option<AffectedFiles>> {
+    let Some(survey) = Survey::new(loader, &directories)? else {
+        return Ok(None);
+    };
+    let files = &survey.files;
+
+    let mut is_chosen = reach::files_to_parse(files);
+    let mut unseen = None;
+
+    // A file that cannot be scanned may use a changed one. So it is chosen, and reading it reports
+    // the error. But a partial clone is expected to lack files, which then only count as unseen.
+    let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
+    if unscanned_count > 0 && files.iter().any(|file| file.is_changed) {
+        unseen = unseen_in_partial_clone(&directories.old, unscanned_count)?;
+        if unseen.is_none() {
+            for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
+                *is_chosen |= file.is_unscanned;
+            }
+        }
+    }
+
+    let exclusions = &loader.options.exclusions;
+    let OldNew { old, new } = directories.map(|directory| directory.path);
+    let chosen = OldNew {
+        old: chosen_files(Age::Old, old, &survey, &is_chosen, exclusions),
+        new: chosen_files(Age::New, new, &survey, &is_chosen, exclusions),
+    };
+    Ok(Some(AffectedFiles { chosen, unseen }))
+}
+
+/// Says that some files were not seen, if their `directory` is in a commit of a partial clone.
+fn unseen_in_partial_clone(directory: &TreePath, file_count: usize) -> Result<Option<Unseen>> {
+    let Some(snapshot) = directory.tree.snapshot() else {
+        return Ok(None);
+    };
+    snapshot
+        .repository
+        .unseen_if_partial(UnseenPart::Files(file_count))
+}
+
+/// Lists the chosen files of the version in a `directory`, and counts the others.
+fn chosen_files(
+    age: Age,
+    directory: PathBuf,
+    survey: &Survey,
+    is_chosen: &[bool],
+    exclusions: &Exclusions,
+) -> ChosenFiles {
+    let mut chosen = ChosenFiles {
+        directory,
+        files: Vec::new(),
+        size: 0,
+        selection: FileSelection::default(),
+    };
+
+    for (file, &is_chosen) in survey.files.iter().zip(is_chosen) {
+        let Some(name) = &file.name else {
+            continue;
+        };
+        let is_excluded = file.is_excluded(exclusions);
+        if file.is_changed && !is_excluded {
+            chosen.selection.changed += 1;
+        }
+
+        let Some(place) = age.of(&file.places) else {
+            continue;
+        };
+        if is_chosen {
+            chosen.size += file.size;
+            chosen.files.push(NamedFile {
+                name: name.clone(),
+                place: place.clone(),
+            });
+        } else if is_excluded {
+            chosen.selection.unread_excluded += 1;
+        } else {
+            chosen.selection.unread += 1;
+        }
+    }
+    chosen
+}

@@ -1,0 +1,120 @@
+//! Follows imports from the changed files to all that have to be parsed.
+
+use foldhash::HashSet;
+
+use super::survey::SurveyedFile;
+use crate::lang::protobuf::syntax::Extends;
+
+/// Returns for each file whether it has to be parsed.
+pub(super) fn files_to_parse(files: &[SurveyedFile]) -> Vec<bool> {
+    let mut chosen = affected_files(files);
+    if !chosen.has_any() {
+        return chosen.contains;
+    }
+
+    // Moves, renamed packages and shadowed routes are recognized within whole packages.
+    let changed = files.iter().filter(|file| file.is_changed);
+    let changed_packages: HashSet<&str> = changed.flat_map(packages).collect();
+    // Changes to the well-known files are only reported if there are no other files.
+    if changed_packages.contains("google.protobuf") {
+        return vec![true; files.len()];
+    }
+
+    for (index, file) in files.iter().enumerate() {
+        // An extension is part of a message whose file does not import it.
+        let is_needed = file.extends != Extends::Nothing
+            || packages(file).any(|package| changed_packages.contains(package));
+        if is_needed {
+            chosen.add(index);
+        }
+    }
+
+    // A file can only be linked together with all that it imports.
+    chosen.revisit_all();
+    while let Some(index) = chosen.next() {
+        for import in &files[index].imports {
+            chosen.add(import.index);
+        }
+    }
+    chosen.contains
+}
+
+/// Returns the changed files, and all whose messages may contain something from them.
+fn affected_files(files: &[SurveyedFile]) -> FileWalk {
+    let mut importers = vec![Vec::new(); files.len()];
+    let mut affected = FileWalk::new(files.len());
+    for (index, file) in files.iter().enumerate() {
+        for import in &file.imports {
+            importers[import.index].push(index);
+        }
+        if file.is_changed || file.imports_other_files {
+            affected.add(index);
+        }
+    }
+
+    // A change spreads to the files that import an affected one. It also spreads to the messages
+    // that an affected file extends, which can be in its imports, or in public imports of those.
+    let mut extended = FileWalk::new(files.len());
+    while let Some(index) = affected.next() {
+        for &importer in &importers[index] {
+            affected.add(importer);
+        }
+        if files[index].extends == Extends::Messages {
+            for import in &files[index].imports {
+                extended.add(import.index);
+            }
+        }
+
+        while let Some(index) = extended.next() {
+            affected.add(index);
+            for import in &files[index].imports {
+                if import.is_public {
+                    extended.add(import.index);
+                }
+            }
+        }
+    }
+    affected
+}
+
+fn packages(file: &SurveyedFile) -> impl Iterator<Item = &str> {
+    let versions = [&file.packages.old, &file.packages.new];
+    versions.into_iter().filter_map(Option::as_deref)
+}
+
+/// A growing set of files, each of which is visited once.
+struct FileWalk {
+    /// For each file, whether it is in the set.
+    contains: Vec<bool>,
+    unvisited: Vec<usize>,
+}
+
+impl FileWalk {
+    fn new(file_count: usize) -> Self {
+        Self {
+            contains: vec![false; file_count],
+            unvisited: Vec::new(),
+        }
+    }
+
+    fn has_any(&self) -> bool {
+        self.contains.contains(&true)
+    }
+
+    fn add(&mut self, index: usize) {
+        if !self.contains[index] {
+            self.contains[index] = true;
+            self.unvisited.push(index);
+        }
+    }
+
+    fn next(&mut self) -> Option<usize> {
+        self.unvisited.pop()
+    }
+
+    /// Starts another walk from all files of the set.
+    fn revisit_all(&mut self) {
+        let indices = 0..self.contains.len();
+        self.unvisited = indices.filter(|index| self.contains[*index]).collect();
+    }
+}

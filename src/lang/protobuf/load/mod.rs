@@ -1,0 +1,139 @@
+//! Loads `.proto` files with their imports.
+//!
+//! `resolver` finds imported files, `loader` parses and links them, and `affected` selects the
+//! files that a change can affect.
+
+mod tree;
+mod resolver;
+mod loader;
+mod affected;
+
+use std::path::Path;
+use std::sync::Arc;
+
+pub use affected::{AffectedFiles, ChosenFiles, affected_files};
+use foldhash::HashMap;
+pub use loader::InputSources;
+pub use resolver::{ImportResolver, is_import_path};
+
+use super::files::{FileSet, SourceText};
+use crate::lang::is_schema;
+use crate::lang::loader::{DirectoryInput, FileInput, Loader};
+use crate::lang::schemas::{Dependency, SetContents};
+use crate::model::{InputError, Origin, Result};
+use crate::vfs::has_suffix;
+
+pub fn is_proto(path: impl AsRef<Path>) -> bool {
+    has_suffix(path.as_ref(), ".proto")
+}
+
+/// Loads a single file. Fails if it cannot be compared because of errors.
+pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, Vec<InputError>> {
+    let FileInput {
+        version,
+        tree,
+        path,
+        bytes,
+    } = file;
+    let resolver = ImportResolver::for_file(loader, tree, path)?;
+
+    let (name, place, text) = if let Some(path) = path {
+        let place = resolver.place_of(path)?;
+        let mut text = SourceText::new(tree.editable(path), bytes);
+        text.is_confidential = tree.is_confidential(path, is_schema)?;
+        (resolver.import_name(&place).to_owned(), Some(place), text)
+    } else {
+        (
+            "stdin.proto".to_owned(),
+            None,
+            SourceText::new(Origin::Stdin, bytes),
+        )
+    };
+
+    let texts = HashMap::from_iter([(name.clone(), text)]);
+    load_text(
+        InputSources::Text { name, place, texts },
+        &resolver,
+        &version.origin,
+    )
+}
+
+/// Loads a text that has been read. Fails if it cannot be compared because of errors.
+pub fn load_text(
+    text: InputSources,
+    resolver: &ImportResolver<'_>,
+    origin: &Origin,
+) -> Result<Arc<FileSet>, Vec<InputError>> {
+    let files = loader::load(text, resolver, origin)?;
+    match files.fatal_errors() {
+        Some(errors) => Err(errors),
+        None => Ok(Arc::new(
+            files.excluding(&resolver.loader.options.exclusions),
+        )),
+    }
+}
+
+/// Loads the files of a directory, or only the affected ones if those were selected.
+pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<Arc<FileSet>> {
+    let resolver = ImportResolver::new(loader, directory.tree, directory.path)?;
+    let chosen = directory
+        .selection
+        .and_then(|selection| selection.affected.as_ref())
+        .filter(|chosen| chosen.directory == directory.path);
+    let files = match chosen {
+        Some(chosen) => chosen.files.clone(),
+        None => resolver.named_files(directory.path, directory.files.iter().copied())?,
+    };
+    resolver.prepare_to_read(&files)?;
+
+    let selection = chosen.map(|chosen| chosen.selection);
+    let files = loader::load(
+        InputSources::Files { files, selection },
+        &resolver,
+        &directory.version.origin,
+    )?;
+    Ok(Arc::new(files.excluding(&loader.options.exclusions)))
+}
+
+impl SetContents for FileSet {
+    fn file_origins(&self) -> Vec<&Origin> {
+        self.origins().collect()
+    }
+
+    fn declared_names(&self) -> Vec<&str> {
+        let messages = self.pool().messages.iter();
+        messages
+            .filter(|message| self.is_own(message.file))
+            .map(|message| &*message.name)
+            .collect()
+    }
+
+    fn dependencies(&self) -> Vec<Dependency<'_>> {
+        let used_by_production = self.imported_by_production();
+        let mut dependencies = Vec::new();
+        for file in &self.pool().files {
+            let is_from_tests =
+                file.is_test_or_third_party() && !used_by_production.contains(&*file.name);
+            dependencies.extend(file.imports.iter().map(|import| Dependency {
+                path: &import.written,
+                is_missing: import.is_missing,
+                is_from_tests,
+            }));
+        }
+        dependencies
+    }
+
+    fn fatal_errors(&self) -> Option<Vec<InputError>> {
+        // Files that were not parsed are the same in both versions, so they count as compared.
+        let has_valid_file = self.is_partial()
+            || self.excluded_count() > 0
+            || self
+                .own_files()
+                .iter()
+                .any(|id| !self.pool()[*id].is_broken);
+        if has_valid_file || self.broken().is_empty() {
+            return None;
+        }
+        Some(self.errors())
+    }
+}

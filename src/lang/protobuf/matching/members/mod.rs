@@ -1,0 +1,247 @@
+//! The fields of messages and the values of enums, which are added, removed and renamed alike.
+//!
+//! [`Members`] are those of one version. `pairing` pairs those of two versions, and `prefixes`
+//! helps it with enum values. `oneofs` pairs the oneofs of two messages.
+
+mod prefixes;
+mod pairing;
+mod oneofs;
+
+use std::cell::OnceCell;
+
+use foldhash::HashMap;
+
+pub use self::oneofs::oneof_pairs;
+pub use self::prefixes::without_name_of;
+use crate::lang::protobuf::descriptor::Kind;
+use crate::lang::protobuf::schema::{
+    Aspect, ElementId, EnumValue, Field, File, MAX_FIELD_NUMBER, Pool, Reserved, Target, is_name,
+};
+use crate::model::{OldNew, to_u32};
+use crate::wording::simple_name;
+
+/// A field or an enum value.
+#[derive(Clone, Copy, Debug)]
+pub struct Member<'p> {
+    /// Its declaration.
+    pub id: ElementId,
+    /// Its number.
+    pub number: i32,
+    /// Its simple name. That of an extension field is like `[shop.priority]`.
+    pub name: &'p str,
+    /// The rest of it, if it is a field.
+    pub field: Option<&'p Field>,
+}
+
+impl<'p> Member<'p> {
+    /// Returns the field or enum value with this id, or `None` for any other element.
+    pub fn of(pool: &'p Pool, id: ElementId) -> Option<Self> {
+        if let ElementId::EnumValue(enumeration, index) = id {
+            let value = &pool[enumeration].values[index as usize];
+            return Some(Self::of_value(id, value));
+        }
+        Some(Self::of_field(id, pool.field(id)?))
+    }
+
+    fn of_field(id: ElementId, field: &'p Field) -> Self {
+        Self {
+            id,
+            number: field.number,
+            name: &field.name,
+            field: Some(field),
+        }
+    }
+
+    fn of_value(id: ElementId, value: &'p EnumValue) -> Self {
+        Self {
+            id,
+            number: value.number,
+            name: &value.name,
+            field: None,
+        }
+    }
+
+    /// Whether it is an extension field.
+    pub fn is_extension(&self) -> bool {
+        self.field.is_some_and(Field::is_extension)
+    }
+
+    /// Returns the label and the type of a field without packages, which are not known if a file is
+    /// read alone. It is empty for an enum value.
+    pub fn simple_type(&self, pool: &Pool) -> String {
+        let Some(field) = self.field else {
+            return String::new();
+        };
+
+        let mut words = Vec::new();
+        if field.is_repeated && !field.is_map {
+            words.push("repeated");
+        }
+        if field.kind == Kind::Group {
+            words.push("group");
+        }
+        // The type of a map has two parts.
+        let type_name = pool.type_name(pool.file(self.id), field);
+        for part in type_name.split_inclusive(',') {
+            words.push(simple_name(part.trim()));
+        }
+        words.join(" ")
+    }
+}
+
+/// The members of one version of an enum, or of a message with its extension fields.
+#[derive(Debug)]
+pub struct Members<'p> {
+    /// The message or enum.
+    pub owner: ElementId,
+    /// The numbers and names that members must not use.
+    pub reserved: &'p Reserved,
+    pool: &'p Pool,
+    fields: &'p [Field],
+    values: &'p [EnumValue],
+    by_number: OnceCell<HashMap<i32, Member<'p>>>,
+    by_name: OnceCell<HashMap<&'p str, Member<'p>>>,
+}
+
+impl<'p> Members<'p> {
+    /// Returns the members of a message or enum, or `None` for a scalar type.
+    pub fn of(pool: &'p Pool, target: Target) -> Option<Self> {
+        let empty = |owner, reserved| Self {
+            owner,
+            reserved,
+            pool,
+            fields: &[],
+            values: &[],
+            by_number: OnceCell::new(),
+            by_name: OnceCell::new(),
+        };
+
+        match target {
+            Target::Scalar => None,
+            Target::Message(id) => {
+                let id = pool.with_extensions(id);
+                Some(Self {
+                    fields: &pool[id].fields,
+                    ..empty(ElementId::Message(id), &pool[id].reserved)
+                })
+            }
+            Target::Enum(id) => Some(Self {
+                values: &pool[id].values,
+                ..empty(ElementId::Enum(id), &pool[id].reserved)
+            }),
+        }
+    }
+
+    /// Returns the members of two types, or `None` if one is a scalar type.
+    pub fn of_both(pools: OldNew<&'p Pool>, types: OldNew<Target>) -> Option<OldNew<Self>> {
+        let members = pools.zip(types).map(|(pool, id)| Self::of(pool, id));
+        members.both()
+    }
+
+    /// Returns all members: fields by number, and values in the order of their declarations.
+    pub fn iter(&self) -> impl Iterator<Item = Member<'p>> {
+        (0..self.len()).map(|index| self.get(index))
+    }
+
+    pub fn len(&self) -> usize {
+        self.fields.len() + self.values.len()
+    }
+
+    fn get(&self, index: usize) -> Member<'p> {
+        if let ElementId::Enum(id) = self.owner {
+            let value = ElementId::EnumValue(id, to_u32(index));
+            return Member::of_value(value, &self.values[index]);
+        }
+        let message = self.owner.message().unwrap_or_default();
+        let field = ElementId::Field(message, to_u32(index), Aspect::Whole);
+        Member::of_field(field, &self.fields[index])
+    }
+
+    /// Whether these are the values of an enum.
+    pub fn is_enum(&self) -> bool {
+        matches!(self.owner, ElementId::Enum(_))
+    }
+
+    /// Returns the full name of the message or enum.
+    pub fn owner_name(&self) -> &'p str {
+        let owner = self.pool.owner(self.owner);
+        self.pool.target_name(owner).unwrap_or_default()
+    }
+
+    /// Returns the file that declares the message or enum.
+    pub fn file(&self) -> &'p File {
+        &self.pool[self.pool.file(self.owner)]
+    }
+
+    /// Returns the first member with this number.
+    pub fn numbered(&self, number: i32) -> Option<Member<'p>> {
+        let by_number = self.by_number.get_or_init(|| {
+            let mut by_number = HashMap::default();
+            for member in self.iter() {
+                by_number.entry(member.number).or_insert(member);
+            }
+            by_number
+        });
+        by_number.get(&number).copied()
+    }
+
+    /// Returns the member with this name.
+    pub fn named(&self, name: &str) -> Option<Member<'p>> {
+        let by_name = self
+            .by_name
+            .get_or_init(|| self.iter().map(|member| (member.name, member)).collect());
+        by_name.get(name).copied()
+    }
+}
+
+/// What is free, and how to reserve it.
+impl Members<'_> {
+    /// Whether a new member could have a number.
+    pub fn is_free_number(&self, number: i32) -> bool {
+        self.numbered(number).is_none() && !self.reserved.has_number(number)
+    }
+
+    /// Whether a new member could have a name. Old files can reserve any text.
+    pub fn is_free_name(&self, name: &str) -> bool {
+        is_name(name) && self.named(name).is_none() && !self.reserved.has_name(name)
+    }
+
+    /// Whether a message leaves this number to extensions.
+    pub fn is_extension_number(&self, number: i32) -> bool {
+        let message = self.owner.message().map(|id| &self.pool[id]);
+        message.is_some_and(|message| message.extension_ranges.has_number(number))
+    }
+
+    /// Returns all numbers that cannot be reserved: those of members and extensions, those that
+    /// already are, and those that are too large.
+    pub fn taken_numbers(&self) -> Reserved {
+        let mut ranges = self.reserved.numbers().to_vec();
+        ranges.extend(self.iter().map(|member| (member.number, member.number)));
+
+        if let Some(id) = self.owner.message() {
+            let message = &self.pool[id];
+            ranges.extend(message.extension_ranges.numbers());
+            if !message.message_set {
+                ranges.push((MAX_FIELD_NUMBER + 1, i32::MAX));
+            }
+        }
+        Reserved::from_ranges(ranges.into_iter())
+    }
+
+    /// Returns a `reserved` statement for each inclusive range and each name, in the syntax of the
+    /// file.
+    pub fn reserving(&self, ranges: &[(i32, i32)], names: &[&str]) -> Vec<String> {
+        // Editions reserve identifiers instead of strings.
+        let has_quotes = matches!(&*self.file().dialect, "proto2" | "proto3");
+        let quote = if has_quotes { "\"" } else { "" };
+
+        let mut statements = Vec::new();
+        for &range in ranges {
+            statements.push(format!("reserved {};", Reserved::range_text(range)));
+        }
+        for name in names {
+            statements.push(format!("reserved {quote}{name}{quote};"));
+        }
+        statements
+    }
+}

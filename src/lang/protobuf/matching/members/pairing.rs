@@ -1,0 +1,221 @@
+//! Pairs the members of two versions of a type: by name, then by what the name means, and then by
+//! number.
+
+use std::hash::Hash;
+
+use foldhash::{HashMap, HashSet};
+
+use super::prefixes::Prefixes;
+use super::{Member, Members};
+use crate::lang::protobuf::matching::places::Places;
+use crate::model::OldNew;
+
+impl<'p> OldNew<Members<'p>> {
+    /// Returns each member with its other version, if it has one.
+    pub(in crate::lang::protobuf::matching) fn pairs(
+        &self,
+        places: &Places<'_>,
+    ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
+        // Most edits only append members, so nothing has to be looked up.
+        let in_place = self.old.iter().zip(self.new.iter());
+        let in_place_count = in_place
+            .take_while(|(old, new)| old.number == new.number && old.name == new.name)
+            .count();
+
+        let mut pairing = MemberPairing {
+            versions: self,
+            unpaired: OldNew {
+                old: self.old.iter().skip(in_place_count).collect(),
+                new: self.new.iter().skip(in_place_count).collect(),
+            },
+            pairs: Vec::new(),
+        };
+        pairing.pair_all(places);
+
+        let in_place = (0..in_place_count).map(|index| OldNew {
+            old: Some(self.old.get(index)),
+            new: Some(self.new.get(index)),
+        });
+        in_place.chain(pairing.finish())
+    }
+
+    /// Whether two fields only share their name: the old one keeps its number and type under a new
+    /// name, while a field with a new number takes its old name.
+    ///
+    /// ```proto
+    /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
+    /// ```
+    pub(crate) fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
+        if namesakes.old.field.is_none() || self.old.numbered(namesakes.new.number).is_some() {
+            return false;
+        }
+        let Some(renamed) = self.new.numbered(namesakes.old.number) else {
+            return false;
+        };
+
+        let has_new_name = self.old.named(renamed.name).is_none();
+        has_new_name
+            && renamed.simple_type(self.new.pool) == namesakes.old.simple_type(self.old.pool)
+    }
+
+    /// Whether more than half of the old members still have their names, or names that mean the
+    /// same. A type without members loses none.
+    pub(in crate::lang::protobuf::matching) fn keeps_most(&self) -> bool {
+        let kept_count = if self.old.is_enum() {
+            self.count_kept_meanings()
+        } else {
+            self.count_kept_names()
+        };
+        let old_count = self.old.len();
+        old_count == 0 || 2 * kept_count > old_count
+    }
+
+    fn count_kept_names(&self) -> usize {
+        self.old
+            .iter()
+            .filter(|member| self.new.named(member.name).is_some())
+            .count()
+    }
+
+    fn count_kept_meanings(&self) -> usize {
+        let old_prefixes = prefixes_of(&self.old, &[]);
+        let new_prefixes = prefixes_of(&self.new, &[]);
+
+        let mut new_meanings = HashSet::default();
+        for value in self.new.iter() {
+            new_meanings.extend(new_prefixes.meanings(value.name));
+        }
+
+        let mut count = 0;
+        for value in self.old.iter() {
+            let meanings = old_prefixes.meanings(value.name);
+            if meanings
+                .iter()
+                .any(|meaning| new_meanings.contains(meaning))
+            {
+                count += 1;
+            }
+        }
+        count
+    }
+}
+
+/// Pairs the members that did not keep their place.
+struct MemberPairing<'m, 'p> {
+    versions: &'m OldNew<Members<'p>>,
+    unpaired: OldNew<Vec<Member<'p>>>,
+    pairs: Vec<OldNew<Member<'p>>>,
+}
+
+impl<'p> MemberPairing<'_, 'p> {
+    /// Goes from the strongest evidence to the weakest.
+    fn pair_all(&mut self, places: &Places<'_>) {
+        if self.unpaired.old.is_empty() || self.unpaired.new.is_empty() {
+            return;
+        }
+
+        self.pair_by_name();
+        if self.versions.new.is_enum() {
+            let prefixes = OldNew {
+                old: prefixes_of(&self.versions.old, &self.unpaired.old),
+                new: prefixes_of(&self.versions.new, &self.unpaired.new),
+            };
+            self.pair_by_meaning_and_number(&prefixes);
+            self.pair_by_meaning(&prefixes);
+        }
+        self.pair_by_number(places);
+    }
+
+    fn pair_by_name(&mut self) {
+        let versions = self.versions;
+        self.pair_if(
+            |old| vec![old.name],
+            |new| vec![new.name],
+            |pair| !versions.passes_name_on(pair),
+        );
+    }
+
+    fn pair_by_meaning_and_number(&mut self, prefixes: &OldNew<Prefixes<'_>>) {
+        self.pair(
+            |old| numbered_meanings(&prefixes.old, old),
+            |new| numbered_meanings(&prefixes.new, new),
+        );
+    }
+
+    /// Pairs enum values whose names only differ in a prefix or in case.
+    fn pair_by_meaning(&mut self, prefixes: &OldNew<Prefixes<'_>>) {
+        self.pair(
+            |old| prefixes.old.meanings(old.name),
+            |new| prefixes.new.meanings(new.name),
+        );
+    }
+
+    fn pair_by_number(&mut self, places: &Places<'_>) {
+        self.pair_if(
+            |old| vec![old.number],
+            |new| vec![new.number],
+            |pair| !places.are_unrelated_extensions(pair.map(|member| member.id)),
+        );
+    }
+
+    /// Pairs each old member with the first new one that has one of its keys.
+    fn pair<K: Eq + Hash>(
+        &mut self,
+        old_keys: impl Fn(Member<'p>) -> Vec<K>,
+        new_keys: impl Fn(Member<'p>) -> Vec<K>,
+    ) {
+        self.pair_if(old_keys, new_keys, |_| true);
+    }
+
+    /// Pairs each unpaired old member with the first new one that has one of its keys, if that is
+    /// not taken yet and `is_plausible` agrees. All other members stay unpaired.
+    fn pair_if<K: Eq + Hash>(
+        &mut self,
+        old_keys: impl Fn(Member<'p>) -> Vec<K>,
+        new_keys: impl Fn(Member<'p>) -> Vec<K>,
+        is_plausible: impl Fn(OldNew<Member<'p>>) -> bool,
+    ) {
+        let members = std::mem::take(&mut self.unpaired);
+
+        let mut index_by_key = HashMap::default();
+        for (index, new) in members.new.iter().enumerate() {
+            for key in new_keys(*new) {
+                index_by_key.entry(key).or_insert(index);
+            }
+        }
+
+        let mut available: Vec<Option<Member<'p>>> = members.new.into_iter().map(Some).collect();
+        for old in members.old {
+            let counterpart = old_keys(old).iter().find_map(|key| {
+                let index = *index_by_key.get(key)?;
+                available[index].take_if(|new| is_plausible(OldNew { old, new: *new }))
+            });
+            match counterpart {
+                Some(new) => self.pairs.push(OldNew { old, new }),
+                None => self.unpaired.old.push(old),
+            }
+        }
+        self.unpaired.new = available.into_iter().flatten().collect();
+    }
+
+    /// Returns the pairs, then the removed members, and then the added ones.
+    fn finish(self) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'p> {
+        let paired = self.pairs.into_iter().map(|pair| pair.map(Some));
+        let removed = self.unpaired.old.into_iter().map(OldNew::only_old);
+        let added = self.unpaired.new.into_iter().map(OldNew::only_new);
+        paired.chain(removed).chain(added)
+    }
+}
+
+/// Returns the prefixes that most values of an enum have, or most of its `unpaired` ones.
+fn prefixes_of<'p>(values: &Members<'p>, unpaired: &[Member<'p>]) -> Prefixes<'p> {
+    let all_names: Vec<&str> = values.iter().map(|value| value.name).collect();
+    let unpaired_names: Vec<&str> = unpaired.iter().map(|value| value.name).collect();
+    Prefixes::new(values.owner_name(), &[&all_names, &unpaired_names])
+}
+
+/// Returns each meaning of the name of an enum value, together with its number.
+fn numbered_meanings(prefixes: &Prefixes<'_>, value: Member<'_>) -> Vec<(String, i32)> {
+    let meanings = prefixes.meanings(value.name).into_iter();
+    meanings.map(|meaning| (meaning, value.number)).collect()
+}

@@ -1,0 +1,79 @@
+//! The pairs of messages and enums that were matched so far.
+
+use foldhash::HashSet;
+
+use crate::lang::protobuf::schema::{Pool, Target};
+use crate::model::OldNew;
+
+/// Pairs of types, in a form that quickly tells whether two types are one.
+#[derive(Debug)]
+pub(super) struct TypePairs {
+    /// See [`Matching::declared_types`](super::Matching::declared_types).
+    pub(super) declared: Vec<OldNew<Target>>,
+    /// See [`Matching::used_types`](super::Matching::used_types).
+    pub(super) used: Vec<OldNew<Target>>,
+    /// For each message of the new version and then each enum, the first old type that it was
+    /// paired with. This is asked for every field, and a list is faster than a set.
+    predecessors: Vec<Option<Target>>,
+    new_message_count: usize,
+    /// The pairs whose new type was already in another one.
+    further: HashSet<OldNew<Target>>,
+}
+
+impl TypePairs {
+    pub(super) fn new(new_pool: &Pool) -> Self {
+        let new_message_count = new_pool.messages.len();
+        Self {
+            declared: Vec::new(),
+            used: Vec::new(),
+            predecessors: vec![None; new_message_count + new_pool.enums.len()],
+            new_message_count,
+            further: HashSet::default(),
+        }
+    }
+
+    pub(super) fn contains(&self, types: OldNew<Target>) -> bool {
+        let Some(index) = self.index_of(types.new) else {
+            return false;
+        };
+        match self.predecessors.get(index) {
+            Some(Some(old)) => *old == types.old || self.further.contains(&types),
+            _ => false,
+        }
+    }
+
+    pub(super) fn add_declared(&mut self, types: OldNew<Target>) {
+        if self.insert(types) {
+            self.declared.push(types);
+        }
+    }
+
+    pub(super) fn add_used(&mut self, types: OldNew<Target>) {
+        if self.insert(types) {
+            self.used.push(types);
+        }
+    }
+
+    /// Returns whether the pair is new.
+    fn insert(&mut self, types: OldNew<Target>) -> bool {
+        let Some(index) = self.index_of(types.new) else {
+            return false;
+        };
+        match self.predecessors[index] {
+            Some(old) if old == types.old => false,
+            Some(_) => self.further.insert(types),
+            None => {
+                self.predecessors[index] = Some(types.old);
+                true
+            }
+        }
+    }
+
+    fn index_of(&self, new_type: Target) -> Option<usize> {
+        match new_type {
+            Target::Scalar => None,
+            Target::Message(id) => Some(id.index()),
+            Target::Enum(id) => Some(self.new_message_count + id.0 as usize),
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Matches two root messages, and the types that they reach.
+
+use std::sync::OnceLock;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::Matching;
+use super::places::Places;
+use super::uses::UseSearch;
+use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Schema, Target};
+use crate::lang::protobuf::{FileSet, PackageHistory};
+use crate::model::OldNew;
+use crate::wording::simple_name;
+
+impl<'p> Matching<'p> {
+    /// Matches two root messages, whatever their names are, and the types that they reach.
+    pub fn of_roots(schemas: OldNew<&'p Schema>) -> Self {
+        let pools = schemas.map(|schema| &**schema.pool());
+        let roots = schemas.map(Schema::root);
+        let places = Places::of_roots(pools, &pools.new[pools.new[roots.new].file]);
+        let reached = pools
+            .zip(roots)
+            .map(|(pool, id)| pool.reachable_types([id]));
+
+        let mut search = UseSearch::new(pools, &places);
+        search.unmatched = OldNew {
+            old: missing_from(pools.new, pools.old, &reached.old),
+            new: missing_from(pools.old, pools.new, &reached.new),
+        };
+        search.add(roots.map(Target::Message));
+
+        // A type is compared even if other fields lead to it now.
+        for types in pairs_by_full_name(pools, &reached) {
+            search.follow_names(types);
+        }
+        search.follow_fields();
+
+        let types = search.pairs;
+        Self {
+            pools,
+            roots: Some(roots),
+            files: Vec::new(),
+            services: Vec::new(),
+            methods: Vec::new(),
+            removed: Vec::new(),
+            added: Vec::new(),
+            is_incomplete: false,
+            shared_pools: schemas.map(Schema::pool),
+            places,
+            types,
+            omissible_scopes: OnceLock::new(),
+        }
+    }
+}
+
+/// Pairs those of some old and new `types` that have the same full name.
+fn pairs_by_full_name(pools: OldNew<&Pool>, types: &OldNew<Vec<Target>>) -> Vec<OldNew<Target>> {
+    let old_by_name: HashMap<Option<&str>, Target> = types
+        .old
+        .iter()
+        .map(|&old| (pools.old.target_name(old), old))
+        .collect();
+
+    let mut pairs = Vec::new();
+    for &new in &types.new {
+        if let Some(&old) = old_by_name.get(&pools.new.target_name(new)) {
+            pairs.push(OldNew { old, new });
+        }
+    }
+    pairs
+}
+
+/// Returns those of some `types` of a `pool` whose names the `other` pool lacks. Only they can have
+/// been moved or renamed.
+fn missing_from(other: &Pool, pool: &Pool, types: &[Target]) -> HashSet<Target> {
+    let other_names: HashSet<&str> = other.type_names().collect();
+
+    let mut missing = HashSet::default();
+    for &target in types {
+        let (Some(declaration), Some(name)) =
+            (ElementId::from_target(target), pool.target_name(target))
+        else {
+            continue;
+        };
+        let file = &pool[pool.file(declaration)];
+        if !other_names.contains(name) && !file.is_broken && !file.is_well_known() {
+            missing.insert(target);
+        }
+    }
+    missing
+}
+
+/// Returns the full name that the root message of the new files had in the old ones, which have no
+/// message called `root`.
+///
+/// Users say that both versions have this root, so less evidence is needed than for other messages.
+/// If the matching finds no counterpart, it is the only message that is left as a possibility.
+pub fn former_root(files: OldNew<&FileSet>, root: &str) -> Option<String> {
+    let matching = Matching::of_files(files, &PackageHistory::default());
+    let pools = matching.pools;
+
+    for &types in matching.declared_types() {
+        if let Some(names) = pools.type_names(types)
+            && names.new == root
+        {
+            return Some(names.old.to_owned());
+        }
+    }
+
+    let removals = matching.removed.iter();
+    let removed: Vec<MessageId> = removals
+        .filter_map(|removal| removal.declaration.message())
+        .filter(|&id| pools.old[id].parent.is_none())
+        .collect();
+    let former = only_possible_root(pools, &removed, root)?;
+    Some(pools.old[former].name.to_string())
+}
+
+/// Returns the one among the `removed` messages that must have become the message called `root`.
+/// Returns `None` if none or several can have.
+fn only_possible_root(
+    pools: OldNew<&Pool>,
+    removed: &[MessageId],
+    root: &str,
+) -> Option<MessageId> {
+    let has_same_name = |id: &MessageId| simple_name(&pools.old[*id].name) == simple_name(root);
+    let namesakes = removed.iter().copied().filter(has_same_name).collect_vec();
+
+    let possible = if !namesakes.is_empty() {
+        namesakes
+    } else if removed.len() == 1 {
+        removed.to_vec()
+    } else {
+        messages_like_root(pools, removed, root)
+    };
+    possible.into_iter().exactly_one().ok()
+}
+
+/// Returns those of some `old_messages` that look like the new message called `root`: no other
+/// message uses either of the two, and the new one has all field numbers of the old one.
+fn messages_like_root(
+    pools: OldNew<&Pool>,
+    old_messages: &[MessageId],
+    root: &str,
+) -> Vec<MessageId> {
+    let used = pools.map(used_messages);
+    let is_unused_root = |id: &MessageId| *pools.new[*id].name == *root && !used.new.contains(id);
+    let Some(root_id) = pools.new.message_ids().find(is_unused_root) else {
+        return Vec::new();
+    };
+    let new_root = &pools.new[root_id];
+
+    let mut similar = Vec::new();
+    for &id in old_messages {
+        let mut fields = pools.old[id].fields.iter();
+        if !used.old.contains(&id) && fields.all(|field| new_root.field(field.number).is_some()) {
+            similar.push(id);
+        }
+    }
+    similar
+}
+
+/// Returns the messages that another message uses.
+fn used_messages(pool: &Pool) -> HashSet<MessageId> {
+    let mut used = HashSet::default();
+    for user in pool.message_ids() {
+        let targets = pool[user].fields.iter().map(|field| field.target);
+        used.extend(targets.filter_map(Target::message).filter(|id| *id != user));
+    }
+    used
+}

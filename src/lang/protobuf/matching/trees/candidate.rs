@@ -1,0 +1,115 @@
+//! The messages, enums and services of a schema, as far as matching them by name needs to know.
+
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, ServiceId};
+use crate::model::to_u32;
+
+/// How many pairs of declarations with similar names are considered in one comparison.
+const MAX_PAIRS: usize = 2_000_000;
+
+/// A message, enum or service that may have a counterpart in the other version.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Candidate<'p> {
+    pub(super) id: ElementId,
+    /// The full name.
+    pub(super) name: &'p str,
+    pub(super) file: &'p File,
+    pub(super) file_id: FileId,
+    /// Whether its file belongs to the input, and is not only imported.
+    pub(super) is_own: bool,
+}
+
+impl<'p> Candidate<'p> {
+    /// Returns all messages except the entries of maps, in the order of their files.
+    pub(super) fn messages(files: &'p FileSet) -> Vec<Self> {
+        let pool = files.pool();
+        let mut candidates = Vec::with_capacity(pool.messages.len());
+        for id in pool.message_ids() {
+            let message = &pool[id];
+            if !message.map_entry {
+                let id = ElementId::Message(id);
+                candidates.extend(Self::new(files, id, &message.name, message.file));
+            }
+        }
+        candidates
+    }
+
+    /// Returns all enums, in the order of their files.
+    pub(super) fn enums(files: &'p FileSet) -> Vec<Self> {
+        let mut candidates = Vec::with_capacity(files.pool().enums.len());
+        for (index, enumeration) in files.pool().enums.iter().enumerate() {
+            let id = ElementId::Enum(EnumId(to_u32(index)));
+            candidates.extend(Self::new(files, id, &enumeration.name, enumeration.file));
+        }
+        candidates
+    }
+
+    /// Returns all services, in the order of their files.
+    pub(super) fn services(files: &'p FileSet) -> Vec<Self> {
+        let mut candidates = Vec::with_capacity(files.pool().services.len());
+        for (index, service) in files.pool().services.iter().enumerate() {
+            let id = ElementId::Service(ServiceId(to_u32(index)));
+            candidates.extend(Self::new(files, id, &service.name, service.file));
+        }
+        candidates
+    }
+
+    /// Returns `None` for a declaration in a file with errors, which is incomplete.
+    fn new(files: &'p FileSet, id: ElementId, name: &'p str, file_id: FileId) -> Option<Self> {
+        let file = &files.pool()[file_id];
+        if file.is_broken {
+            return None;
+        }
+        Some(Self {
+            id,
+            name,
+            file,
+            file_id,
+            is_own: files.is_own(file_id),
+        })
+    }
+
+    /// Returns the name of its file.
+    pub(super) fn path(&self) -> &'p str {
+        &self.file.name
+    }
+
+    pub(super) fn package(&self) -> &'p str {
+        &self.file.package
+    }
+
+    /// Returns its name without the package: `Order.Item` for `shop.Order.Item`.
+    pub(super) fn name_in_package(&self) -> &'p str {
+        let rest = self.name.strip_prefix(self.package()).unwrap_or(self.name);
+        rest.trim_start_matches('.')
+    }
+}
+
+/// Limits the searches that compare each old declaration with each new one.
+#[derive(Debug)]
+pub(super) struct SearchBudget {
+    pairs_left: usize,
+    /// Whether a search was refused, so that some declarations were not matched.
+    pub(super) is_exceeded: bool,
+}
+
+impl SearchBudget {
+    pub(super) fn new() -> Self {
+        Self {
+            pairs_left: MAX_PAIRS,
+            is_exceeded: false,
+        }
+    }
+
+    /// Pays for a search among so many old and new declarations. Returns `false` if it is too
+    /// large.
+    pub(super) fn try_spend(&mut self, old_count: usize, new_count: usize) -> bool {
+        let pair_count = old_count.saturating_mul(new_count);
+        let Some(pairs_left) = self.pairs_left.checked_sub(pair_count) else {
+            self.is_exceeded = true;
+            return false;
+        };
+        self.pairs_left = pairs_left;
+        true
+    }
+}

@@ -1,0 +1,156 @@
+//! Matches files: by their names, and by the declarations that they have in common.
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::matching::places::Places;
+use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
+use crate::model::OldNew;
+
+/// How many files with the same last part of their name are tried for a file without declarations.
+const MAX_NAMESAKES: usize = 100;
+
+/// The files of two versions that belong together, and those that do not.
+pub(super) struct FileMatches {
+    pub(super) pairs: Vec<OldNew<FileId>>,
+    /// The own files that are in no pair.
+    pub(super) unmatched: OldNew<Vec<FileId>>,
+}
+
+/// Pairs files, of which at least one is an own file. `declarations` are the matched types and
+/// services.
+pub(super) fn match_files(
+    files: OldNew<&FileSet>,
+    places: &Places<'_>,
+    declarations: impl Iterator<Item = OldNew<ElementId>>,
+) -> FileMatches {
+    let mut pairing = FilePairing {
+        files,
+        pools: files.map(|files| &**files.pool()),
+        pairs: Vec::new(),
+        paired: OldNew::default(),
+    };
+
+    pairing.pair_by_name();
+    if pairing.unpaired().old.is_empty() && pairing.unpaired().new.is_empty() {
+        return pairing.finish();
+    }
+
+    let moves = declarations.map(|pair| pairing.pools.file_ids(pair));
+    let moves: Vec<OldNew<FileId>> = moves.dedup().unique().collect();
+    pairing.pair_in_same_place(&moves, places);
+    pairing.pair_renamed(&moves);
+    pairing.pair_namesakes(places);
+    pairing.finish()
+}
+
+struct FilePairing<'p> {
+    files: OldNew<&'p FileSet>,
+    pools: OldNew<&'p Pool>,
+    pairs: Vec<OldNew<FileId>>,
+    paired: OldNew<HashSet<FileId>>,
+}
+
+impl FilePairing<'_> {
+    fn pair_by_name(&mut self) {
+        // A single file may have any name.
+        let are_trees = self.files.old.is_tree && self.files.new.is_tree;
+        if let ([old], [new]) = (self.files.old.own_files(), self.files.new.own_files())
+            && !are_trees
+        {
+            self.add(OldNew {
+                old: *old,
+                new: *new,
+            });
+            return;
+        }
+
+        let pools = self.pools;
+        let old_by_name: HashMap<&str, FileId> = pools
+            .old
+            .file_ids()
+            .map(|id| (&*pools.old[id].name, id))
+            .collect();
+        for new in pools.new.file_ids() {
+            if let Some(&old) = old_by_name.get(&*pools.new[new].name) {
+                self.add(OldNew { old, new });
+            }
+        }
+    }
+
+    /// Pairs files that have a declaration in common, and whose names only differ in directories
+    /// that mean nothing.
+    fn pair_in_same_place(&mut self, moves: &[OldNew<FileId>], places: &Places<'_>) {
+        for &ids in moves {
+            if !self.paired.new.contains(&ids.new) && places.is_same(ids) {
+                self.add(ids);
+            }
+        }
+    }
+
+    /// Pairs a file that is gone with a new one, if all that is left of its declarations is there.
+    fn pair_renamed(&mut self, moves: &[OldNew<FileId>]) {
+        let destination_counts = moves.iter().counts_by(|ids| ids.old);
+        for &ids in moves {
+            let are_own = self.files.old.is_own(ids.old) && self.files.new.is_own(ids.new);
+            if are_own && self.are_unpaired(ids) && destination_counts[&ids.old] == 1 {
+                self.add(ids);
+            }
+        }
+    }
+
+    /// Pairs the remaining files that are in the same place. They have no declaration in common,
+    /// but may have options and public imports.
+    fn pair_namesakes(&mut self, places: &Places<'_>) {
+        let pools = self.pools;
+        let unpaired = self.unpaired();
+        let new_by_name = unpaired
+            .new
+            .into_iter()
+            .into_group_map_by(|id| last_part(&pools.new[*id].name));
+
+        for old in unpaired.old {
+            let Some(namesakes) = new_by_name.get(last_part(&pools.old[old].name)) else {
+                continue;
+            };
+            for &new in namesakes.iter().take(MAX_NAMESAKES) {
+                let ids = OldNew { old, new };
+                if self.are_unpaired(ids) && places.is_same(ids) {
+                    self.add(ids);
+                }
+            }
+        }
+    }
+
+    fn are_unpaired(&self, ids: OldNew<FileId>) -> bool {
+        !self.paired.old.contains(&ids.old) && !self.paired.new.contains(&ids.new)
+    }
+
+    fn add(&mut self, ids: OldNew<FileId>) {
+        if self.files.old.is_own(ids.old) || self.files.new.is_own(ids.new) {
+            self.paired.old.insert(ids.old);
+            self.paired.new.insert(ids.new);
+            self.pairs.push(ids);
+        }
+    }
+
+    fn unpaired(&self) -> OldNew<Vec<FileId>> {
+        let sides = self.files.zip(self.paired.as_ref());
+        sides.map(|(files, paired)| {
+            let own_files = files.own_files().iter().copied();
+            own_files.filter(|id| !paired.contains(id)).collect()
+        })
+    }
+
+    fn finish(self) -> FileMatches {
+        FileMatches {
+            unmatched: self.unpaired(),
+            pairs: self.pairs,
+        }
+    }
+}
+
+fn last_part(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}

@@ -1,0 +1,348 @@
+//! Matches everything that two sets of files declare, from the strongest evidence to the weakest.
+//!
+//! Start at [`Matching::of_files`]. Types and services are `candidate`s. They are paired by their
+//! full `names`, by their uses, and as `moves` or renamed `services`. Then the `files` are paired,
+//! and the `leftovers` count as removed or added.
+
+mod candidate;
+mod names;
+mod moves;
+mod services;
+mod files;
+mod leftovers;
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use self::candidate::{Candidate, SearchBudget};
+use self::files::match_files;
+use self::leftovers::Leftovers;
+use self::moves::MoveSearch;
+use self::names::NameMatches;
+use self::services::MethodMatches;
+use super::Matching;
+use super::pairs::TypePairs;
+use super::places::Places;
+use super::uses::UseSearch;
+use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target};
+use crate::lang::protobuf::{FileSet, PackageHistory};
+use crate::model::OldNew;
+
+impl<'p> Matching<'p> {
+    /// Matches all declarations of two sets of files, and the imported types that they use.
+    ///
+    /// `history` tells a renamed package from an additional one.
+    pub fn of_files(files: OldNew<&'p FileSet>, history: &PackageHistory) -> Self {
+        let places = Places::of_files(files);
+        let DeclarationMatches {
+            types,
+            services,
+            methods,
+            unmatched,
+            is_incomplete,
+        } = match_declarations(files, &places, history);
+
+        let file_matches = match_files(files, &places, declaration_pairs(&types, &services));
+
+        let Leftovers {
+            mut removed,
+            mut added,
+        } = Leftovers::new(files, &file_matches, unmatched);
+        // What was not searched for may still be there.
+        if is_incomplete {
+            removed.clear();
+        }
+        removed.extend(methods.removed);
+        added.extend(methods.added);
+
+        Self {
+            pools: files.map(|files| &**files.pool()),
+            roots: None,
+            files: file_matches.pairs,
+            services,
+            methods: methods.pairs,
+            removed,
+            added,
+            is_incomplete,
+            shared_pools: files.map(FileSet::pool),
+            places,
+            types,
+            omissible_scopes: OnceLock::new(),
+        }
+    }
+}
+
+/// The messages, enums, services and methods of two versions that belong together.
+struct DeclarationMatches {
+    types: TypePairs,
+    services: Vec<OldNew<ServiceId>>,
+    methods: MethodMatches,
+    /// The types and services of own files that are in no pair.
+    unmatched: OldNew<Vec<ElementId>>,
+    /// Whether a search was given up, because too many declarations have the same name.
+    is_incomplete: bool,
+}
+
+/// Pairs the types and services of two versions, from the strongest evidence to the weakest.
+fn match_declarations<'p>(
+    files: OldNew<&'p FileSet>,
+    places: &Places<'p>,
+    history: &PackageHistory,
+) -> DeclarationMatches {
+    let mut search = TreeSearch::new(files, places);
+    search.match_full_names();
+    search.match_extended_imports();
+    search.follow_uses();
+
+    search.match_moved(&MoveSearch {
+        files,
+        places,
+        history,
+    });
+    search.match_renamed_services();
+    // The fields and methods of these new pairs may lead to further ones.
+    search.follow_uses();
+
+    search.match_only_messages();
+    search.finish()
+}
+
+/// Returns the pairs of declared types, and then those of services.
+fn declaration_pairs(
+    types: &TypePairs,
+    services: &[OldNew<ServiceId>],
+) -> impl Iterator<Item = OldNew<ElementId>> {
+    let types = types.declared.iter();
+    let types = types.filter_map(|pair| pair.map(ElementId::from_target).both());
+    types.chain(services.iter().map(|pair| pair.map(ElementId::Service)))
+}
+
+/// The state of [`match_declarations`].
+struct TreeSearch<'s, 'p> {
+    files: OldNew<&'p FileSet>,
+    pools: OldNew<&'p Pool>,
+    uses: UseSearch<'s, 'p>,
+    services: Vec<OldNew<ServiceId>>,
+    paired_services: OldNew<HashSet<ElementId>>,
+    methods: MethodMatches,
+    /// The types and services of own files that have no counterpart with the same full name. Some
+    /// of them get one later.
+    renamed_or_gone: OldNew<Vec<Candidate<'p>>>,
+    budget: SearchBudget,
+}
+
+impl<'s, 'p> TreeSearch<'s, 'p> {
+    fn new(files: OldNew<&'p FileSet>, places: &'s Places<'p>) -> Self {
+        let pools = files.map(|files| &**files.pool());
+        Self {
+            files,
+            pools,
+            uses: UseSearch::new(pools, places),
+            services: Vec::new(),
+            paired_services: OldNew::default(),
+            methods: MethodMatches::default(),
+            renamed_or_gone: OldNew::default(),
+            budget: SearchBudget::new(),
+        }
+    }
+
+    fn match_full_names(&mut self) {
+        self.match_full_names_of(&self.files.map(Candidate::messages));
+        self.match_full_names_of(&self.files.map(Candidate::enums));
+        self.match_full_names_of(&services::candidates(self.files));
+
+        let sides = self.pools.zip(self.renamed_or_gone.as_ref());
+        self.uses.unmatched = sides.map(|(pool, candidates)| {
+            let types = candidates.iter().map(|candidate| pool.owner(candidate.id));
+            types.filter(|target| *target != Target::Scalar).collect()
+        });
+    }
+
+    fn match_full_names_of(&mut self, candidates: &OldNew<Vec<Candidate<'p>>>) {
+        let candidates = candidates.as_ref().map(Vec::as_slice);
+        let matches = NameMatches::new(candidates, &mut self.budget);
+        for pair in matches.pairs {
+            self.add(pair);
+        }
+        self.renamed_or_gone.old.extend(matches.unmatched.old);
+        self.renamed_or_gone.new.extend(matches.unmatched.new);
+    }
+
+    /// Pairs the messages that both versions only import, but that an own file extends.
+    fn match_extended_imports(&mut self) {
+        let mut names: HashSet<&str> = HashSet::default();
+        for files in [self.files.old, self.files.new] {
+            for (id, mut extending_files) in files.pool().extended_messages() {
+                if extending_files.any(|file| files.is_own(file)) {
+                    names.insert(&files.pool()[id].name);
+                }
+            }
+        }
+        if names.is_empty() {
+            return;
+        }
+
+        let imported = self.files.map(|files| imported_messages(files, &names));
+        for (name, old) in imported.old {
+            if let Some(&new) = imported.new.get(name) {
+                let types = OldNew { old, new }.map(Target::Message);
+                self.uses.pairs.add_used(types);
+            }
+        }
+    }
+
+    /// Follows all methods and fields to the types that they use.
+    fn follow_uses(&mut self) {
+        for &ids in &self.methods.pairs {
+            if let Some(methods) = self.pools.methods(ids) {
+                let requests = methods.map(|method| Target::Message(method.request));
+                let responses = methods.map(|method| Target::Message(method.response));
+                self.uses.follow_names(requests);
+                self.uses.follow_names(responses);
+            }
+        }
+        self.uses.follow_fields();
+    }
+
+    fn match_moved(&mut self, moves: &MoveSearch<'_, 'p>) {
+        let unmatched = self.unmatched();
+        for pair in moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget) {
+            self.add(pair);
+        }
+    }
+
+    fn match_renamed_services(&mut self) {
+        let unmatched = self
+            .unmatched()
+            .as_ref()
+            .map(|candidates| service_ids(candidates));
+        for pair in services::renamed(self.pools, &unmatched) {
+            self.add(pair.map(ElementId::Service));
+        }
+    }
+
+    /// Pairs the messages of two single files that have nothing else, if their fields show that
+    /// one is the other with a new name.
+    fn match_only_messages(&mut self) {
+        if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() {
+            return;
+        }
+        if let Some(ids) = self.files.map(only_message).both()
+            && is_renamed_message(self.pools, ids)
+        {
+            self.uses.add(ids.map(Target::Message));
+            self.uses.follow_fields();
+        }
+    }
+
+    /// Adds two types or services that are versions of each other.
+    fn add(&mut self, pair: OldNew<ElementId>) {
+        if let (ElementId::Service(old), ElementId::Service(new)) = (pair.old, pair.new) {
+            self.services.push(OldNew { old, new });
+            self.paired_services.old.insert(pair.old);
+            self.paired_services.new.insert(pair.new);
+            self.methods.add_service(self.pools, OldNew { old, new });
+        } else {
+            let types = self.pools.zip(pair).map(|(pool, id)| pool.owner(id));
+            self.uses.add(types);
+        }
+    }
+
+    /// Returns the types and services of own files that are in no pair yet.
+    fn unmatched(&self) -> OldNew<Vec<Candidate<'p>>> {
+        let open_types = self.uses.unmatched.as_ref();
+        let sides = self.renamed_or_gone.as_ref().zip(open_types);
+        let sides = sides.zip(self.paired_services.as_ref());
+
+        sides.map(|((candidates, open_types), paired_services)| {
+            let is_open = |candidate: &&Candidate<'p>| match candidate.id {
+                ElementId::Message(id) => open_types.contains(&Target::Message(id)),
+                ElementId::Enum(id) => open_types.contains(&Target::Enum(id)),
+                service => !paired_services.contains(&service),
+            };
+            candidates.iter().filter(is_open).copied().collect()
+        })
+    }
+
+    fn finish(self) -> DeclarationMatches {
+        let unmatched = self
+            .unmatched()
+            .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
+
+        // Pairs are listed in the order of the new version, whichever step has found them.
+        let mut types = self.uses.pairs;
+        types
+            .declared
+            .sort_by_key(|pair| ElementId::from_target(pair.new));
+
+        DeclarationMatches {
+            types,
+            services: self.services,
+            methods: self.methods,
+            unmatched,
+            is_incomplete: self.budget.is_exceeded,
+        }
+    }
+}
+
+fn service_ids(candidates: &[Candidate<'_>]) -> Vec<ServiceId> {
+    let mut ids = Vec::new();
+    for candidate in candidates {
+        if let ElementId::Service(id) = candidate.id {
+            ids.push(id);
+        }
+    }
+    ids
+}
+
+/// Returns the messages with these names that are only imported.
+fn imported_messages<'p>(
+    files: &'p FileSet,
+    names: &HashSet<&str>,
+) -> BTreeMap<&'p str, MessageId> {
+    let pool = files.pool();
+    pool.message_ids()
+        .filter(|&id| !files.is_own(pool[id].file) && names.contains(&*pool[id].name))
+        .map(|id| (&*pool[id].name, id))
+        .collect()
+}
+
+/// Returns the top-level message of an input that is one file with one message.
+fn only_message(files: &FileSet) -> Option<MessageId> {
+    let pool = files.pool();
+    let [file] = files.own_files() else {
+        return None;
+    };
+    if files.unread_count() > 0 {
+        return None;
+    }
+
+    let message = pool.top_level_messages(*file).exactly_one().ok()?;
+    if pool.is_incomplete(message) {
+        return None;
+    }
+    Some(message)
+}
+
+/// Whether a message is in the package of another, has all its fields, and not too many more.
+fn is_renamed_message(pools: OldNew<&Pool>, ids: OldNew<MessageId>) -> bool {
+    let OldNew { old, new } = pools.get(ids);
+    let package = &pools.old[old.file].package;
+    if *package != pools.new[new.file].package {
+        return false;
+    }
+
+    // Many unrelated messages start with the same few fields. Without a package, a single one is no
+    // evidence at all.
+    if package.is_empty() && old.fields.len() < 2 {
+        return false;
+    }
+    let keeps_fields = old.fields.iter().all(|field| {
+        let counterpart = new.field(field.number);
+        counterpart.is_some_and(|counterpart| counterpart.name == field.name)
+    });
+    keeps_fields && 2 * old.fields.len() > new.fields.len()
+}

@@ -1,0 +1,140 @@
+//! Matches the methods of services, and recognizes a service with a new name.
+
+use foldhash::{HashMap, HashSet};
+
+use super::candidate::Candidate;
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::matching::Removal;
+use crate::lang::protobuf::schema::{ElementId, Pool, ServiceId};
+use crate::model::{OldNew, to_u32};
+
+/// Returns the services that can be versions of each other.
+///
+/// A new copy among the tests does not replace a service, unless its whole file was moved there.
+/// Clients would lose the service all the same.
+pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> {
+    let OldNew { old, mut new } = files.map(Candidate::services);
+    if new
+        .iter()
+        .any(|service| service.file.is_test_or_third_party())
+    {
+        let copies = TestCopies::new(&old, files.new.pool());
+        new.retain(|service| !copies.contains(service));
+    }
+    OldNew { old, new }
+}
+
+/// Recognizes the services that were copied from production into a test.
+#[derive(Default)]
+struct TestCopies<'p> {
+    /// The names of the old services whose files are no tests, and are still there.
+    in_production: HashSet<&'p str>,
+    /// The path and the name of each old service.
+    existing: HashSet<(&'p str, &'p str)>,
+}
+
+impl<'p> TestCopies<'p> {
+    fn new(old_services: &[Candidate<'p>], new_pool: &Pool) -> Self {
+        let new_paths: HashSet<&str> = new_pool.files.iter().map(|file| &*file.name).collect();
+
+        let mut copies = Self::default();
+        for service in old_services {
+            if !service.file.is_test_or_third_party() && new_paths.contains(service.path()) {
+                copies.in_production.insert(service.name);
+            }
+            copies.existing.insert((service.path(), service.name));
+        }
+        copies
+    }
+
+    fn contains(&self, service: &Candidate<'p>) -> bool {
+        service.file.is_test_or_third_party()
+            && self.in_production.contains(service.name)
+            && !self.existing.contains(&(service.path(), service.name))
+    }
+}
+
+/// What stays the same if only the name of a service changes.
+#[derive(PartialEq, Eq, Hash)]
+struct ServiceShape<'p> {
+    file: &'p str,
+    methods: Vec<MethodShape<'p>>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct MethodShape<'p> {
+    name: &'p str,
+    request: &'p str,
+    response: &'p str,
+}
+
+impl<'p> ServiceShape<'p> {
+    fn of(pool: &'p Pool, id: ServiceId) -> Self {
+        let service = &pool[id];
+        let methods = service.methods.iter().map(|method| MethodShape {
+            name: &method.name,
+            request: &pool[method.request].name,
+            response: &pool[method.response].name,
+        });
+        Self {
+            file: &pool[service.file].name,
+            methods: methods.collect(),
+        }
+    }
+}
+
+/// Pairs each service that is gone with a new one in the same file that has the same methods.
+pub(super) fn renamed(
+    pools: OldNew<&Pool>,
+    unmatched: &OldNew<Vec<ServiceId>>,
+) -> Vec<OldNew<ServiceId>> {
+    let mut new_by_shape: HashMap<ServiceShape<'_>, ServiceId> = unmatched
+        .new
+        .iter()
+        .map(|&id| (ServiceShape::of(pools.new, id), id))
+        .collect();
+
+    let mut pairs = Vec::new();
+    for &old in &unmatched.old {
+        if let Some(new) = new_by_shape.remove(&ServiceShape::of(pools.old, old)) {
+            pairs.push(OldNew { old, new });
+        }
+    }
+    pairs
+}
+
+/// The methods of services that both versions have.
+#[derive(Default)]
+pub(super) struct MethodMatches {
+    pub(super) pairs: Vec<OldNew<ElementId>>,
+    pub(super) removed: Vec<Removal>,
+    pub(super) added: Vec<ElementId>,
+}
+
+impl MethodMatches {
+    /// Pairs the methods of two versions of a service by their names, which are part of each call.
+    pub(super) fn add_service(&mut self, pools: OldNew<&Pool>, ids: OldNew<ServiceId>) {
+        let services = pools.get(ids);
+        let mut old_by_name: HashMap<&str, ElementId> = HashMap::default();
+        for (index, method) in services.old.methods.iter().enumerate() {
+            old_by_name.insert(&method.name, ElementId::Method(ids.old, to_u32(index)));
+        }
+
+        for (index, method) in services.new.methods.iter().enumerate() {
+            let new = ElementId::Method(ids.new, to_u32(index));
+            match old_by_name.remove(&*method.name) {
+                Some(old) => self.pairs.push(OldNew { old, new }),
+                None => self.added.push(new),
+            }
+        }
+
+        for method in &services.old.methods {
+            if let Some(&declaration) = old_by_name.get(&*method.name) {
+                self.removed.push(Removal {
+                    declaration,
+                    container: Some(ElementId::Service(ids.new)),
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! Follows the fields of matched messages to the types that they use.
+//!
+//! This finds the imported types that matter. It is also the best evidence that a type was moved or
+//! renamed: a field that used the one that is gone now uses one that is new.
+
+use foldhash::HashSet;
+
+use super::members::Members;
+use super::pairs::TypePairs;
+use super::places::{Coverage, Places};
+use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Target};
+use crate::model::OldNew;
+use crate::wording::simple_name;
+
+/// How many members are looked at to recognize renamed types. Beyond that, a type counts as
+/// replaced by another one, and the two are compared by their structure.
+const MAX_MEMBERS: usize = 2_000_000;
+
+/// Grows a set of pairs until no field leads to another one.
+pub(super) struct UseSearch<'s, 'p> {
+    pub(super) pairs: TypePairs,
+    /// The types that have no counterpart yet, and that may have been moved or renamed.
+    pub(super) unmatched: OldNew<HashSet<Target>>,
+    pools: OldNew<&'p Pool>,
+    places: &'s Places<'p>,
+    /// How many of the declared and of the used pairs have been followed.
+    followed_declared: usize,
+    followed_used: usize,
+    /// What is left of [`MAX_MEMBERS`].
+    members_left: usize,
+}
+
+impl<'s, 'p> UseSearch<'s, 'p> {
+    pub(super) fn new(pools: OldNew<&'p Pool>, places: &'s Places<'p>) -> Self {
+        Self {
+            pairs: TypePairs::new(pools.new),
+            unmatched: OldNew::default(),
+            pools,
+            places,
+            followed_declared: 0,
+            followed_used: 0,
+            members_left: MAX_MEMBERS,
+        }
+    }
+
+    /// Adds two types that are versions of each other for another reason.
+    pub(super) fn add(&mut self, types: OldNew<Target>) {
+        self.unmatched.old.remove(&types.old);
+        self.unmatched.new.remove(&types.new);
+        self.pairs.add_declared(types);
+    }
+
+    /// Follows the fields of all pairs that have not been followed yet, and of those that this
+    /// finds.
+    pub(super) fn follow_fields(&mut self) {
+        while let Some(types) = self.next_to_follow() {
+            if let Some(messages) = types.map(Target::message).both() {
+                self.follow_fields_of(messages);
+            }
+        }
+    }
+
+    fn next_to_follow(&mut self) -> Option<OldNew<Target>> {
+        if let Some(&types) = self.pairs.declared.get(self.followed_declared) {
+            self.followed_declared += 1;
+            return Some(types);
+        }
+        let &types = self.pairs.used.get(self.followed_used)?;
+        self.followed_used += 1;
+        Some(types)
+    }
+
+    fn follow_fields_of(&mut self, ids: OldNew<MessageId>) {
+        let pools = self.pools;
+
+        // Many messages use no other type, and pairing their members would lead nowhere.
+        let new_fields = &pools.new[pools.new.with_extensions(ids.new)].fields;
+        if new_fields
+            .iter()
+            .all(|field| field.target == Target::Scalar)
+        {
+            return;
+        }
+        let Some(members) = Members::of_both(pools, ids.map(Target::Message)) else {
+            return;
+        };
+
+        for pair in members.pairs(self.places) {
+            if let Some(fields) = pair.map(|member| member?.field).both() {
+                self.follow_field(pools.used_types(fields));
+            }
+        }
+    }
+
+    /// Looks at the types of a field in its two versions, and pairs them if they are versions of
+    /// each other.
+    fn follow_field(&mut self, types: OldNew<Target>) {
+        self.follow_names(types);
+        if self.are_unmatched(types) && self.keeps_most_members(types) {
+            self.add(types);
+        }
+    }
+
+    /// Pairs the types that something uses in its two versions, if their names show that they are
+    /// versions of each other.
+    pub(super) fn follow_names(&mut self, types: OldNew<Target>) {
+        if self.pairs.contains(types) || !types.are_same_kind() {
+            return;
+        }
+        let Some(OldNew { old, new }) = self.pools.type_names(types) else {
+            return;
+        };
+
+        if old == new {
+            if self.has_members_to_compare(types) {
+                self.pairs.add_used(types);
+            }
+        } else if self.are_unmatched(types) && simple_name(old) == simple_name(new) {
+            self.add(types);
+        }
+    }
+
+    fn are_unmatched(&self, types: OldNew<Target>) -> bool {
+        self.unmatched.old.contains(&types.old)
+            && self.unmatched.new.contains(&types.new)
+            && types.are_same_kind()
+    }
+
+    /// Whether both types are completely known, and anything is reported about them.
+    fn has_members_to_compare(&self, types: OldNew<Target>) -> bool {
+        let Some(declarations) = types.map(ElementId::from_target).both() else {
+            return false;
+        };
+        let file_ids = self.pools.file_ids(declarations);
+        let files = self.pools.get(file_ids);
+
+        let is_covered = self.places.coverage(file_ids.map(Some)) > Coverage::Nothing;
+        is_covered && !files.old.is_broken && !files.new.is_broken
+    }
+
+    fn keeps_most_members(&mut self, types: OldNew<Target>) -> bool {
+        let Some(members) = Members::of_both(self.pools, types) else {
+            return false;
+        };
+        let member_count = members.old.len() + members.new.len();
+        let Some(members_left) = self.members_left.checked_sub(member_count) else {
+            return false;
+        };
+
+        self.members_left = members_left;
+        members.keeps_most()
+    }
+}

@@ -1,0 +1,61 @@
+//! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
+//!
+//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and
+//! `files` adds their texts and errors, which gives a [`FileSet`]. `options` compares options by
+//! value; `validation` and `http` know what some of them mean.
+//!
+//! A comparison has three steps, which `comparison` takes:
+//!
+//! 1. `matching` decides which declarations are versions of each other.
+//! 2. `diff` lists everything that differs between them.
+//! 3. The `rules` claim the changes that they understand, and report the rest. For those about who
+//!    can read whom, `read` chooses the declarations, and `impact` says what happens to values.
+//!
+//! `load` and `engine` connect these steps to the pipeline.
+
+pub mod descriptor;
+pub mod schema;
+pub mod syntax;
+pub mod link;
+pub mod options;
+mod equality;
+mod validation;
+mod http;
+mod files;
+mod matching;
+mod diff;
+mod impact;
+mod example;
+mod claim;
+pub mod rules;
+pub mod read;
+mod comparison;
+mod users;
+mod fix;
+mod taken_members;
+mod load;
+mod history_search;
+mod engine;
+
+pub use claim::{
+    Claims, ComparisonRequest, FieldPair, MessagePair, ProtobufClaim, Reading, Renames,
+};
+pub use comparison::Compared;
+pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress, oneof_membership, type_texts};
+pub use engine::{ProtobufEngine, ProtobufVersion, RootedSchema};
+#[cfg(test)]
+pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
+pub use files::descriptor_set::{is_descriptor_set, is_truncated_set};
+pub use files::{
+    BrokenFile, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo, SourceText,
+    descriptor_set,
+};
+#[cfg(feature = "cli")]
+pub use fix::objection;
+pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
+pub use load::{
+    AffectedFiles, ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path,
+    is_proto, load_directory, load_file, load_text,
+};
+pub use matching::{Coverage, Matching, former_root};
+pub use taken_members::TakenMembers;

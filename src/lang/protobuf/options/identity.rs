@@ -1,0 +1,76 @@
+//! Tells whether two declarations have options that a compiler turns into the same bytes.
+//!
+//! That asks for more than `compare` does. An option that only spells out its default counts here,
+//! and so does a custom option that one version has in a source and the other in a descriptor.
+
+use std::collections::BTreeMap;
+
+use super::OptionValue;
+use super::definitions::OptionDefinitions;
+use super::names::OptionPlace;
+use super::read::read_as_written;
+use crate::lang::protobuf::descriptor::options::WrittenOption;
+use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::model::OldNew;
+
+/// The values of the options that a declaration sets, by their field numbers.
+type ValuesByNumber = BTreeMap<u32, Vec<OptionValue>>;
+
+/// Whether two versions of a declaration set the same options to the same values.
+///
+/// The result is `false` if that cannot be told, because the definition of an option is missing.
+pub fn are_identical(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> bool {
+    let versions = pools.zip(declarations);
+    let written = versions.map(|(pool, id)| pool.options(id));
+    if written.old == written.new {
+        return true;
+    }
+
+    let values = versions.map(|(pool, id)| read_by_number(pool, id));
+    values.both().is_some_and(|values| values.old == values.new)
+}
+
+/// Reads all options of a declaration, by their field numbers, which are the same in sources and
+/// descriptors. Returns `None` if an option is malformed or has no definition.
+fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber> {
+    let options = pool.options(declaration);
+    let Some(target) = options.target() else {
+        // The declaration sets no options.
+        return Some(ValuesByNumber::new());
+    };
+    let place = OptionPlace {
+        pool,
+        declaration,
+        target,
+    };
+    let mut definitions = OptionDefinitions::known(target);
+    definitions.add_declared(pool, target);
+
+    // Several statements or records can each set a part of the same option.
+    let mut parts_by_number: BTreeMap<u32, Vec<WrittenOption<'_>>> = BTreeMap::new();
+    for option in options.list().iter() {
+        let number = match option {
+            WrittenOption::Text { name, .. } => number_of(name, place, &definitions)?,
+            WrittenOption::Encoded(_) => option.record()?.number,
+            // Compilers leave the options of extension ranges out of descriptors.
+            WrittenOption::InRange { .. } => continue,
+        };
+        parts_by_number.entry(number).or_default().push(option);
+    }
+
+    let mut values = ValuesByNumber::new();
+    for (number, parts) in parts_by_number {
+        let definition = definitions.by_number(number)?;
+        values.insert(number, read_as_written(&parts, Some(definition))?);
+    }
+    Some(values)
+}
+
+/// Returns the field number of the option that a source calls `name`.
+fn number_of(name: &str, place: OptionPlace<'_>, known: &OptionDefinitions<'_>) -> Option<u32> {
+    let field = match place.extension(name) {
+        Some(extension) => extension,
+        None => known.known_by_name(name)?.field,
+    };
+    Some(field.number.cast_unsigned())
+}

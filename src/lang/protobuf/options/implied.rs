@@ -1,0 +1,32 @@
+//! The values that code generators derive from a file if it does not set an option.
+
+use crate::lang::protobuf::descriptor::default_json_name;
+use crate::lang::protobuf::schema::File;
+
+/// Returns the value that an option has in a file that does not set it, if that follows from the
+/// package.
+pub(super) fn implied_value(option: &str, file: &File) -> Option<String> {
+    match option {
+        "java_package" => Some(file.package.to_string()),
+        "csharp_namespace" => {
+            let parts: Vec<String> = file.package.split('.').map(upper_camel_case).collect();
+            Some(parts.join("."))
+        }
+        _ => None,
+    }
+}
+
+/// Turns `shop_v1beta` into `ShopV1Beta`, as `protoc` does.
+fn upper_camel_case(name: &str) -> String {
+    let mut converted = String::new();
+    let mut starts_word = true;
+    for letter in default_json_name(name) {
+        if starts_word {
+            converted.push(letter.to_ascii_uppercase());
+        } else {
+            converted.push(letter);
+        }
+        starts_word = letter.is_ascii_digit();
+    }
+    converted
+}

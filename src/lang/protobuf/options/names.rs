@@ -1,0 +1,176 @@
+//! Tells which names in sources mean the same custom option.
+//!
+//! In the package `acme.shop`, `(auth)`, `(shop.auth)` and `(.acme.shop.auth)` may all be one. Its
+//! definition is often not at hand, so names count as the same unless the schemas show otherwise.
+
+use foldhash::HashMap;
+
+use super::definitions::{MAX_SEARCHED, MessageDefinition, extension_name};
+use crate::lang::protobuf::descriptor::options::{OptionTarget, without_parentheses};
+use crate::lang::protobuf::schema::{ElementId, Field, File, Pool};
+use crate::wording::simple_name;
+
+/// How many different options with the same simple name a spelling is compared with. Beyond that,
+/// another spelling counts as another option.
+const MAX_NAMESAKES: usize = 8;
+
+/// The custom options that were seen on the two versions of a declaration.
+#[derive(Default)]
+pub(super) struct CustomOptionNames<'p> {
+    /// The name of the option that each spelling means.
+    by_spelling: HashMap<&'p str, &'p str>,
+    /// The first spelling of each option, by its simple name.
+    by_simple_name: HashMap<&'p str, Vec<OptionSpelling<'p>>>,
+}
+
+impl<'p> CustomOptionNames<'p> {
+    /// Returns the name that all spellings of an option share. It is the first one that was seen,
+    /// without a leading dot. The name of a built-in option stays as it is.
+    pub(super) fn unify(&mut self, option: &'p str, place: OptionPlace<'p>) -> String {
+        let Some(written) = without_parentheses(option) else {
+            return option.to_owned();
+        };
+
+        let name = self.by_spelling.entry(written).or_insert_with(|| {
+            let spelling = OptionSpelling { written, place };
+            let namesakes = self.by_simple_name.entry(simple_name(written)).or_default();
+            if let Some(earlier) = namesakes.iter().find(|earlier| earlier.is_same(spelling)) {
+                return earlier.name();
+            }
+            if namesakes.len() < MAX_NAMESAKES {
+                namesakes.push(spelling);
+            }
+            spelling.name()
+        });
+        format!("({name})")
+    }
+}
+
+/// Where an option is written.
+#[derive(Clone, Copy)]
+pub(super) struct OptionPlace<'p> {
+    pub(super) pool: &'p Pool,
+    pub(super) declaration: ElementId,
+    pub(super) target: OptionTarget,
+}
+
+impl<'p> OptionPlace<'p> {
+    /// Returns the extension that a name such as `(auth)` means here, if the schema has it.
+    pub(super) fn extension(self, option: &'p str) -> Option<&'p Field> {
+        let spelling = OptionSpelling {
+            written: without_parentheses(option)?,
+            place: self,
+        };
+        spelling.extension()
+    }
+
+    /// The file of the declaration.
+    pub(super) fn file(self) -> &'p File {
+        &self.pool[self.pool.file(self.declaration)]
+    }
+
+    fn package(self) -> &'p str {
+        &self.file().package
+    }
+
+    /// The full name in which the search for an option starts, with a dot at both ends.
+    fn scope(self) -> String {
+        match self.pool.enclosing(self.declaration) {
+            None | Some(ElementId::File(_)) => format!(".{}.", self.package()),
+            Some(outer) => format!(".{}.", self.pool.full_name(outer)),
+        }
+    }
+}
+
+/// The name of a custom option in one place.
+#[derive(Clone, Copy)]
+struct OptionSpelling<'p> {
+    /// The name without its parentheses. A leading dot says that it is a full name.
+    written: &'p str,
+    place: OptionPlace<'p>,
+}
+
+impl<'p> OptionSpelling<'p> {
+    fn name(self) -> &'p str {
+        self.written.trim_start_matches('.')
+    }
+
+    /// Whether another spelling with the same simple name means the same option.
+    fn is_same(self, other: Self) -> bool {
+        if let Some(extension) = self.extension()
+            && let Some(other_extension) = other.extension()
+            && extension.name != other_extension.name
+            && extension.number != other_extension.number
+        {
+            return false;
+        }
+        self.may_stand_for(other) || other.may_stand_for(self)
+    }
+
+    /// Whether this can be short for another spelling, before or after its package is renamed.
+    fn may_stand_for(self, other: Self) -> bool {
+        if self.is_short_for(other.name()) {
+            return true;
+        }
+        rename(other.name(), other.place.package(), self.place.package())
+            .is_some_and(|renamed| self.is_short_for(&renamed))
+    }
+
+    /// Whether this is `name`, without parts at its start that the scope has, too.
+    fn is_short_for(self, name: &str) -> bool {
+        match self.left_out_of(name) {
+            Some("") => true,
+            Some(left_out) => self.place.scope().contains(&format!(".{left_out}")),
+            None => false,
+        }
+    }
+
+    /// Returns what `name` has in front of this spelling: `acme.` for `acme.auth` and `auth`.
+    fn left_out_of(self, name: &str) -> Option<&str> {
+        let left_out = name.strip_suffix(self.name())?;
+        let is_relative = !self.written.starts_with('.');
+        if left_out.is_empty() || (is_relative && left_out.ends_with('.')) {
+            return Some(left_out);
+        }
+        None
+    }
+
+    /// Returns the extension that defines the option, if the schema has it.
+    fn extension(self) -> Option<&'p Field> {
+        let options = MessageDefinition::of_options(self.place.pool, self.place.target)?;
+        let scope = self.place.scope();
+
+        // The innermost scope wins, and it has the longest name.
+        let fields = options.fields.iter().take(MAX_SEARCHED);
+        fields
+            .filter(|field| self.may_mean(field, &scope))
+            .max_by_key(|field| field.name.len())
+    }
+
+    /// Whether this can be the name of an extension in a `scope`, which has a dot at both ends.
+    fn may_mean(self, field: &Field, scope: &str) -> bool {
+        let Some(full_name) = extension_name(field) else {
+            return false;
+        };
+        self.left_out_of(full_name)
+            .is_some_and(|left_out| scope[1..].starts_with(left_out))
+    }
+}
+
+/// Returns what becomes of a name if a package is renamed, or `None` if that does not affect it.
+///
+/// Only the parts that differ count: if `old.shop` becomes `new.shop`, `old.auth` is `new.auth`.
+fn rename(name: &str, mut from: &str, mut to: &str) -> Option<String> {
+    while let Some((from_start, from_end)) = from.rsplit_once('.')
+        && let Some((to_start, to_end)) = to.rsplit_once('.')
+        && from_end == to_end
+    {
+        (from, to) = (from_start, to_start);
+    }
+
+    let rest = name.strip_prefix(from)?.strip_prefix('.')?;
+    if to.is_empty() {
+        return Some(rest.to_owned());
+    }
+    Some(format!("{to}.{rest}"))
+}

@@ -1,0 +1,179 @@
+//! Reads an option of a descriptor, into the same values as its source gives.
+//!
+//! Without a definition, the wire format does not tell a message from a string, or the type of a
+//! number. Such values stay bytes and unsigned integers.
+
+use std::collections::BTreeMap;
+
+use crate::lang::protobuf::descriptor::WireType;
+use crate::lang::protobuf::descriptor::wire::WireValue::{
+    self, Bytes, Fixed32, Fixed64, Group, Varint,
+};
+use crate::lang::protobuf::descriptor::wire::{WireReader, to_int32};
+use crate::lang::protobuf::options::OptionValue;
+use crate::lang::protobuf::options::definitions::{
+    FieldDefinition, MessageDefinition, name_of_encoded,
+};
+use crate::lang::protobuf::options::value::ValuesByName;
+use crate::lang::protobuf::schema::{Field, Kind};
+use crate::lang::protobuf::syntax::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
+
+/// Returns the values of an option, given all of its records. `None` if one of them is malformed,
+/// or if they exceed a limit.
+pub(super) fn read(
+    records: &[WireValue<'_>],
+    definition: Option<FieldDefinition<'_>>,
+) -> Option<Vec<OptionValue>> {
+    let mut decoder = OptionDecoder {
+        depth: 0,
+        values_left: MAX_OPTION_VALUES.checked_sub(records.len())?,
+    };
+    decoder.read_field(records, definition)
+}
+
+/// Keeps the work for one option within limits.
+struct OptionDecoder {
+    /// How many messages are around the current value.
+    depth: usize,
+    values_left: usize,
+}
+
+impl OptionDecoder {
+    /// Reads all records of one field.
+    fn read_field(
+        &mut self,
+        records: &[WireValue<'_>],
+        definition: Option<FieldDefinition<'_>>,
+    ) -> Option<Vec<OptionValue>> {
+        if let Some(definition) = definition
+            && let Some(message) = definition.message()
+        {
+            return self.read_message_field(records, definition.field, message);
+        }
+
+        let mut values = Vec::new();
+        for &record in records {
+            if let Bytes(list) = record
+                && let Some(FieldDefinition { field, .. }) = definition
+                && field.is_packable()
+            {
+                let items = self.unpack(list, field.kind.wire_type())?;
+                values.extend(items.into_iter().map(|item| scalar(item, definition)));
+            } else {
+                values.push(scalar(record, definition));
+            }
+        }
+        Some(values)
+    }
+
+    /// Reads all records of a field whose type is a `message`.
+    fn read_message_field(
+        &mut self,
+        records: &[WireValue<'_>],
+        field: &Field,
+        message: MessageDefinition<'_>,
+    ) -> Option<Vec<OptionValue>> {
+        let mut values = Vec::new();
+        let mut parts = Vec::new();
+        for &record in records {
+            match record {
+                Bytes(bytes) | Group(bytes) => parts.push(bytes),
+                _ => values.push(OptionValue::malformed(scalar(record, None))),
+            }
+        }
+
+        if field.is_repeated {
+            for part in parts {
+                values.push(self.read_message(&[part], message)?);
+            }
+        } else if !parts.is_empty() {
+            // All records are parts of the same message.
+            values.push(self.read_message(&parts, message)?);
+        }
+        Some(values)
+    }
+
+    /// Reads one message, whose records may be spread over several `parts`. Returns `None` if it is
+    /// malformed, or exceeds a limit.
+    fn read_message(
+        &mut self,
+        parts: &[&[u8]],
+        message: MessageDefinition<'_>,
+    ) -> Option<OptionValue> {
+        if self.depth >= MAX_OPTION_DEPTH {
+            return None;
+        }
+
+        let mut by_number: BTreeMap<u32, Vec<WireValue<'_>>> = BTreeMap::new();
+        for part in parts {
+            let mut reader = WireReader::new(part);
+            while let Some(record) = reader.next_record().ok()? {
+                self.count_value()?;
+                by_number
+                    .entry(record.number)
+                    .or_default()
+                    .push(record.value);
+            }
+        }
+
+        self.depth += 1;
+        let mut fields = ValuesByName::new();
+        for (number, records) in by_number {
+            let field = message.by_number(number);
+            let values = self.read_field(&records, field)?;
+            fields
+                .entry(name_of_encoded(number, field))
+                .or_default()
+                .extend(values);
+        }
+        self.depth -= 1;
+        Some(OptionValue::from_fields(fields))
+    }
+
+    /// Splits a packed list into its items.
+    fn unpack(&mut self, list: &[u8], wire_type: WireType) -> Option<Vec<WireValue<'static>>> {
+        let mut reader = WireReader::new(list);
+        let mut items = Vec::new();
+        while !reader.is_at_end() {
+            self.count_value()?;
+            items.push(match wire_type {
+                WireType::Fixed32 => Fixed32(reader.read_fixed(4).ok()?),
+                WireType::Fixed64 => Fixed64(reader.read_fixed(8).ok()?),
+                _ => Varint(reader.read_varint().ok()?),
+            });
+        }
+        Some(items)
+    }
+
+    /// Returns `None` if there are too many values.
+    fn count_value(&mut self) -> Option<()> {
+        self.values_left = self.values_left.checked_sub(1)?;
+        Some(())
+    }
+}
+
+/// Reads a value that is not known to be a message.
+fn scalar(record: WireValue<'_>, definition: Option<FieldDefinition<'_>>) -> OptionValue {
+    let bits = match record {
+        Bytes(bytes) | Group(bytes) => return OptionValue::Text(bytes.to_vec()),
+        Varint(bits) | Fixed32(bits) | Fixed64(bits) => bits,
+    };
+    let Some(definition) = definition else {
+        return OptionValue::Word(bits.to_string());
+    };
+
+    let word = match definition.field.kind {
+        Kind::Float => f32::from_bits(to_int32(bits).cast_unsigned()).to_string(),
+        Kind::Double => f64::from_bits(bits).to_string(),
+        Kind::Sint32 | Kind::Sint64 => unzigzag(bits).to_string(),
+        Kind::Int64 | Kind::Sfixed64 => bits.cast_signed().to_string(),
+        Kind::Int32 | Kind::Sfixed32 | Kind::Enum => to_int32(bits).to_string(),
+        _ => bits.to_string(),
+    };
+    OptionValue::Word(definition.usual_spelling(&word).unwrap_or(word))
+}
+
+/// Decodes an `sint32` or `sint64`, whose lowest bit is its sign.
+fn unzigzag(bits: u64) -> i64 {
+    ((bits >> 1) ^ (bits & 1).wrapping_neg()).cast_signed()
+}

@@ -1,0 +1,126 @@
+//! Reads an option of a source, so that all spellings of a value give the same result.
+
+use std::collections::BTreeMap;
+
+use crate::lang::protobuf::options::OptionValue;
+use crate::lang::protobuf::options::definitions::FieldDefinition;
+use crate::lang::protobuf::options::value::ValuesByName;
+use crate::lang::protobuf::syntax::{MAX_OPTION_VALUES, OptionAssignment};
+
+/// Returns the values of an option, given what follows its name in each statement that sets it.
+/// `None` if one of them is malformed, or if they exceed a limit.
+pub(super) fn read(
+    statements: &[&[u8]],
+    definition: Option<FieldDefinition<'_>>,
+) -> Option<Vec<OptionValue>> {
+    let mut values_left = MAX_OPTION_VALUES;
+    let mut assignments = Vec::new();
+    for statement in statements {
+        assignments.push(OptionAssignment::parse(statement, &mut values_left)?);
+    }
+    Some(normalize_field(assemble(assignments), definition))
+}
+
+/// Returns the values that a field has after all assignments to it and to the fields inside it.
+///
+/// `(a).b = 1` and `(a).c = 2` give the one value `{b: 1, c: 2}`. That needs no definition, because
+/// a path cannot lead through a repeated field.
+fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
+    // An assignment either gives a whole value, or its path leads on to a field inside.
+    let mut values = Vec::new();
+    let mut inner_assignments = Vec::new();
+    for mut assignment in assignments {
+        match assignment.path.pop_front() {
+            Some(field) => inner_assignments.push((field, assignment)),
+            None => values.extend(assignment.values),
+        }
+    }
+    if inner_assignments.is_empty() {
+        return values;
+    }
+
+    // After `(a) = {b: 1}`, `(a).c = 2` adds to the same message. So that message is taken apart,
+    // and put together again with the other assignments.
+    let mut by_field: BTreeMap<String, Vec<OptionAssignment>> = BTreeMap::new();
+    if let Some(OptionValue::Message(fields)) = values.last_mut() {
+        for (field, value) in fields.drain(..) {
+            by_field
+                .entry(field)
+                .or_default()
+                .push(OptionAssignment::whole(value));
+        }
+        values.pop();
+    }
+    for (field, assignment) in inner_assignments {
+        by_field.entry(field).or_default().push(assignment);
+    }
+
+    let fields = by_field
+        .into_iter()
+        .map(|(field, assignments)| (field, assemble(assignments)));
+    values.push(OptionValue::from_fields(fields.collect()));
+    values
+}
+
+/// Normalizes all values of one field. If it is known not to be repeated, its messages are merged.
+fn normalize_field(
+    mut values: Vec<OptionValue>,
+    definition: Option<FieldDefinition<'_>>,
+) -> Vec<OptionValue> {
+    if definition.is_some_and(|definition| !definition.field.is_repeated) {
+        values.dedup_by(|later, earlier| match (later, earlier) {
+            (OptionValue::Message(later), OptionValue::Message(earlier)) => {
+                earlier.append(later);
+                true
+            }
+            _ => false,
+        });
+    }
+    values
+        .into_iter()
+        .map(|value| normalize(value, definition))
+        .collect()
+}
+
+/// Sorts the fields in a value by name, and gives its words their usual spelling. A scalar is
+/// marked as malformed if the `definition` calls for a message.
+fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> OptionValue {
+    let message_type = definition.and_then(FieldDefinition::message);
+    match value {
+        OptionValue::Message(fields) => {
+            let mut by_name = ValuesByName::new();
+            for (name, value) in fields {
+                by_name.entry(name).or_default().push(value);
+            }
+            for (name, values) in &mut by_name {
+                let field = message_type.and_then(|message| message.by_name(name));
+                *values = normalize_field(std::mem::take(values), field);
+            }
+            OptionValue::from_fields(by_name)
+        }
+        scalar if message_type.is_some() => OptionValue::malformed(scalar),
+        OptionValue::Word(word) => {
+            let spelling = match definition {
+                Some(definition) => definition.usual_spelling(&word),
+                None => spell_without_type(&word),
+            };
+            OptionValue::Word(spelling.unwrap_or(word))
+        }
+        OptionValue::Text(_) => value,
+    }
+}
+
+/// Returns the usual spelling of a word whose type is not known, if it may have another one.
+/// Integers are decimal already.
+fn spell_without_type(word: &str) -> Option<String> {
+    if matches!(word, "True" | "False") {
+        return Some(word.to_lowercase());
+    }
+
+    // An integer would lose digits as a float. Of all names, only `inf` and `nan` are floats.
+    let is_float = word.contains(['.', 'e', 'E']);
+    if !is_float {
+        return None;
+    }
+    Some(word.parse::<f64>().ok()?.to_string())
+}

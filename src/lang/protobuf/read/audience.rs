@@ -1,0 +1,191 @@
+//! Who reads a declaration, besides those whom the strategy asks about.
+//!
+//! Responses go the opposite way, so clients read them whoever is upgraded first. And an HTTP route
+//! shows that clients use JSON, so the rules about JSON apply to its types in any profile.
+
+use std::cell::OnceCell;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::protobuf::claim::{ComparisonRequest, ProtobufClaim, Reading};
+use crate::lang::protobuf::http;
+use crate::lang::protobuf::matching::Matching;
+use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
+use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
+use crate::model::{Impact, Levels, OldNew, Property};
+
+/// Finds out who is affected by claims. Nothing is computed until there is one.
+pub(super) struct Audience<'a> {
+    matching: &'a Matching<'a>,
+    /// Whether the user wants a rule about JSON, and so says that any type may be read as JSON.
+    protects_json: bool,
+    /// The types that the responses of the methods in both versions reach.
+    in_responses: OnceCell<OldNew<HashSet<Target>>>,
+    routed: OnceCell<RoutedTypes>,
+}
+
+/// The old types that HTTP clients see.
+struct RoutedTypes {
+    /// Those that are part of a response, or of a field of a request.
+    whole: HashSet<Target>,
+    /// The requests, each with the numbers of the fields that none of its routes carries by name.
+    requests: HashMap<MessageId, Vec<i32>>,
+}
+
+impl<'a> Audience<'a> {
+    pub(super) fn new(matching: &'a Matching<'a>, request: &ComparisonRequest<'_>) -> Self {
+        let json_rules = [
+            &json_name_changed::RULE,
+            &json_enum_value_renamed::RULE,
+            &json_form_changed::RULE,
+        ];
+        Self {
+            matching,
+            protects_json: json_rules.into_iter().any(request.is_wanted),
+            in_responses: OnceCell::new(),
+            routed: OnceCell::new(),
+        }
+    }
+
+    /// Returns a rule's claim as it holds for everyone who reads its declaration. The rule itself
+    /// only sees one writer and one reader, and not the methods that use their types.
+    pub(super) fn widen(&self, claim: ProtobufClaim, reading: &Reading<'_>) -> ProtobufClaim {
+        ProtobufClaim {
+            is_in_response: self.is_in_response(&claim),
+            levels: self.levels(&claim),
+            impact: self.impact(&claim, reading),
+            ..claim
+        }
+    }
+
+    /// Returns the levels of a claim, which are higher for JSON that HTTP clients are known to use.
+    fn levels(&self, claim: &ProtobufClaim) -> Levels {
+        if claim.levels == Levels::Json && self.is_in_route(claim) {
+            return Levels::Route;
+        }
+        claim.levels
+    }
+
+    /// Returns the impact of a claim. One that is harmless in binary data may not be so in JSON.
+    fn impact(&self, claim: &ProtobufClaim, reading: &Reading<'_>) -> Option<Impact> {
+        let only_breaks_json =
+            claim.impact == Some(Impact::None) && changes_json_form(claim, reading);
+        if only_breaks_json && (self.protects_json || self.is_in_route(claim)) {
+            return Some(Impact::Refused);
+        }
+        claim.impact
+    }
+
+    /// Whether the declaration of a claim is part of the response of a method in both versions.
+    fn is_in_response(&self, claim: &ProtobufClaim) -> bool {
+        let Some(positions) = claim.site.location.positions().both() else {
+            return false;
+        };
+        if let ElementId::Method(..) = positions.new {
+            let first_change = claim.changes.first();
+            return first_change.is_some_and(|change| change.property == Property::Response);
+        }
+
+        let pools = self.matching.pools;
+        let owners = pools.zip(positions).map(|(pool, id)| pool.owner(id));
+        let in_responses = self
+            .in_responses
+            .get_or_init(|| types_in_responses(self.matching));
+        in_responses.old.contains(&owners.old) && in_responses.new.contains(&owners.new)
+    }
+
+    /// Whether clients of an old HTTP route see what a claim is about.
+    fn is_in_route(&self, claim: &ProtobufClaim) -> bool {
+        let pool = self.matching.pools.old;
+        let Some(declaration) = claim.site.location.positions().old else {
+            return false;
+        };
+        if let Some(method) = pool.method(declaration) {
+            return http::has_route(method);
+        }
+
+        let routed = self.routed.get_or_init(|| RoutedTypes::new(pool));
+        let owner = pool.owner(declaration);
+        if routed.whole.contains(&owner) {
+            return true;
+        }
+        let Some(nameless_fields) = owner.message().and_then(|id| routed.requests.get(&id)) else {
+            return false;
+        };
+
+        // The name of a field does not matter if requests only have the field in their path, or as
+        // their whole body.
+        let first_change = claim.changes.first();
+        let is_about_name =
+            first_change.is_some_and(|change| change.property == Property::JsonName);
+        let field = pool.field(declaration);
+        let is_nameless = field.is_some_and(|field| nameless_fields.contains(&field.number));
+        !(is_about_name && is_nameless)
+    }
+}
+
+impl RoutedTypes {
+    /// Collects the requests and responses of the methods with a route, and all that they reach.
+    fn new(pool: &Pool) -> Self {
+        let mut requests: HashMap<MessageId, Vec<i32>> = HashMap::default();
+        let mut messages = Vec::new();
+        for method in pool.methods().filter(|method| http::has_route(method)) {
+            messages.push(method.response);
+
+            // If methods share a request, a field is only nameless if it is so in all of them.
+            let nameless = http::fields_without_json_name(pool, method);
+            requests
+                .entry(method.request)
+                .and_modify(|known| known.retain(|number| nameless.contains(number)))
+                .or_insert(nameless);
+        }
+
+        let mut enums = Vec::new();
+        for &request in requests.keys() {
+            for field in &pool[request].fields {
+                match pool.used_type(field) {
+                    Target::Message(id) => messages.push(id),
+                    Target::Enum(id) => enums.push(Target::Enum(id)),
+                    Target::Scalar => {}
+                }
+            }
+        }
+
+        let mut whole = HashSet::from_iter(pool.reachable_types(messages));
+        whole.extend(enums);
+        Self { whole, requests }
+    }
+}
+
+/// Whether a claim is about a field whose values the reader cannot parse in JSON: `"PAID"` is no
+/// number, and a list needs brackets.
+fn changes_json_form(claim: &ProtobufClaim, reading: &Reading<'_>) -> bool {
+    let ids = claim.site.location.declarations.both();
+    let Some(fields) = ids.and_then(|ids| reading.matching.pools.fields(ids)) else {
+        return false;
+    };
+    let fields = reading.roles(fields);
+
+    // Two maps have the form of their values. Their keys are always strings.
+    let values = match fields.map(Field::map_entry).both() {
+        Some(entries) => reading.pools.get(entries).map(|entry| entry.fields.last()),
+        None => fields.map(Some),
+    };
+    values
+        .both()
+        .and_then(json_form_changed::field_forms)
+        .is_some()
+}
+
+fn types_in_responses(matching: &Matching<'_>) -> OldNew<HashSet<Target>> {
+    let mut responses: OldNew<Vec<MessageId>> = OldNew::default();
+    for &ids in &matching.methods {
+        if let Some(methods) = matching.pools.methods(ids) {
+            responses.old.push(methods.old.response);
+            responses.new.push(methods.new.response);
+        }
+    }
+
+    let sides = matching.pools.zip(responses);
+    sides.map(|(pool, responses)| pool.reachable_types(responses).into_iter().collect())
+}

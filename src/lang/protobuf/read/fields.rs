@@ -1,0 +1,77 @@
+//! Applies the rules about reading to two fields with the same number.
+
+use crate::lang::protobuf::claim::{FieldPair, ProtobufClaim, Reading};
+use crate::lang::protobuf::rules::{
+    cardinality_changed, default_changed, map_changed, not_compared, type_changed,
+    utf8_validation_added,
+};
+use crate::lang::protobuf::schema::{Message, Target};
+use crate::model::WriterReader;
+
+/// What the rules say about two fields.
+#[derive(Default)]
+pub struct FieldClaims {
+    /// The claims, in the order of the contract (section 2.3).
+    pub claims: Vec<ProtobufClaim>,
+    /// The two messages or enums that have to be compared next, if there are any.
+    pub types: Option<WriterReader<Target>>,
+}
+
+/// Compares two fields, but not the messages or enums that they use.
+pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldClaims {
+    let WriterReader { writer, reader } = pair.fields;
+    let types = pair.fields.map(|field| field.target);
+    if types.writer == Target::Scalar && writer == reader {
+        return FieldClaims::default();
+    }
+
+    // One schema has an enum, and the other only knows its name, which stands in as a message.
+    let versions = reading.versions(types);
+    if !versions.are_same_kind() && reading.matching.are_versions(versions) {
+        return FieldClaims::default();
+    }
+
+    // The broker stops at the first rule that applies. But that one may be accepted here, so it
+    // must not hide changes that do not follow from it.
+    let mut claims = Vec::new();
+    let has_other_type;
+    if let Some(claim) = map_changed::check(reading, pair) {
+        has_other_type = true;
+        claims.push(claim);
+    } else {
+        claims.extend(cardinality_changed::check(reading, pair));
+
+        let about_type = not_compared::check_fields(reading, pair)
+            .or_else(|| type_changed::check(reading, pair));
+        has_other_type = about_type.is_some();
+        claims.extend(about_type);
+
+        claims.extend(default_changed::check(reading, pair));
+        if !has_other_type {
+            claims.extend(utf8_validation_added::check(reading, pair));
+        }
+    }
+
+    let are_types_compared = match (types.writer, types.reader) {
+        (Target::Enum(_), Target::Enum(_)) => true,
+        // A message that became a group is still compared with itself.
+        (Target::Message(writer), Target::Message(reader)) => {
+            !has_other_type || is_same_message(reading.pools.get(WriterReader { writer, reader }))
+        }
+        _ => false,
+    };
+    FieldClaims {
+        claims,
+        types: if are_types_compared {
+            Some(types)
+        } else {
+            None
+        },
+    }
+}
+
+/// Whether two messages have the same full name, and neither is the entry of a map.
+fn is_same_message(messages: WriterReader<&Message>) -> bool {
+    let WriterReader { writer, reader } = messages;
+    writer.name == reader.name && !writer.map_entry && !reader.map_entry
+}

@@ -1,0 +1,132 @@
+//! Applies the rules about reading to two messages or two enums, in binary and in JSON.
+
+use super::fields::compare_fields;
+use crate::lang::protobuf::claim::{FieldPair, MessagePair, ProtobufClaim, Reading};
+use crate::lang::protobuf::impact::{UnreadableValue, unreadable_values};
+use crate::lang::protobuf::rules::{
+    enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
+    json_name_changed, oneof_conflict, required_field_not_guaranteed,
+};
+use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Target};
+use crate::model::WriterReader;
+
+/// What the rules say about two messages.
+#[derive(Default)]
+pub(super) struct MessageClaims<'a> {
+    pub(super) claims: Vec<ProtobufClaim>,
+    /// The fields whose messages or enums have to be compared next.
+    pub(super) uses: Vec<TypeUse<'a>>,
+}
+
+/// Two fields with the same number, and their messages or enums.
+pub(super) struct TypeUse<'a> {
+    pub(super) fields: FieldPair<'a>,
+    pub(super) types: WriterReader<Target>,
+}
+
+/// Compares two messages with their extension fields and their maps, but not the types they use.
+pub(super) fn compare_messages<'a>(
+    reading: &mut Reading<'a>,
+    ids: WriterReader<MessageId>,
+) -> MessageClaims<'a> {
+    let extended = reading
+        .pools
+        .zip(ids)
+        .map(|(pool, id)| pool.with_extensions(id));
+    let pair = reading.messages(extended);
+
+    let mut found = MessageClaims::default();
+    compare_members(reading, &pair, &mut found);
+    found.claims.extend(compare_in_json(reading, &pair));
+
+    // The key and the value of a map belong to its field.
+    for type_use in std::mem::take(&mut found.uses) {
+        match type_use.fields.fields.map(Field::map_entry).both() {
+            Some(entries) => compare_members(reading, &reading.messages(entries), &mut found),
+            None => found.uses.push(type_use),
+        }
+    }
+    found
+}
+
+/// Applies the rules about binary data to the fields and oneofs of two messages, and adds the
+/// results to `found`.
+fn compare_members<'a>(
+    reading: &mut Reading<'a>,
+    pair: &MessagePair<'a>,
+    found: &mut MessageClaims<'a>,
+) {
+    // Of a message from a missing import, only the extension fields are known.
+    let is_incomplete = reading.pools.has_incomplete(pair.ids);
+    let field_indices = pair
+        .reader_indices()
+        .filter(|index| !is_incomplete || pair.reader_field(*index).is_extension());
+
+    for index in field_indices.clone() {
+        if let Some(moved) = field_number_changed::moved(pair, index) {
+            let claim = field_number_changed::claim(reading, pair, &moved);
+            found.claims.push(claim);
+        }
+    }
+    for index in field_indices.clone() {
+        let claim = required_field_not_guaranteed::check(reading, pair, index);
+        found.claims.extend(claim);
+    }
+    for oneof_index in pair.messages.reader.oneofs_by_member() {
+        let claim = oneof_conflict::check(reading, pair, oneof_index);
+        found.claims.extend(claim);
+    }
+    for fields in field_indices.filter_map(|index| pair.by_number(index)) {
+        let compared = compare_fields(reading, &fields);
+        found.claims.extend(compared.claims);
+        if let Some(types) = compared.types {
+            found.uses.push(TypeUse { fields, types });
+        }
+    }
+}
+
+fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
+    if let Some(claim) = json_form_changed::check_messages(reading, pair) {
+        return vec![claim];
+    }
+
+    let mut claims = json_form_changed::check_reused_names(reading, pair);
+    for fields in pair
+        .reader_indices()
+        .filter_map(|index| pair.by_number(index))
+    {
+        claims.extend(json_name_changed::check(reading, pair, &fields));
+    }
+    claims
+}
+
+/// How the values of an enum get to its readers.
+#[derive(Clone, Copy)]
+pub(super) enum EnumUse<'u> {
+    /// In these fields.
+    Field(&'u FieldPair<'u>),
+    /// In some field that cannot serve as an example, such as one inside a replaced type.
+    Elsewhere,
+    /// In no field, so perhaps as an integer. Nothing drops an unknown one then, so the enum counts
+    /// as open.
+    None,
+}
+
+/// Compares two enums.
+pub(super) fn compare_enums(
+    reading: &mut Reading<'_>,
+    ids: WriterReader<EnumId>,
+    enum_use: EnumUse<'_>,
+) -> Vec<ProtobufClaim> {
+    let mut claims = Vec::new();
+    for value in unreadable_values(reading.pools.get(ids)) {
+        let user = match (enum_use, value) {
+            (EnumUse::Field(fields), _) => Some(fields),
+            (EnumUse::Elsewhere, _) | (EnumUse::None, UnreadableValue::Renumbered(_)) => None,
+            (EnumUse::None, _) => continue,
+        };
+        claims.push(enum_value_not_readable::claim(reading, ids, value, user));
+    }
+    claims.extend(json_enum_value_renamed::check(reading, ids));
+    claims
+}

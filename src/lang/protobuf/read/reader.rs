@@ -1,0 +1,314 @@
+//! Applies the rules about reading to everything that a diff lists.
+
+use std::cmp::Reverse;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::audience::Audience;
+use super::messages::{EnumUse, MessageClaims, TypeUse, compare_enums, compare_messages};
+use super::replaced::{InnerClaims, TypeUser};
+use crate::lang::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
+use crate::lang::protobuf::diff::{Diff, Edit, Replacement, TypeDiff};
+use crate::lang::protobuf::impact::ImpactDepth;
+use crate::lang::protobuf::matching::{Coverage, Members};
+use crate::lang::protobuf::rules::{
+    comparison_limit_exceeded, method_removed, method_streaming_changed, not_compared,
+    root_message_changed, service_removed,
+};
+use crate::lang::protobuf::schema::{EnumId, MessageId, Pool, Target};
+use crate::model::{Direction, OldNew, WriterReader};
+
+/// How much work the types that replace others may cause. Cycles of messages can lead to very many
+/// pairs. A field or value counts 1.
+const MAX_WORK: usize = 20_000_000;
+
+/// The work of a pair of such types, and of each claim about them.
+const WORK_PER_STEP: usize = 100;
+
+/// Returns the claims about reading: those for the directions that are asked about, and then those
+/// for the other one.
+pub fn claims(
+    diff: &Diff<'_>,
+    request: &ComparisonRequest<'_>,
+    renames: Renames,
+) -> Vec<ProtobufClaim> {
+    let audience = Audience::new(diff.matching, request);
+
+    let mut claims = Vec::new();
+    for direction in request.asked_directions_first() {
+        let mut reader = DiffReader::new(diff, direction, renames);
+        reader.read(diff);
+
+        for claim in reader.claims {
+            if is_reportable(diff, &claim) {
+                claims.push(audience.widen(claim, &reader.reading));
+            }
+        }
+    }
+    claims
+}
+
+/// Whether users hear of a claim. They do not hear of changes in the files that come with Protobuf,
+/// but always that something could not be compared.
+fn is_reportable(diff: &Diff<'_>, claim: &ProtobufClaim) -> bool {
+    let coverage = diff.matching.coverage(claim.site.location.positions());
+    coverage > Coverage::Nothing || claim.is_undecided
+}
+
+/// Reads in one direction.
+struct DiffReader<'a> {
+    reading: Reading<'a>,
+    claims: Vec<ProtobufClaim>,
+    /// The enums that differ, and that no field has led to yet.
+    unvisited_enums: HashSet<WriterReader<EnumId>>,
+    /// What the rules say about the types that replace others. Many fields may have the same ones.
+    replaced: HashMap<WriterReader<Target>, Rc<[InnerClaims]>>,
+    /// What is left of [`MAX_WORK`].
+    work_left: usize,
+}
+
+impl<'a> DiffReader<'a> {
+    fn new(diff: &Diff<'a>, direction: Direction, renames: Renames) -> Self {
+        let reading = Reading::new(diff.matching, direction, renames, ImpactDepth::OwnChanges);
+        Self {
+            unvisited_enums: edited_enums(diff).map(|ids| reading.roles(ids)).collect(),
+            reading,
+            claims: Vec::new(),
+            replaced: HashMap::default(),
+            work_left: MAX_WORK,
+        }
+    }
+
+    fn read(&mut self, diff: &Diff<'a>) {
+        self.claims
+            .extend(root_message_changed::check(&mut self.reading));
+
+        for ids in messages_to_read(diff) {
+            self.read_versions(self.reading.roles(ids));
+        }
+
+        for replacement in &diff.replacements {
+            self.read_replacement_in_method(replacement);
+        }
+        self.read_remaining_enums(diff);
+        for edit in &diff.other_edits {
+            self.read_calls(edit);
+        }
+    }
+
+    /// Reads a request or response that has another type now. Those of fields are read with their
+    /// messages.
+    fn read_replacement_in_method(&mut self, replacement: &Replacement) {
+        let Some(user) = TypeUser::of_method(&mut self.reading, replacement) else {
+            return;
+        };
+        let types = self.reading.roles(replacement.types);
+        for inner in self.inner_claims(types).iter() {
+            self.claims.push(user.claim(&self.reading, inner));
+        }
+    }
+
+    /// Applies the rules about services and methods to any edit.
+    fn read_calls(&mut self, edit: &Edit) {
+        let Self {
+            reading, claims, ..
+        } = self;
+        claims.extend(service_removed::check(reading, edit));
+        claims.extend(method_removed::check(reading, edit));
+        claims.extend(method_streaming_changed::check(reading, edit));
+    }
+
+    /// Reads the enums that differ, but that no pair of fields has led to.
+    fn read_remaining_enums(&mut self, diff: &Diff<'a>) {
+        if self.unvisited_enums.is_empty() {
+            return;
+        }
+        let used = diff.pools.map(Pool::enums_of_fields);
+        for ids in edited_enums(diff) {
+            let enum_use = if used.old.contains(&ids.old) && used.new.contains(&ids.new) {
+                EnumUse::Elsewhere
+            } else {
+                EnumUse::None
+            };
+            self.read_enums_once(self.reading.roles(ids), enum_use);
+        }
+    }
+
+    /// Reads one version of a message as the other.
+    fn read_versions(&mut self, ids: WriterReader<MessageId>) {
+        let found = compare_messages(&mut self.reading, ids);
+        self.claims.extend(found.claims);
+
+        for TypeUse { fields, types } in found.uses {
+            let versions = self.reading.versions(types);
+            if self.reading.matching.are_versions(versions) {
+                self.read_enums_of(&fields, types);
+            } else {
+                self.read_replacement_in_field(&fields, types);
+            }
+        }
+    }
+
+    /// Reads two fields whose types are not versions of each other.
+    fn read_replacement_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+        let inner_claims = self.inner_claims(types);
+        if inner_claims.is_empty() {
+            return;
+        }
+
+        let user = TypeUser::of_fields(&mut self.reading, fields);
+        for inner in inner_claims.iter() {
+            let claim = user.claim(&self.reading, inner);
+            self.claims.push(match self.reading.renames {
+                Renames::Recognized => fields.adjust_concern(claim),
+                Renames::Ignored => claim,
+            });
+        }
+    }
+
+    /// Reads the two versions of a field's type, if that is an enum. Messages are read on their
+    /// own, but an enum needs a field that shows what happens to its values.
+    fn read_enums_of(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+        if let (Target::Enum(writer), Target::Enum(reader)) = (types.writer, types.reader) {
+            self.read_enums_once(WriterReader { writer, reader }, EnumUse::Field(fields));
+        }
+    }
+
+    fn read_enums_once(&mut self, ids: WriterReader<EnumId>, enum_use: EnumUse<'_>) {
+        if self.unvisited_enums.remove(&ids) {
+            self.claims
+                .extend(compare_enums(&mut self.reading, ids, enum_use));
+        }
+    }
+
+    /// Returns what each rule says about two types that are not versions of each other, with the
+    /// worst first.
+    fn inner_claims(&mut self, types: WriterReader<Target>) -> Rc<[InnerClaims]> {
+        if let Some(known) = self.replaced.get(&types) {
+            return Rc::clone(known);
+        }
+
+        let mut inner = group_by_rule(self.compare_structure(types))
+            .into_iter()
+            .filter_map(InnerClaims::of_all)
+            .collect_vec();
+        inner.sort_by_key(|inner| Reverse(inner.impact()));
+
+        let inner: Rc<[InnerClaims]> = inner.into();
+        self.replaced.insert(types, Rc::clone(&inner));
+        inner
+    }
+
+    /// Compares two types, then the types of their fields, and so on, breadth-first. It does not
+    /// enter types that the matching has paired, because those are compared on their own.
+    fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufClaim> {
+        let mut claims = Vec::new();
+        let mut seen = HashSet::from_iter([start]);
+        let mut pending = VecDeque::from([start]);
+
+        while let Some(types) = pending.pop_front() {
+            if !self.spend(WORK_PER_STEP + self.member_count(types)) {
+                claims.push(self.limit_claim(types));
+                break;
+            }
+
+            let found = self.compare_types(types);
+            self.spend(found.claims.len() * WORK_PER_STEP);
+            claims.extend(found.claims);
+
+            for TypeUse { fields, types } in found.uses {
+                let versions = self.reading.versions(types);
+                if self.reading.matching.accounts_for(versions) {
+                    self.read_enums_of(&fields, types);
+                } else if seen.insert(types) {
+                    pending.push_back(types);
+                }
+            }
+        }
+        claims
+    }
+
+    /// Compares two messages or enums of which one takes the place of the other in some field.
+    fn compare_types(&mut self, types: WriterReader<Target>) -> MessageClaims<'a> {
+        let reading = &mut self.reading;
+        let mut found = MessageClaims::default();
+
+        if let Some(ids) = types.map(Target::enumeration).both() {
+            found.claims = compare_enums(reading, ids, EnumUse::Elsewhere);
+        } else if let Some(ids) = types.map(Target::message).both() {
+            if !reading.pools.has_incomplete(ids) {
+                return compare_messages(reading, ids);
+            }
+            if !reading.matching.are_versions(reading.versions(types)) {
+                found
+                    .claims
+                    .push(not_compared::claim_messages(reading, ids));
+            }
+        }
+        found
+    }
+
+    fn member_count(&self, types: WriterReader<Target>) -> usize {
+        let members = Members::of_both(self.reading.matching.pools, self.reading.versions(types));
+        members.map_or(0, |members| members.old.len() + members.new.len())
+    }
+
+    /// Takes work from what is left. Returns `false` if that is used up.
+    fn spend(&mut self, work: usize) -> bool {
+        self.work_left = self.work_left.saturating_sub(work);
+        self.work_left > 0
+    }
+
+    fn limit_claim(&self, types: WriterReader<Target>) -> ProtobufClaim {
+        let name = self.reading.pools.reader.target_name(types.reader);
+        comparison_limit_exceeded::claim(&self.reading, name.unwrap_or_default().to_owned())
+    }
+}
+
+/// Groups claims by their rules, in the order in which each rule first occurs.
+fn group_by_rule(claims: Vec<ProtobufClaim>) -> Vec<Vec<ProtobufClaim>> {
+    let mut groups: Vec<Vec<ProtobufClaim>> = Vec::new();
+    for claim in claims {
+        match groups.iter_mut().find(|group| group[0].rule == claim.rule) {
+            Some(group) => group.push(claim),
+            None => groups.push(vec![claim]),
+        }
+    }
+    groups
+}
+
+fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {
+    let types = diff.types.iter();
+    types.filter_map(|types| types.ids.map(Target::enumeration).both())
+}
+
+/// Returns each message once that readers may mind, because it differs or uses an enum that does.
+fn messages_to_read(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<MessageId>> {
+    let edited = diff
+        .types
+        .iter()
+        .filter(|types| !only_gains_optional_fields(diff, types))
+        .filter_map(|types| types.ids.map(Target::message).both());
+    edited.chain(diff.enum_users.iter().copied()).unique()
+}
+
+/// Whether a message only has new fields that writers may leave out. That is the most common edit,
+/// and no reader minds it.
+fn only_gains_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
+    let Some(message) = types.ids.new.message() else {
+        return false;
+    };
+    // The edits of what third parties declare are not listed: their messages and their extensions.
+    if types.edits.is_empty() || diff.pools.new[message].extensible {
+        return false;
+    }
+
+    let adds_optional_field = |edit: &Edit| {
+        let field = edit.added().and_then(|id| diff.pools.new.field(id));
+        field.is_some_and(|field| !field.is_required)
+    };
+    types.edits.iter().all(adds_optional_field)
+}

@@ -1,0 +1,120 @@
+//! The value of a missing field changed.
+//!
+//! `DEFAULT_CHANGED.md` explains it to users.
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::{default_texts, enum_default_texts};
+use crate::lang::protobuf::schema::DefaultValue;
+use crate::wording;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    DEFAULT_CHANGED,
+    Break,
+    "the value of a missing field changed"
+);
+
+/// Claims two fields with the same number if their defaults differ. If that is only because their
+/// enum has another first value, the claim is about the enum.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    if !has_other_default(pair.fields) {
+        return None;
+    }
+
+    // A required field is always written, but the reader may not know its enum value.
+    let impact = if pair.fields.writer.is_required {
+        reading.impact_of(pair)
+    } else {
+        Impact::Misread
+    };
+
+    let pools = reading.matching.pools;
+    let fields = reading.versions(pair.fields);
+    if let Some(ids) = enums_with_new_first_value(reading.matching, fields) {
+        let change = Change::new(Property::Default, enum_default_texts(pools.get(ids))?);
+        let site = Site::of(ids.map(ElementId::Enum));
+        return Some(reading.claim(&RULE, site, vec![change], Some(impact), describe_enum));
+    }
+
+    let change = Change::optional(Property::Default, default_texts(pools, fields));
+    let site = reading.site_of(pair, Aspect::Default);
+    let claim = reading.claim(&RULE, site, vec![change], Some(impact), describe_field);
+    Some(pair.adjust_concern(claim))
+}
+
+/// Whether both fields have a default, and these differ. Defaults of different types are only
+/// compared if both are numbers.
+fn has_other_default(fields: WriterReader<&Field>) -> bool {
+    let Some(defaults) = fields.map(Field::default_value).both() else {
+        return false;
+    };
+    if fields.writer.kind == fields.reader.kind {
+        return defaults.writer != defaults.reader;
+    }
+
+    let numbers = fields.zip(defaults).map(|(field, default)| {
+        if field.kind == Kind::Enum {
+            return None;
+        }
+        default.to_string().parse().ok().map(f64::to_bits)
+    });
+    numbers
+        .both()
+        .is_some_and(|numbers| numbers.writer != numbers.reader)
+}
+
+/// Returns the enums of two fields if these are versions of each other, and their first values are
+/// the defaults. That is one change of the enum, and not one of each field that uses it.
+fn enums_with_new_first_value(
+    matching: &Matching<'_>,
+    fields: OldNew<&Field>,
+) -> Option<OldNew<EnumId>> {
+    let ids = OldNew {
+        old: enum_with_default_first(matching.pools.old, fields.old)?,
+        new: enum_with_default_first(matching.pools.new, fields.new)?,
+    };
+    if !matching.are_versions(ids.map(Target::Enum)) {
+        return None;
+    }
+    Some(ids)
+}
+
+/// Returns the enum of a field, if its first value is the default of the field.
+fn enum_with_default_first(pool: &Pool, field: &Field) -> Option<EnumId> {
+    let id = field.target.enumeration()?;
+    let first_value = DefaultValue::Enum(pool[id].values.first()?.number);
+    if field.default_value() != Some(&first_value) {
+        return None;
+    }
+    Some(id)
+}
+
+fn describe_field(context: &mut Context<'_, '_>) -> Description {
+    let help = "keep the default, and have writers set the new value explicitly";
+    let field = format!("`{}`", context.name());
+    describe(context, &context.subject(), &field, help.to_owned())
+}
+
+fn describe_enum(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
+    let owner = format!("enum {} (its first value)", context.subject());
+    describe(context, &owner, "field", help)
+}
+
+/// `owner` has the default, and `field` is what can be missing.
+fn describe(context: &Context<'_, '_>, owner: &str, field: &str, help: String) -> Description {
+    let OldNew { old, new } = context.values();
+    let values: OldNew<String> = wording::cut_alike(old, new).into();
+    let OldNew { old, new } = &values;
+    let places = context.places;
+
+    let message = format!("the default of {owner} changed from {old} to {new}");
+    let consequence = format!(
+        "a missing {field} means {old} {} and {new} {}",
+        places.old, places.new
+    );
+    Description::new(message, help)
+        .label_values(values.map(|value| format!("default {value}")))
+        .consequence(consequence)
+}

@@ -1,0 +1,117 @@
+//! A reader does not know an enum value, or reads it as a different one.
+//!
+//! `ENUM_VALUE_NOT_READABLE.md` explains it to users.
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::enum_type;
+use crate::lang::protobuf::impact::UnreadableValue;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    ENUM_VALUE_NOT_READABLE,
+    Break,
+    "a reader misses an enum value, or reads another one"
+);
+
+/// Claims a `value` of the writer's enum that the reader does not get. `user` is a field of that
+/// enum, which an example needs.
+pub fn claim(
+    reading: &mut Reading<'_>,
+    ids: WriterReader<EnumId>,
+    value: UnreadableValue,
+    user: Option<&FieldPair<'_>>,
+) -> ProtobufClaim {
+    let impact = reading.impacts.of_enum_value(ids, value);
+    let evidence = user.and_then(|user| reading.evidence(user));
+    let enums = reading.pools.get(ids);
+
+    match value {
+        UnreadableValue::Renumbered(indices) => {
+            let numbers = enums
+                .zip(indices)
+                .map(|(owner, index)| number_at(owner, index));
+            claim_value(reading, ids, indices.map(Some), impact)
+                .with_evidence(evidence.map(|evidence| evidence.with_renumbered_value(numbers)))
+        }
+        UnreadableValue::Unknown(index) => {
+            let number = number_at(enums.writer, index);
+            let indices = WriterReader {
+                writer: Some(index),
+                reader: None,
+            };
+            claim_value(reading, ids, indices, impact)
+                .with_evidence(evidence.map(|evidence| evidence.with_unknown_value(number)))
+        }
+        UnreadableValue::AnyNumber => claim_enum(reading, ids, impact).with_evidence(evidence),
+    }
+}
+
+/// Claims the number of one value. `indices` say where it is in each enum that has it.
+fn claim_value(
+    reading: &Reading<'_>,
+    ids: WriterReader<EnumId>,
+    indices: WriterReader<Option<u32>>,
+    impact: Impact,
+) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let indices = reading.versions(indices);
+    let enums = reading.matching.pools.get(ids);
+
+    let values = ids
+        .zip(indices)
+        .map(|(id, index)| Some(ElementId::EnumValue(id, index?)));
+    let site = Site::inside(ids.map(ElementId::Enum), values);
+
+    let numbers = enums
+        .zip(indices)
+        .map(|(owner, index)| Some(number_at(owner, index?)));
+    let change = Change::optional(Property::Number, numbers);
+    reading.claim(&RULE, site, vec![change], Some(impact), describe_value)
+}
+
+/// Claims that the writer's enum is open, and the reader's is closed.
+fn claim_enum(reading: &Reading<'_>, ids: WriterReader<EnumId>, impact: Impact) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let enums = reading.matching.pools.get(ids);
+
+    let site = Site::of(ids.map(ElementId::Enum));
+    let change = Change::new(Property::EnumType, enums.map(enum_type));
+    reading.claim(&RULE, site, vec![change], Some(impact), describe_enum)
+}
+
+fn number_at(enumeration: &Enum, index: u32) -> i32 {
+    enumeration.values[index as usize].number
+}
+
+fn describe_enum(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let message = format!("enum {} changed from {old} to {new}", context.subject());
+    Description::new(message, format!("keep the enum {old}")).label_values(context.values())
+}
+
+fn describe_value(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    let name = context.name();
+
+    match context.site.declarations {
+        OldNew { old: None, .. } => Description::new(
+            format!("{subject} is a new value of a closed enum"),
+            format!("upgrade all readers before any writer uses `{name}`, and accept the change"),
+        )
+        .labels(context.without(), "new value"),
+        OldNew { new: None, .. } => Description::new(
+            format!("value {subject} of a closed enum was removed"),
+            format!("keep `{name}` in the enum, and stop writing it"),
+        )
+        .labels("", context.without() + " now"),
+        _ => {
+            let OldNew { old, new } = context.values();
+            let restore = context.restore_number();
+            Description::new(
+                format!("the number of {subject} changed from {old} to {new}"),
+                format!("{restore}, and give new values unused numbers"),
+            )
+            .labels(format!("number {old}"), format!("number {new} now"))
+        }
+    }
+}

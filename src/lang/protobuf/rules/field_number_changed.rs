@@ -1,0 +1,80 @@
+//! A field's number changed.
+//!
+//! `FIELD_NUMBER_CHANGED.md` explains it to users.
+
+use super::prelude::*;
+use crate::lang::protobuf::claim::Renames;
+
+/// The rule.
+pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
+
+/// What matters to readers about a field. Once it has another number, they never get its value, so
+/// the rest is part of that change.
+const ABOUT_READING: [Property; 5] = [
+    Property::Number,
+    Property::Type,
+    Property::Label,
+    Property::Default,
+    Property::Utf8Validation,
+];
+
+/// Pairs a field of the reader with the writer's field of the same name, if that has another
+/// number.
+pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldPair<'a>> {
+    // Names are unique, so a field that kept its number and name needs no lookup.
+    let read = messages.reader_field(reader_index);
+    let written = messages.messages.writer.field(read.number);
+    if written.is_some_and(|written| written.name == read.name) {
+        return None;
+    }
+    let pair = messages.by_name(reader_index)?;
+    if pair.fields.writer.number == read.number {
+        return None;
+    }
+    Some(pair)
+}
+
+/// Claims a field that has [moved] between two `messages`.
+pub fn claim(
+    reading: &mut Reading<'_>,
+    messages: &MessagePair<'_>,
+    pair: &FieldPair<'_>,
+) -> ProtobufClaim {
+    // If the old field is still there under a new name, no value is affected in binary data.
+    let impact = if reading.renames == Renames::Recognized && messages.only_share_name(pair) {
+        Impact::None
+    } else {
+        reading
+            .impacts
+            .of_moved_field(messages.messages, pair.fields)
+    };
+
+    let site = reading.site_of(pair, Aspect::Number);
+    let changes = reading.changes_of(pair, &ABOUT_READING);
+    reading
+        .claim(&RULE, site, changes, Some(impact), describe)
+        .with_evidence(reading.evidence(pair))
+}
+
+/// Says that the number in the first change is another one now.
+pub fn describe(context: &mut Context<'_, '_>) -> Description {
+    let numbers = context.values();
+    let OldNew { old, new } = numbers;
+    let message = format!(
+        "the number of {} changed from {old} to {new}",
+        context.subject()
+    );
+    let help = if context.has_other_type() {
+        format!(
+            "keep `{}` with its old type and number {old}, \
+             and give the new field another name and an unused number",
+            context.name()
+        )
+    } else {
+        format!(
+            "{}; a new field needs a new name and an unused number",
+            context.restore_number()
+        )
+    };
+    Description::new(message, help).label_values(numbers.map(|number| format!("number {number}")))
+}

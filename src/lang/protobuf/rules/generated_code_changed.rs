@@ -1,0 +1,226 @@
+//! The same data gets other code, or other schemas stop compiling.
+//!
+//! `GENERATED_CODE_CHANGED.md` explains it to users.
+
+use std::collections::BTreeMap;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::prelude::*;
+use crate::lang::protobuf::descriptor::Visibility;
+use crate::lang::protobuf::diff::Replacement;
+use crate::lang::protobuf::options::{self, OptionMeaning};
+use crate::lang::protobuf::schema::FileId;
+use crate::wording;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    GENERATED_CODE_CHANGED,
+    Api,
+    "generated code changes, but data does not"
+);
+
+const HELP: &str = "undo it, or tell those who generate code from it, and accept the change";
+
+const USERS: &str = "code that uses it";
+const IMPORTERS: &str = "code that imports it";
+const IMPORTING_SCHEMAS: &str = "a schema that imports it";
+
+/// Claims the changes that leave data as it is, but after which code or other schemas may stop
+/// compiling.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    check_dissolved_files(diff, claims);
+    check_declarations(diff, claims);
+    check_replacements(diff, claims);
+}
+
+/// Claims each old file that was split, or merged into another one. That is one claim for the file,
+/// instead of one for each declaration that left it.
+fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (file, moves) in moves_by_dissolved_file(diff, claims) {
+        // For a single declaration, its name says more than that of the file.
+        let [first, _, ..] = &moves[..] else {
+            continue;
+        };
+
+        let site = Site::of(first.files.map(ElementId::File));
+        let one_per_destination = moves.iter().map(|moved| moved.change).unique();
+        let changes = one_per_destination.cloned().collect();
+        let claim = Claim::about(&RULE, diff.pools, site, changes, describe_dissolved_file);
+
+        let explained = moves.iter().map(|moved| (moved.site, moved.change));
+        claims.add_explaining(claim.named(file.to_owned()), explained);
+    }
+}
+
+/// Returns the declarations that left an old file which has no new version, by the name of that
+/// file. The moves that another rule reports are left out.
+fn moves_by_dissolved_file<'d>(
+    diff: &'d Diff<'_>,
+    claims: &Claims<'_>,
+) -> BTreeMap<&'d str, Vec<DeclarationMove<'d>>> {
+    let kept_files: HashSet<FileId> = diff.matching.files.iter().map(|ids| ids.old).collect();
+
+    let mut moves_by_file: BTreeMap<&str, Vec<DeclarationMove<'_>>> = BTreeMap::new();
+    for (edit, change) in diff.changes_of(Property::File) {
+        let Some(files) = edit.kept().map(|ids| diff.pools.file_ids(ids)) else {
+            continue;
+        };
+        if !kept_files.contains(&files.old) && !claims.reports(edit.site, change) {
+            let moves = moves_by_file.entry(change.texts().old).or_default();
+            moves.push(DeclarationMove {
+                site: edit.site,
+                change,
+                files,
+            });
+        }
+    }
+    moves_by_file
+}
+
+/// Claims each change of a declaration for which [`affected_code`] names something that may break.
+fn check_declarations(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits() {
+        for change in &edit.changes {
+            if !is_left_to_other_rule(edit, change, claims)
+                && let Some(affected) = affected_code(diff.pools, edit, change)
+            {
+                claims.add(diff.claim(&RULE, edit, change, move |context| {
+                    describe(context, &affected)
+                }));
+            }
+        }
+    }
+}
+
+fn is_left_to_other_rule(edit: &Edit, change: &Change, claims: &Claims<'_>) -> bool {
+    // A new name or package explains why something is elsewhere, too.
+    if change.property.is_identity() && claims.reports(edit.site, change) {
+        return true;
+    }
+    // For an enum that a field uses, it is the data that is affected.
+    change.property == Property::EnumType && claims.understands(edit.site, change)
+}
+
+/// Claims each field or method that uses another message or enum than before.
+fn check_replacements(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for Replacement { site, change, .. } in &diff.replacements {
+        // If the old type is gone, or the new one has other members, another rule has said more.
+        if !claims.reports(*site, change) {
+            let changes = vec![change.clone()];
+            claims.add(Claim::about(&RULE, diff.pools, *site, changes, |context| {
+                describe(context, USERS)
+            }));
+        }
+    }
+}
+
+/// A declaration that is in another file now.
+struct DeclarationMove<'d> {
+    site: Site,
+    /// Its change of `file`.
+    change: &'d Change,
+    files: OldNew<FileId>,
+}
+
+fn describe_dissolved_file(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    let destinations = wording::list(context.changes.iter().map(|change| change.texts().new));
+    let effect = describe_effect(IMPORTERS);
+    let message = format!("the declarations of {subject} were moved to {destinations}: {effect}");
+    Description::new(message, HELP)
+}
+
+fn describe_effect(affected: &str) -> String {
+    format!("{affected} may stop compiling, but data is not affected")
+}
+
+/// Returns what may stop compiling after a change, or `None` if nothing does.
+fn affected_code(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<String> {
+    let affected = match &change.property {
+        Property::Option(name) => return code_that_uses_option(name),
+        Property::Name => code_that_uses_name(pools.old, edit.site.declarations.old?)?,
+        Property::File | Property::Parent => IMPORTERS,
+        Property::Syntax | Property::Oneof | Property::EnumType => USERS,
+        Property::Extensions if loses_extension_numbers(pools, edit.kept()?) => {
+            "a schema that extends it"
+        }
+        Property::Visibility if is_local(pools.new, edit.kept()?.new) => IMPORTING_SCHEMAS,
+        Property::PublicImports if loses_public_import(pools, edit.kept()?) => IMPORTING_SCHEMAS,
+        _ => return None,
+    };
+    Some(affected.to_owned())
+}
+
+fn code_that_uses_option(name: &str) -> Option<String> {
+    let code = match options::meaning(name) {
+        OptionMeaning::GeneratedCode(code) => code,
+        OptionMeaning::Idempotency => "client and server code",
+        _ => return None,
+    };
+    Some(format!("{code} that uses it"))
+}
+
+/// Returns what needs the name of a declaration that has no rule of its own for losing it.
+fn code_that_uses_name(pool: &Pool, declaration: ElementId) -> Option<&'static str> {
+    match declaration {
+        ElementId::File(_) => Some(IMPORTERS),
+        ElementId::Oneof(..) => Some(USERS),
+        // Nobody can have called it.
+        ElementId::Service(id) if pool[id].methods.is_empty() => Some(USERS),
+        _ => None,
+    }
+}
+
+fn loses_extension_numbers(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
+    let Some(ids) = ids.map(ElementId::message).both() else {
+        return false;
+    };
+    let OldNew { old, new } = pools.get(ids).map(|message| &message.extension_ranges);
+    let mut ranges = old.numbers().iter();
+    ranges.any(|range| !new.gaps(*range).is_empty())
+}
+
+fn is_local(pool: &Pool, declaration: ElementId) -> bool {
+    match declaration {
+        ElementId::Message(id) => pool[id].visibility == Visibility::Local,
+        ElementId::Enum(id) => pool[id].visibility == Visibility::Local,
+        _ => false,
+    }
+}
+
+fn loses_public_import(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
+    let OldNew { old, new } = pools.files(ids);
+    let kept: HashSet<&str> = new.public_imports().collect();
+    old.public_imports().any(|path| !kept.contains(path))
+}
+
+/// Says what the first change is, and that the `affected` code may stop compiling.
+fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
+    let Some(change) = context.changes.first() else {
+        return Description::default();
+    };
+    let subject = context.subject();
+    let effect = describe_effect(affected);
+
+    if change.property == Property::Name && context.site.declarations.new.is_none() {
+        let noun = context.site.noun();
+        return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP);
+    }
+
+    let what = match &change.property {
+        Property::Option(name) => format!("option `{name}`"),
+        Property::Parent => "outer message".to_owned(),
+        Property::PublicImports => "public imports".to_owned(),
+        Property::Oneof => "fields".to_owned(),
+        other => other.to_string(),
+    };
+    let labels = change.values.as_ref().map(|value| match value {
+        Some(value) => format!("`{}`", wording::cut(value)),
+        None => "none".to_owned(),
+    });
+    let OldNew { old, new } = &labels;
+    let message = format!("the {what} of {subject} changed from {old} to {new}: {effect}");
+    Description::new(message, HELP).label_values(labels)
+}

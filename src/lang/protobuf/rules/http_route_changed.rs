@@ -1,0 +1,131 @@
+//! A request over HTTP no longer reaches its method, or means something else.
+//!
+//! `HTTP_ROUTE_CHANGED.md` explains it to users.
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::prelude::*;
+use crate::lang::protobuf::http::{self, BrokenRoutes};
+use crate::lang::protobuf::options::OptionMeaning;
+use crate::wording;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    HTTP_ROUTE_CHANGED,
+    Loss,
+    "an HTTP request no longer works as it did"
+);
+
+/// Connect serves `GET` only for methods with this `idempotency_level`.
+const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
+
+/// Claims each method that no longer serves some HTTP request as it did: through one of its routes,
+/// or through the `GET` that Connect offers for methods without side effects.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for methods in suspect_methods(diff) {
+        if let Some(broken) = http::broken_routes(diff.pools, methods) {
+            claims.add(claim_routes(diff.pools, Site::of(methods), broken));
+        }
+    }
+
+    for edit in &diff.other_edits {
+        for (change, meaning) in edit.option_changes() {
+            if meaning == OptionMeaning::Idempotency && change.texts().old == ALLOWS_GET {
+                claims.add(diff.claim(&RULE, edit, change, describe_lost_get));
+            }
+        }
+    }
+}
+
+fn claim_routes(pools: OldNew<&Pool>, site: Site, broken: BrokenRoutes) -> ProtobufClaim {
+    let routes = broken.routes.as_ref().map(|routes| {
+        if routes.is_empty() {
+            return None;
+        }
+        Some(routes.join("; "))
+    });
+    let change = Change::optional(Property::option(http::OPTION), routes);
+    Claim::about(&RULE, pools, site, vec![change], move |context| {
+        describe_routes(context, &broken)
+    })
+}
+
+/// Returns the methods that were edited, and those whose routes may name a field that is gone.
+fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
+    let edited = diff.other_edits.iter().filter_map(Edit::kept);
+    edited
+        .chain(methods_that_lose_fields(diff))
+        .filter(|ids| diff.pools.old.method(ids.old).is_some_and(http::has_route))
+        .unique()
+        .collect()
+}
+
+/// Returns the methods whose request or response loses the name of a field.
+fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
+    let losing_names = messages_that_lose_names(diff);
+    if losing_names.is_empty() {
+        return Vec::new();
+    }
+
+    // A route names a field of its message, or one inside that: `{order.id}`.
+    let old = diff.pools.old;
+    let is_affected = |id: MessageId| {
+        let mut fields = old[id].fields.iter();
+        losing_names.contains(&id.target())
+            || fields.any(|field| losing_names.contains(&field.target))
+    };
+
+    let mut methods = Vec::new();
+    for &ids in &diff.matching.methods {
+        if let Some(method) = old.method(ids.old)
+            && (is_affected(method.request) || is_affected(method.response))
+        {
+            methods.push(ids);
+        }
+    }
+    methods
+}
+
+/// Returns the old messages in which a field is removed or renamed.
+fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
+    let loses_name = |edit: &Edit| edit.removed().is_some() || edit.has(&Property::Name);
+    diff.types
+        .iter()
+        .filter(|types| !types.members.old.is_enum() && types.edits.iter().any(loses_name))
+        .map(|types| types.ids.old)
+        .collect()
+}
+
+fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
+    let keep = "keep the old route, as one of `additional_bindings` if you like, \
+                and the fields that it names";
+    let correct = "correct the new route";
+    let subject = format!("an HTTP route of `{}`", context.element);
+
+    let mut description = if broken.is_malformed {
+        Description::new(format!("{subject} changed, but is malformed"), correct)
+    } else if broken.routes.new.is_empty() {
+        Description::new(format!("{subject} was removed"), keep)
+    } else {
+        Description::new(format!("{subject} changed"), keep)
+    };
+    description.consequence = Some(broken.consequence.clone());
+
+    let routes = broken.routes.as_ref();
+    description
+        .label_values(routes.map(|routes| wording::cut(&wording::join_or_none(routes, "; "))))
+}
+
+fn describe_lost_get(context: &mut Context<'_, '_>) -> Description {
+    let element = context.element;
+    Description::new(
+        format!("`{element}` no longer has `{ALLOWS_GET}`, so Connect no longer serves GET for it"),
+        format!(
+            "keep `idempotency_level = {ALLOWS_GET}`; \
+             if no client calls it with Connect and GET, accept the change"
+        ),
+    )
+    .labels("GET and POST", "only POST now")
+    .consequence("clients that send GET get the status 405")
+}

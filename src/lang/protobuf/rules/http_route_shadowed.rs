@@ -1,0 +1,102 @@
+//! A new or wider route matches all requests of an existing one.
+//!
+//! `HTTP_ROUTE_SHADOWED.md` explains it to users.
+
+use std::cell::LazyCell;
+
+use foldhash::HashMap;
+
+use super::option_changed;
+use super::prelude::*;
+use crate::lang::protobuf::http::{self, Shadowing};
+use crate::wording;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    HTTP_ROUTE_SHADOWED,
+    Warning,
+    "a route matches all requests of another method's route"
+);
+
+/// Claims each new or changed route that takes all requests of another method's route. A method
+/// whose routes cannot be checked, because there are too many, becomes `OPTION_CHANGED`.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) {
+        return;
+    }
+
+    let mut with_new_routes = diff.added_methods();
+    for (edit, _) in diff.changes_of(Property::option(http::OPTION)) {
+        with_new_routes.extend(edit.site.declarations.new);
+    }
+
+    let predecessors = LazyCell::new(|| predecessors(diff.matching));
+    let predecessor = |method| predecessors.get(&method).copied();
+    let found = http::shadowed_routes(diff.pools, &with_new_routes, predecessor);
+
+    for shadowing in found.shadowings {
+        let site = site_of(predecessor(shadowing.method), shadowing.method);
+        claims.add(claim_shadowing(diff.pools, site, shadowing));
+    }
+    for method in found.unchecked {
+        let site = site_of(predecessor(method), method);
+        claims.add(claim_unchecked(diff.pools, site));
+    }
+}
+
+/// Returns the old version of each new method that has one.
+fn predecessors(matching: &Matching<'_>) -> HashMap<ElementId, ElementId> {
+    let pairs = matching.methods.iter();
+    pairs.map(|ids| (ids.new, ids.old)).collect()
+}
+
+fn site_of(old: Option<ElementId>, new: ElementId) -> Site {
+    Site {
+        declarations: OldNew {
+            old,
+            new: Some(new),
+        },
+        containers: OldNew::default(),
+    }
+}
+
+fn claim_shadowing(pools: OldNew<&Pool>, site: Site, shadowing: Shadowing) -> ProtobufClaim {
+    let change = Change::added(Property::option(http::OPTION), &shadowing.route);
+    let claim = Claim::about(&RULE, pools, site, vec![change], move |context| {
+        describe(context, &shadowing)
+    });
+    // The method may also lose a route, which is another matter.
+    claim.concerning(Concern::Rule(RULE.id))
+}
+
+fn claim_unchecked(pools: OldNew<&Pool>, site: Site) -> ProtobufClaim {
+    let rule = &option_changed::RULE;
+    Claim::about(rule, pools, site, Vec::new(), describe_unchecked)
+}
+
+fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {
+    let element = context.element;
+    let shadowed = context.pools.new.full_name(shadowing.shadowed_method);
+    let route = wording::cut(&shadowing.route);
+    let shadowed_route = wording::cut(&shadowing.shadowed_route);
+    let request = wording::cut(&shadowing.request);
+
+    Description::new(
+        format!("a route of `{element}` matches all requests of `{shadowed}`: {shadowed_route}"),
+        "give the route a path of its own; if your gateway prefers the old one, accept the change",
+    )
+    .labels("", route)
+    .consequence(format!(
+        "depending on the gateway, {request} no longer reaches {shadowed}"
+    ))
+}
+
+fn describe_unchecked(context: &mut Context<'_, '_>) -> Description {
+    Description::new(
+        format!(
+            "`{}` has a new route, but there are too many to tell whether it shadows one",
+            context.element
+        ),
+        "make sure that it matches no request of another method, and accept the change",
+    )
+}

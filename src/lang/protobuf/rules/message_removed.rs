@@ -1,0 +1,150 @@
+//! A message was removed or renamed.
+//!
+//! The rule is shared by all languages, and documented in `model/rules/MESSAGE_REMOVED.md`.
+
+use std::cell::LazyCell;
+
+use foldhash::HashMap;
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::SitedChange;
+use crate::lang::protobuf::schema::FileId;
+pub use crate::model::rules::message_removed::RULE;
+use crate::model::rules::message_removed::describe_removed;
+
+/// What belongs to the claim about a renamed type. Its new place hardly matters then.
+pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
+
+/// Claims each message that is gone, or has another simple name.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let added_by_shape = LazyCell::new(|| added_by_shape(diff));
+    let replacements = replacements_by_types(diff);
+
+    for (edit, _) in diff.changes_of(Property::Name) {
+        let Some(ElementId::Message(old)) = edit.site.declarations.old else {
+            continue;
+        };
+
+        // No field shows whether an unused message was renamed. But it helps to point at a new one
+        // that looks the same.
+        let shape = MessageShape::of_removed(&diff.pools.old[old], edit);
+        if let Some(lookalike) = shape.and_then(|shape| added_by_shape.get(&shape).copied()) {
+            let mut site = edit.site;
+            site.containers.new = lookalike.added();
+            let explained = changes_of_rename(old, lookalike, &replacements);
+            claims.add_explaining(claim(diff, edit, old, site), explained);
+        } else {
+            claims.add(claim(diff, edit, old, edit.site));
+        }
+    }
+}
+
+fn claim(diff: &Diff<'_>, edit: &Edit, old: MessageId, site: Site) -> ProtobufClaim {
+    let changes = edit.changes_among(&IDENTITY);
+    let claim = Claim::about(&RULE, diff.pools, site, changes, describe)
+        .named(diff.pools.old[old].name.to_string());
+
+    if diff.matching.roots.is_some_and(|roots| roots.old == old) {
+        return claim.concerning(Concern::Root);
+    }
+    claim
+}
+
+/// The changes of the fields and methods that use another type now, by the old and the new type.
+type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<SitedChange<'d>>>;
+
+fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
+    let mut by_types = ReplacementsByTypes::default();
+    for replacement in &diff.replacements {
+        let changes = by_types.entry(replacement.types).or_default();
+        changes.push((replacement.site, &replacement.change));
+    }
+    by_types
+}
+
+/// Returns the changes that follow if the message `old` was renamed to the one that an edit adds:
+/// that addition, and the new type of each field or method that used the message.
+fn changes_of_rename<'d>(
+    old: MessageId,
+    addition: &'d Edit,
+    replacements: &ReplacementsByTypes<'d>,
+) -> Vec<SitedChange<'d>> {
+    let mut changes: Vec<SitedChange<'d>> = addition.sited_changes().collect();
+    if let Some(ElementId::Message(new)) = addition.added()
+        && let Some(uses) = replacements.get(&OldNew { old, new }.map(Target::Message))
+    {
+        changes.extend(uses);
+    }
+    changes
+}
+
+/// The fields of a message, and the file of the new version in which it is or would be.
+#[derive(PartialEq, Eq, Hash)]
+struct MessageShape<'p> {
+    file: FileId,
+    fields: Vec<FieldShape<'p>>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct FieldShape<'p> {
+    number: i32,
+    name: &'p str,
+    kind: Kind,
+    is_repeated: bool,
+}
+
+impl<'p> MessageShape<'p> {
+    /// Returns the shape that an old message would have under a new name. Returns `None` unless the
+    /// edit removes it from a file that is still there.
+    fn of_removed(message: &'p Message, edit: &Edit) -> Option<Self> {
+        match (edit.removed(), edit.site.containers.new) {
+            (Some(_), Some(ElementId::File(file))) => Self::new(message, file),
+            _ => None,
+        }
+    }
+
+    /// Returns `None` for a message without fields, which looks like too many others.
+    fn new(message: &'p Message, file: FileId) -> Option<Self> {
+        if message.fields.is_empty() {
+            return None;
+        }
+        let fields = message.fields.iter().map(|field| FieldShape {
+            number: field.number,
+            name: &field.name,
+            kind: field.kind,
+            is_repeated: field.is_repeated,
+        });
+        Some(Self {
+            file,
+            fields: fields.collect(),
+        })
+    }
+}
+
+/// Returns the edits that add messages. Of several with the same shape, the first one counts.
+fn added_by_shape<'d>(diff: &'d Diff<'_>) -> HashMap<MessageShape<'d>, &'d Edit> {
+    let mut additions = HashMap::default();
+    for edit in &diff.other_edits {
+        if let Some(ElementId::Message(id)) = edit.added() {
+            let message = &diff.pools.new[id];
+            if let Some(shape) = MessageShape::new(message, message.file) {
+                additions.entry(shape).or_insert(edit);
+            }
+        }
+    }
+    additions
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let name = context.element;
+    let Some(ElementId::Message(successor)) = context.site.positions().new else {
+        return describe_removed("message", name).labels("", format!("without `{name}` now"));
+    };
+
+    let new_name = &context.pools.new[successor].name;
+    Description::new(
+        format!("message `{name}` was removed, or renamed to `{new_name}`"),
+        "keep the name if the message is the type of a topic, \
+         or is sent in a `google.protobuf.Any`",
+    )
+}

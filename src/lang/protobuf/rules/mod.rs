@@ -1,0 +1,156 @@
+//! The rules for Protobuf: one file and one page each.
+//!
+//! The diff says what changed, a rule what that means, and the profile how much it matters. There
+//! are two kinds of rules:
+//!
+//! - A rule about *reading* looks at a declaration of a writer and one of a reader. `read` decides
+//!   where to look, in each direction.
+//! - A rule about *edits* looks through the whole diff. [`claim_edits`] calls them.
+//!
+//! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
+//! it.
+
+/// What rules are written with.
+mod prelude {
+    pub use crate::lang::protobuf::claim::{
+        Claims, Context, FieldPair, MessagePair, ProtobufClaim, Reading,
+    };
+    pub use crate::lang::protobuf::diff::{Diff, Edit, Site};
+    pub use crate::lang::protobuf::matching::{Matching, Member, Members};
+    pub use crate::lang::protobuf::schema::{
+        Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
+    };
+    pub(crate) use crate::model::{
+        Change, Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule,
+        WriterReader, rule,
+    };
+}
+
+// A rule only uses those above it. These come first, because others share their words.
+pub mod field_removed;
+pub mod field_renamed;
+pub mod json_name_changed;
+pub mod message_removed;
+pub mod option_changed;
+
+pub mod added;
+pub mod cardinality_changed;
+pub mod comparison_limit_exceeded;
+pub mod default_changed;
+pub mod deprecated;
+pub mod edited;
+pub mod enum_removed;
+pub mod enum_value_not_readable;
+pub mod enum_value_removed;
+pub mod enum_value_renamed;
+pub mod enum_value_renumbered;
+pub mod field_behavior_changed;
+pub mod field_number_changed;
+pub mod generated_code_changed;
+pub mod http_route_changed;
+pub mod http_route_shadowed;
+pub mod json_enum_value_renamed;
+pub mod json_form_changed;
+pub mod map_changed;
+pub mod method_removed;
+pub mod method_streaming_changed;
+pub mod name_reused;
+pub mod not_compared;
+pub mod not_reserved;
+pub mod number_reused;
+pub mod oneof_conflict;
+pub mod package_renamed;
+pub mod presence_changed;
+pub mod required_field_not_guaranteed;
+pub mod root_message_changed;
+pub mod service_removed;
+pub mod type_changed;
+pub mod type_replaced;
+pub mod unsupported_feature;
+pub mod utf8_validation_added;
+pub mod validation_tightened;
+
+use super::claim::Claims;
+use super::diff::{Diff, Memory};
+use crate::model::Rule;
+
+/// All rules. Those about reading come first, in the order of the contract (section 2).
+pub static RULES: &[&Rule] = &[
+    &root_message_changed::RULE,
+    &field_number_changed::RULE,
+    &required_field_not_guaranteed::RULE,
+    &oneof_conflict::RULE,
+    &map_changed::RULE,
+    &cardinality_changed::RULE,
+    &type_changed::RULE,
+    &default_changed::RULE,
+    &utf8_validation_added::RULE,
+    &enum_value_not_readable::RULE,
+    &service_removed::RULE,
+    &method_removed::RULE,
+    &method_streaming_changed::RULE,
+    &json_name_changed::RULE,
+    &json_enum_value_renamed::RULE,
+    &json_form_changed::RULE,
+    &not_compared::RULE,
+    &unsupported_feature::RULE,
+    &comparison_limit_exceeded::RULE,
+    &enum_value_renumbered::RULE,
+    &http_route_changed::RULE,
+    &validation_tightened::RULE,
+    &field_behavior_changed::RULE,
+    &presence_changed::RULE,
+    &field_renamed::RULE,
+    &enum_value_renamed::RULE,
+    &package_renamed::RULE,
+    &type_replaced::RULE,
+    &message_removed::RULE,
+    &not_reserved::RULE,
+    &number_reused::RULE,
+    &name_reused::RULE,
+    &http_route_shadowed::RULE,
+    &option_changed::RULE,
+    &field_removed::RULE,
+    &enum_value_removed::RULE,
+    &enum_removed::RULE,
+    &generated_code_changed::RULE,
+    &added::RULE,
+    &deprecated::RULE,
+    &edited::RULE,
+];
+
+/// Applies the rules about edits. `claims` must already have those about reading.
+///
+/// Afterwards, every change of the diff is part of a claim, unless the user does not want it.
+pub fn claim_edits(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    // If several rules have the same concern at the same level, the first one is reported.
+    not_compared::check_unknown_types(diff, claims);
+    enum_value_renumbered::check(diff, claims);
+    http_route_changed::check(diff, claims);
+    validation_tightened::check(diff, claims);
+    field_behavior_changed::check(diff, claims);
+    presence_changed::check(diff, claims);
+    field_renamed::check(diff, claims);
+    enum_value_renamed::check(diff, claims);
+    package_renamed::check(diff, claims);
+    type_replaced::check(diff, claims);
+    message_removed::check(diff, claims);
+    not_reserved::check(diff, claims);
+    if claims.wants(&number_reused::RULE) || claims.wants(&name_reused::RULE) {
+        let memory = Memory::new(diff, claims.request().earlier);
+        number_reused::check(diff, &memory, claims);
+        name_reused::check(diff, &memory, claims);
+    }
+    http_route_shadowed::check(diff, claims);
+    field_removed::check(diff, claims);
+    enum_value_removed::check(diff, claims);
+    enum_removed::check(diff, claims);
+    generated_code_changed::check(diff, claims);
+    deprecated::check(diff, claims);
+
+    // These take what the others have left.
+    added::check(diff, claims);
+    option_changed::check(diff, claims);
+    edited::check(diff, claims);
+    not_compared::check_rest(diff, claims);
+}

@@ -1,0 +1,103 @@
+//! A field or enum value has the name of a removed one, or of one on another branch, but a
+//! different number.
+//!
+//! The rule is shared by all languages, and documented in `model/rules/NAME_REUSED.md`.
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::{BranchPrecedent, Memory};
+pub use crate::model::rules::name_reused::RULE;
+
+/// Why a new member cannot have its name.
+struct NameConflict {
+    /// Completes "but its name …".
+    reason: String,
+    help: String,
+}
+
+/// Claims each field or enum value with a new name that another version reserves, or has with
+/// another number.
+pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
+    for types in &diff.types {
+        for (edit, member) in diff.newcomers(types) {
+            if let Some(conflict) = find_conflict(&types.members, member, memory) {
+                let changes = edit.changes_among(&[Property::Number, Property::Name]);
+                let number = member.number;
+                let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
+                    describe(context, number, &conflict)
+                });
+                // If the name was reserved, dropping the reservation is part of this.
+                claims.add_explaining(claim, types.reserved_change());
+            }
+        }
+    }
+}
+
+fn find_conflict(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    let conflict = conflict_with_past(members, member, memory)
+        .or_else(|| conflict_with_branch(members, member, memory))?;
+
+    // If the old version still has the name, the rules about reading report its new number.
+    if members.old.named(member.name).is_some() {
+        return None;
+    }
+    Some(conflict)
+}
+
+/// Finds out whether the name of a new member was reserved, or had another number.
+fn conflict_with_past(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    let reason = match memory.of_name(&member) {
+        Some(past) if past.member.number == member.number => return None,
+        Some(past) => format!("had number {} {}", past.member.number, past.when),
+        None if members.old.reserved.has_name(member.name) => "was reserved".to_owned(),
+        None => return None,
+    };
+
+    let statement = members.new.reserving(&[], &[member.name]).concat();
+    let help = format!("use a new name, and add `{statement}`");
+    Some(NameConflict { reason, help })
+}
+
+/// Finds out whether another branch has reserved the name of a new member, or has given it another
+/// number.
+fn conflict_with_branch(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    // A removed member may come back, although the other branches still reserve its name.
+    let was_reserved = members.old.reserved.has_name(member.name);
+
+    for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
+        if let Some(other) = &precedent.with_name
+            && other.number != member.number
+        {
+            let number = other.number;
+            return Some(NameConflict {
+                reason: format!("has number {number} on {branch}"),
+                help: format!("if both mean the same, use number {number}; if not, use a new name"),
+            });
+        }
+        if precedent.reserves_name && !was_reserved {
+            return Some(NameConflict {
+                reason: format!("is reserved on {branch}"),
+                help: "use a new name".to_owned(),
+            });
+        }
+    }
+    None
+}
+
+fn describe(context: &Context<'_, '_>, number: i32, conflict: &NameConflict) -> Description {
+    let NameConflict { reason, help } = conflict;
+    let subject = context.subject();
+    let message = format!("{subject} has number {number}, but its name {reason}");
+    Description::new(message, help.clone())
+}

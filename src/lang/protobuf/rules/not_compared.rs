@@ -1,0 +1,111 @@
+//! Something changed, but cannot be compared.
+//!
+//! The rule is shared by all languages, and documented in `model/rules/NOT_COMPARED.md`.
+
+use super::edited;
+use super::prelude::*;
+use crate::lang::protobuf::descriptor::WireType;
+use crate::lang::protobuf::options::OptionMeaning;
+pub use crate::model::rules::not_compared::RULE;
+
+const SUPPLY_THE_TYPE: &str =
+    "check the names of the types, or add the directory with their files: `-I DIR`";
+
+/// Claims the changes that cannot be judged without the type of their field, if that type is in a
+/// missing import.
+pub(super) fn check_unknown_types(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits() {
+        if keeps_unknown_type(diff.pools, edit) {
+            for change in changes_that_depend_on_type(edit) {
+                claims.add(diff.claim(&RULE, edit, change, |context| {
+                    describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
+                }));
+            }
+        }
+    }
+}
+
+/// Whether an edit is about a field that keeps its type, and a version only knows the name of that.
+fn keeps_unknown_type(pools: OldNew<&Pool>, edit: &Edit) -> bool {
+    let Some(fields) = edit.kept().and_then(|ids| pools.fields(ids)) else {
+        return false;
+    };
+    let is_unknown = pools.zip(fields).map(|(pool, field)| {
+        let message = field.target.message();
+        message.is_some_and(|id| pool.is_incomplete(id))
+    });
+    (is_unknown.old || is_unknown.new) && !edit.has(&Property::Type)
+}
+
+/// Returns the changes of the features that say how a field is encoded, and that of its default.
+fn changes_that_depend_on_type(edit: &Edit) -> impl Iterator<Item = &Change> {
+    let features = edit
+        .option_changes()
+        .filter(|(_, meaning)| *meaning == OptionMeaning::Resolved)
+        .map(|(change, _)| change);
+    features.chain(edit.change(&Property::Default))
+}
+
+/// Claims whatever no rule understands and is not known to be harmless. This comes last, so that no
+/// change is ever dropped.
+pub(super) fn check_rest(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits().filter(|edit| !edit.is_addition()) {
+        for change in &edit.changes {
+            if !edited::is_harmless(edit, change, claims) {
+                claims.add(diff.claim(&RULE, edit, change, |context| {
+                    let help = "compare the versions yourself, and accept the change";
+                    describe_change(context, "but no rule can judge that", help)
+                }));
+            }
+        }
+    }
+}
+
+/// Claims two fields if one is encoded like an enum, and the type of the other cannot be found: it
+/// may be an enum, too.
+pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.fields;
+    let sides = reading.pools.zip(pair.fields);
+    let may_be_enum = sides.map(|(pool, field)| match field.target {
+        Target::Message(id) => pool.is_incomplete(id),
+        Target::Enum(_) | Target::Scalar => field.kind.wire_type() == WireType::Varint,
+    });
+    // A type that cannot be found stands in as a message.
+    let has_one_message = writer.kind.is_message() != reader.kind.is_message();
+    if !(has_one_message && may_be_enum.writer && may_be_enum.reader) {
+        return None;
+    }
+
+    let site = reading.site_of(pair, Aspect::Type);
+    let changes = reading.changes_of(pair, &[Property::Type, Property::Default]);
+    let claim = reading.claim(&RULE, site, changes, None, describe_types);
+    Some(pair.adjust_concern(claim))
+}
+
+/// Claims two messages that are not versions of each other, if only the name of one is known.
+pub fn claim_messages(reading: &Reading<'_>, ids: WriterReader<MessageId>) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let names = reading.matching.pools.get(ids).map(|message| &message.name);
+    let changes = vec![Change::new(Property::Name, names)];
+    reading.claim(
+        &RULE,
+        Site::of(ids.map(ElementId::Message)),
+        changes,
+        None,
+        describe_types,
+    )
+}
+
+/// Says that the type in the first change is another one now, and that one of them is missing.
+pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let subject = context.subject();
+    let message = format!("{subject} changed from `{old}` to `{new}`, but a type cannot be found");
+    Description::new(message, SUPPLY_THE_TYPE)
+}
+
+fn describe_change(context: &Context<'_, '_>, obstacle: &str, help: &str) -> Description {
+    let mut description = context.describe_change(help);
+    description.message = format!("{}, {obstacle}", description.message);
+    description
+}

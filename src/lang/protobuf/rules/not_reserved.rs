@@ -1,0 +1,129 @@
+//! A field or enum value was removed, but its number or name is not reserved.
+//!
+//! `NOT_RESERVED.md` explains it to users.
+
+use super::prelude::*;
+use super::{enum_value_removed, field_removed, name_reused};
+use crate::model::rules::field_removed::WHILE_USED;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    NOT_RESERVED,
+    Risk,
+    "a removed number or name is not reserved"
+);
+
+/// Claims each removed field or enum value whose number or name is free to be used again, and each
+/// message or enum that no longer reserves something.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) {
+        return;
+    }
+    // A name is only reserved so that nobody uses it again. If the user does not mind that, a free
+    // name alone is not reported.
+    let names_matter = claims.wants(&name_reused::RULE);
+
+    for types in &diff.types {
+        let new_members = &types.members.new;
+        for edit in &types.edits {
+            if let Some(removed) = edit.removed().and_then(|id| Member::of(diff.pools.old, id))
+                && (names_matter || new_members.is_free_number(removed.number))
+                && let Some(claim) = check_removed(diff, edit, removed, new_members)
+            {
+                claims.add(claim);
+            }
+            if let Some(change) = edit.change(&Property::Reserved)
+                && let Some(claim) = check_reservations(diff, edit, change, &types.members)
+            {
+                claims.add(claim);
+            }
+        }
+    }
+}
+
+/// Claims a `removed` member if its type could reserve its number or its name, but does not.
+fn check_removed(
+    diff: &Diff<'_>,
+    edit: &Edit,
+    removed: Member<'_>,
+    new_members: &Members<'_>,
+) -> Option<ProtobufClaim> {
+    // A number that is still in use cannot be reserved, and neither can that of an extension.
+    let Member { number, name, .. } = removed;
+    if new_members.numbered(number).is_some()
+        || removed.is_extension()
+        || new_members.is_extension_number(number)
+    {
+        return None;
+    }
+
+    let is_number_free = new_members.is_free_number(number);
+    let is_name_free = new_members.is_free_name(name);
+    let state = match (is_number_free, is_name_free) {
+        (false, false) => return None,
+        (false, true) => "reserved only by number",
+        (true, false) => "reserved only by name",
+        (true, true) => "not reserved",
+    };
+
+    let free_ranges: &[(i32, i32)] = if is_number_free {
+        &[(number, number)]
+    } else {
+        &[]
+    };
+    let free_names: &[&str] = if is_name_free { &[name] } else { &[] };
+    let statements = new_members.reserving(free_ranges, free_names).join(" ");
+
+    let changes = edit.changes.clone();
+    let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
+        describe_removed(context, state, &statements)
+    });
+    Some(claim.with_fix(free_ranges, free_names))
+}
+
+/// Claims the `change` of what a type reserves if that leaves numbers or names free. Those that a
+/// member has now are not free, and are left to other rules.
+fn check_reservations(
+    diff: &Diff<'_>,
+    edit: &Edit,
+    change: &Change,
+    members: &OldNew<Members<'_>>,
+) -> Option<ProtobufClaim> {
+    let OldNew { old, new } = members;
+
+    let taken = new.taken_numbers();
+    let old_ranges = old.reserved.numbers().iter();
+    let free_ranges: Vec<(i32, i32)> = old_ranges.flat_map(|range| taken.gaps(*range)).collect();
+
+    let old_names = old.reserved.names().iter().map(|name| &**name);
+    let free_names: Vec<&str> = old_names.filter(|name| new.is_free_name(name)).collect();
+
+    if free_ranges.is_empty() && free_names.is_empty() {
+        return None;
+    }
+    let statements = new.reserving(&free_ranges, &free_names).join(" ");
+    let claim = diff.claim(&RULE, edit, change, move |context| {
+        let message = format!("`{statements}` was removed from {}", context.subject());
+        Description::new(message, format!("add `{statements}`"))
+    });
+    Some(claim.with_fix(&free_ranges, &free_names))
+}
+
+/// `state` says how far the member is reserved, and `statements` would reserve the rest.
+fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
+    let noun = context.site.noun();
+    let message = format!("{noun} {} was removed but {state}", context.subject());
+
+    // Reserving is only enough if the removal itself is no error.
+    let removal = match context.fields().old {
+        Some(_) => &field_removed::RULE,
+        None => &enum_value_removed::RULE,
+    };
+    let help = if context.passes(removal) {
+        format!("add `{statements}`")
+    } else {
+        let keep = context.keep_removed(WHILE_USED);
+        format!("{keep}; to remove it now, add `{statements}` and accept the change")
+    };
+    Description::new(message, help).labels("", context.without() + " now")
+}

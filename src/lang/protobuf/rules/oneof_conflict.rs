@@ -1,0 +1,82 @@
+//! Fields that a writer can set together share a oneof in the reader.
+//!
+//! `ONEOF_CONFLICT.md` explains it to users.
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::oneof_membership;
+use crate::lang::protobuf::example::ProtobufEvidence;
+use crate::lang::protobuf::impact::set_with_another;
+use crate::lang::protobuf::schema::Oneof;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    ONEOF_CONFLICT,
+    Break,
+    "fields that a writer can set together share a oneof in the reader"
+);
+
+/// Claims the reader's oneof with this index if the writer can set two of its fields together. The
+/// reader keeps only one of them.
+pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.messages;
+    let oneof = &reader.oneofs[index as usize];
+    if oneof.synthetic {
+        return None;
+    }
+    let conflicting_index = set_with_another(pair.messages, oneof)?;
+
+    // In the writer, the field that causes the conflict is the best place to look.
+    let mut site = pair.site_in_reader(ElementId::Oneof(pair.ids.reader, index));
+    site.containers = reading.versions(WriterReader {
+        writer: Some(ElementId::Field(
+            pair.ids.writer,
+            conflicting_index,
+            Aspect::Whole,
+        )),
+        reader: None,
+    });
+
+    let oneofs = WriterReader {
+        writer: written_version(pair.messages, oneof),
+        reader: Some(oneof),
+    };
+    let change = oneof_membership(reading.versions(pair.messages), reading.versions(oneofs));
+    let changes = Vec::from_iter(change);
+
+    let number = writer.fields[conflicting_index as usize].number;
+    let evidence = ProtobufEvidence::of_oneof(reading.shared_pools(), pair.ids, oneof, number);
+    let describe = match reading.direction {
+        Direction::Backward => describe_joined,
+        Direction::Forward => describe_split,
+    };
+    let claim = reading.claim(&RULE, site, changes, Some(Impact::Lost), describe);
+    Some(claim.with_evidence(evidence))
+}
+
+/// Returns the writer's oneof that has the name of the reader's, and shares a field with it.
+fn written_version<'m>(messages: WriterReader<&'m Message>, oneof: &Oneof) -> Option<&'m Oneof> {
+    let WriterReader { writer, reader } = messages;
+    reader
+        .numbers_in(oneof)
+        .filter_map(|number| writer.field(number)?.oneof)
+        .map(|index| &writer.oneofs[index as usize])
+        .find(|written| written.name == oneof.name)
+}
+
+fn describe_joined(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    Description::new(
+        format!("oneof {subject} now contains fields that could previously be set together"),
+        "keep existing fields outside the oneof, and add new ones to it",
+    )
+    .labels("independent", "only one field at a time now")
+}
+
+fn describe_split(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    Description::new(
+        format!("fields of oneof {subject} can now be set together"),
+        "keep the fields in the oneof, and add new ones outside",
+    )
+    .labels("only one field at a time", "independent now")
+}

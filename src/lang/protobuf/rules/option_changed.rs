@@ -1,0 +1,90 @@
+//! An option changed, and nothing says what that means.
+//!
+//! The rule is shared by all languages, and documented in `model/rules/OPTION_CHANGED.md`.
+
+use foldhash::HashMap;
+
+use super::prelude::*;
+use crate::lang::protobuf::http;
+use crate::lang::protobuf::options::OptionMeaning;
+use crate::model::rules::option_changed::HELP;
+pub use crate::model::rules::option_changed::RULE;
+
+/// Claims the changes of options that no other rule understands: those of a declaration itself,
+/// those of the file that it moved to, and those inside the type that replaces its old one.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits() {
+        for (change, meaning) in edit.option_changes() {
+            if is_unknown(diff, edit, meaning) && !claims.understands(edit.site, change) {
+                claims.add(claim(diff.pools, edit.site_of(change), change.clone()));
+            }
+        }
+    }
+
+    for edit in &diff.file_substitutes {
+        for change in unknown_options(edit) {
+            claims.add(diff.claim(&RULE, edit, change, describe_move));
+        }
+    }
+
+    let inner_changes = changes_inside_substitutes(diff);
+    for replacement in &diff.replacements {
+        for change in inner_changes.get(&replacement.types).into_iter().flatten() {
+            claims.add(claim(diff.pools, replacement.site, change.clone()));
+        }
+    }
+}
+
+/// Returns the changes of unknown options inside the types that replace others, by the types of the
+/// replacement.
+fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Change>> {
+    let mut by_types: HashMap<OldNew<Target>, Vec<Change>> = HashMap::default();
+    for substitute in &diff.substitutes {
+        let changes = by_types.entry(substitute.outermost).or_default();
+        for edit in &substitute.diff.edits {
+            for change in unknown_options(edit) {
+                changes.push(change.inside(edit.site.element(diff.pools)));
+            }
+        }
+    }
+    by_types
+        .into_iter()
+        .map(|(types, changes)| (types, Change::abridge(changes)))
+        .collect()
+}
+
+/// Returns the changes of the options that no rule looks at.
+fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
+    edit.option_changes()
+        .filter(|(_, meaning)| *meaning == OptionMeaning::Unknown)
+        .map(|(change, _)| change)
+}
+
+fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
+    match meaning {
+        // The behaviors that we know are claimed by now.
+        OptionMeaning::Unknown | OptionMeaning::Behavior => true,
+        OptionMeaning::Route => edit
+            .kept()
+            .is_some_and(|methods| http::changes_malformed_route(diff.pools, methods)),
+        _ => false,
+    }
+}
+
+/// Claims the change of an option whose effect cannot be decided.
+pub(super) fn claim(pools: OldNew<&Pool>, site: Site, change: Change) -> ProtobufClaim {
+    Claim::about(&RULE, pools, site, vec![change], |context| {
+        context.describe_change(HELP)
+    })
+}
+
+fn describe_move(context: &mut Context<'_, '_>) -> Description {
+    let change = context.describe_change(HELP).message;
+    let Some(files) = context.site.declarations.both() else {
+        return Description::new(change, HELP);
+    };
+
+    let former = &context.pools.files(files).old.name;
+    let message = format!("{change}, for the declarations that came from `{former}`");
+    Description::new(message, HELP)
+}

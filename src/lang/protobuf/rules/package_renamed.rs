@@ -1,0 +1,68 @@
+//! Messages are in a package with a different name.
+//!
+//! The rule is shared by all languages, and documented in `model/rules/PACKAGE_RENAMED.md`.
+
+use std::collections::BTreeMap;
+
+use super::prelude::*;
+use crate::lang::protobuf::diff::SitedChange;
+pub use crate::model::rules::package_renamed::RULE;
+use crate::model::rules::package_renamed::describe_names;
+
+/// Claims the messages and enums that are in another package now. All that have the same old and
+/// the same new package share one claim, which points at the first of them.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (rename, edits) in edits_by_rename(diff) {
+        if let Some(first_type) = edits.iter().find(|edit| !is_edit_of_file(edit)) {
+            let changes = first_type.changes_among(&[Property::Package]);
+            let claim = Claim::about(&RULE, diff.pools, first_type.site, changes, describe);
+
+            let explained = edits.iter().flat_map(|edit| changes_due_to_rename(edit));
+            claims.add_explaining(claim.named(rename.new.to_owned()), explained);
+        }
+    }
+}
+
+/// The two names of a package.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct PackageRename<'d> {
+    old: &'d str,
+    new: &'d str,
+}
+
+/// Groups the edits of the files and types that have another package.
+fn edits_by_rename<'d>(diff: &'d Diff<'_>) -> BTreeMap<PackageRename<'d>, Vec<&'d Edit>> {
+    let mut groups: BTreeMap<PackageRename<'_>, Vec<&Edit>> = BTreeMap::new();
+    for (edit, change) in diff.changes_of(Property::Package) {
+        let OldNew { old, new } = change.texts();
+        groups
+            .entry(PackageRename { old, new })
+            .or_default()
+            .push(edit);
+    }
+    groups
+}
+
+fn is_edit_of_file(edit: &Edit) -> bool {
+    matches!(edit.site.declarations.new, Some(ElementId::File(_)))
+}
+
+/// Returns the changes of an edit that come with a new package. Files usually move to the directory
+/// of that package, so a file has another name, and a type is in another file.
+fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = SitedChange<'_>> {
+    let changes = edit.sited_changes();
+    changes.filter(|(_, change)| match change.property {
+        Property::Package | Property::File => true,
+        Property::Name => is_edit_of_file(edit),
+        _ => false,
+    })
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let help = "keep the package if these messages are in a schema registry, \
+                or are sent in a `google.protobuf.Any`";
+    Description {
+        help: help.to_owned(),
+        ..describe_names("messages", "package", context.values())
+    }
+}

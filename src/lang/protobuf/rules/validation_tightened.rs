@@ -1,0 +1,328 @@
+//! Validation refuses a value that it accepted. Without such a value, a change is only
+//! `OPTION_CHANGED`.
+//!
+//! `VALIDATION_TIGHTENED.md` explains it to users.
+
+use std::cell::OnceCell;
+
+use foldhash::{HashMap, HashSet};
+
+use super::option_changed;
+use super::prelude::*;
+use crate::lang::protobuf::diff::TypeDiff;
+use crate::lang::protobuf::options::OptionMeaning;
+use crate::lang::protobuf::validation::{self, Proof, Strictness, Validator};
+use crate::model::to_u32;
+use crate::wording;
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    VALIDATION_TIGHTENED,
+    Risk,
+    "validation refuses values that it accepted"
+);
+
+/// Claims each message, field or oneof whose validation certainly refuses something that it
+/// accepted. If it only may do so, the change becomes `OPTION_CHANGED`.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) && !claims.wants(&option_changed::RULE) {
+        return;
+    }
+
+    let mut check = ValidationCheck {
+        diff,
+        claims,
+        validator: Validator::new(diff.pools),
+        in_requests: OnceCell::new(),
+    };
+    for types in diff.types_and_substitutes() {
+        let owners = types.members.as_ref().map(|members| members.owner);
+        if let Some(messages) = owners.map(ElementId::message).both() {
+            for edit in &types.edits {
+                check.check_edit(types, messages, edit);
+            }
+            check.check_oneofs(types, messages);
+        }
+    }
+    check.check_enum_fields();
+}
+
+struct ValidationCheck<'c, 'a, 'r> {
+    diff: &'c Diff<'a>,
+    claims: &'c mut Claims<'r>,
+    validator: Validator<'a>,
+    /// The old types that servers get.
+    in_requests: OnceCell<HashSet<Target>>,
+}
+
+impl ValidationCheck<'_, '_, '_> {
+    /// Compares the validation of an edited message or field, if either version of it has rules.
+    fn check_edit(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>, edit: &Edit) {
+        let pools = self.diff.pools;
+        let declarations = edit.site.declarations;
+        if !has_rules(pools.old, declarations.old) && !has_rules(pools.new, declarations.new) {
+            return;
+        }
+
+        let strictness = match (declarations.old, declarations.new) {
+            (Some(ElementId::Message(_)), _) => self.validator.message(messages),
+            (Some(old @ ElementId::Field(..)), Some(new)) => {
+                self.validator.field(OldNew { old, new })
+            }
+            (None, Some(new @ ElementId::Field(..))) => {
+                self.validator.added_field(messages.old, new)
+            }
+            (Some(old @ ElementId::Field(..)), None) => {
+                return self.check_removed_field(types.ids.old, edit, old);
+            }
+            _ => return,
+        };
+        self.report(edit.site, Some(edit), strictness);
+    }
+
+    /// New clients no longer send a removed field, but old servers may demand it.
+    fn check_removed_field(&mut self, owner: Target, edit: &Edit, field: ElementId) {
+        let old = self.diff.pools.old;
+        let in_requests = self.in_requests.get_or_init(|| old.types_in_requests());
+        if !in_requests.contains(&owner) {
+            return;
+        }
+        let strictness = self.validator.removed_field(field);
+        for claim in self.claims_for(edit.site, Some(edit), strictness) {
+            self.claims.add(claim.refused_by_old_readers());
+        }
+    }
+
+    /// Compares each oneof with rules in an edited message. That includes those without an edit of
+    /// their own, because a required oneof is harder to satisfy after one of its fields is removed.
+    fn check_oneofs(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>) {
+        let oneofs = &self.diff.pools.new[messages.new].oneofs;
+        if oneofs.is_empty() || types.edits.is_empty() {
+            return;
+        }
+        let edit_by_declaration: HashMap<Option<ElementId>, &Edit> = types
+            .edits
+            .iter()
+            .map(|edit| (edit.site.declarations.new, edit))
+            .collect();
+
+        for (oneof, index) in oneofs.iter().zip(0..) {
+            if !validation::has_rules(&oneof.options) {
+                continue;
+            }
+            let id = ElementId::Oneof(messages.new, index);
+            let edit = edit_by_declaration.get(&Some(id)).copied();
+            let site = match edit {
+                Some(edit) => edit.site,
+                None => Site::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
+            };
+            let strictness = self.validator.oneof(messages, index);
+            self.report(site, edit, strictness);
+        }
+    }
+
+    /// Compares each field with rules whose enum has lost a number. With `defined_only`, the field
+    /// refuses that number now, although it was not edited itself.
+    fn check_enum_fields(&mut self) {
+        let pools = self.diff.pools;
+        let shrunk_enums: HashSet<Target> = self
+            .diff
+            .types
+            .iter()
+            .filter(|types| types.members.new.is_enum() && types.edits.iter().any(loses_number))
+            .map(|types| types.ids.new)
+            .collect();
+
+        for &messages in &self.diff.enum_users {
+            for (field, new_index) in pools.new[messages.new].fields.iter().zip(0..) {
+                if shrunk_enums.contains(&pools.new.used_type(field))
+                    && validation::has_rules(field.options())
+                    && let Some(old_index) = pools.old[messages.old].position(field.number)
+                {
+                    let ids = OldNew {
+                        old: ElementId::Field(messages.old, to_u32(old_index), Aspect::Whole),
+                        new: ElementId::Field(messages.new, new_index, Aspect::Whole),
+                    };
+                    let strictness = self.validator.field(ids);
+                    self.report(Site::of(ids), None, strictness);
+                }
+            }
+        }
+    }
+
+    fn report(&mut self, site: Site, edit: Option<&Edit>, strictness: Strictness) {
+        for claim in self.claims_for(site, edit, strictness) {
+            self.claims.add(claim);
+        }
+    }
+
+    /// Returns the claims for how the validation of a declaration compares. The declaration itself
+    /// need not have an `edit`.
+    fn claims_for(
+        &self,
+        site: Site,
+        edit: Option<&Edit>,
+        strictness: Strictness,
+    ) -> Vec<ProtobufClaim> {
+        let pools = self.diff.pools;
+        match (strictness, edit) {
+            (Strictness::Tighter(proof), _) => vec![claim_tighter(pools, site, edit, proof)],
+            (Strictness::Undecided, Some(edit)) => claim_undecided(pools, edit),
+            (Strictness::Undecided, None) | (Strictness::NotTighter, _) => Vec::new(),
+        }
+    }
+}
+
+fn claim_tighter(
+    pools: OldNew<&Pool>,
+    site: Site,
+    edit: Option<&Edit>,
+    proof: Proof,
+) -> ProtobufClaim {
+    let changes = match edit {
+        Some(edit) => option_changes(pools, edit),
+        None => Vec::new(),
+    };
+    if changes.is_empty() {
+        return claim_same_rules(pools, site, proof);
+    }
+    Claim::about(&RULE, pools, site, changes, move |context| {
+        describe(context, &proof)
+    })
+}
+
+/// Claims as `OPTION_CHANGED` whatever in an edit may have made the validation tighter.
+fn claim_undecided(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufClaim> {
+    let changes = option_changes(pools, edit);
+    if changes.is_empty() {
+        return Vec::from_iter(claim_lost_presence(pools, edit));
+    }
+    changes
+        .into_iter()
+        .map(|change| option_changed::claim(pools, edit.site, change))
+        .collect()
+}
+
+/// Returns the claim for a declaration that refuses more because of another edit than one of its own
+/// options, for example because its enum has lost a value.
+fn claim_same_rules(pools: OldNew<&Pool>, site: Site, proof: Proof) -> ProtobufClaim {
+    let example = wording::shorten_value(proof.example.clone());
+    let values = OldNew {
+        old: format!("accepts {example}"),
+        new: format!("refuses {example}"),
+    };
+    let change = Change::new(Property::option(proof.option), values);
+
+    let describe = move |context: &mut Context<'_, '_>| {
+        let subject = context.subject();
+        Description::new(
+            format!("the validation of {subject} is tighter, although its rules are the same"),
+            "undo the edit that makes them refuse more; \
+             once no client or stored message needs that any more, accept the change",
+        )
+        .consequence(valid_only_before(context, &proof))
+    };
+    Claim::about(&RULE, pools, site, vec![change], describe)
+}
+
+/// Without presence, the same rules also apply to a field that is not set. Returns the claim for
+/// rules that may refuse that, or `None` if the presence is the same.
+fn claim_lost_presence(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufClaim> {
+    let changes = vec![edit.change(&Property::Presence)?.clone()];
+    let describe = |context: &mut Context<'_, '_>| {
+        let subject = context.subject();
+        Description::new(
+            format!("{subject} has the same validation, but other presence, so it may be tighter"),
+            "make sure that its rules accept a zero or empty value, and accept the change",
+        )
+    };
+    let claim = Claim::about(&option_changed::RULE, pools, edit.site, changes, describe);
+    Some(claim.concerning(Concern::Rule(RULE.id)))
+}
+
+fn has_rules(pool: &Pool, declaration: Option<ElementId>) -> bool {
+    declaration.is_some_and(|id| validation::has_rules(pool.options(id)))
+}
+
+fn loses_number(edit: &Edit) -> bool {
+    edit.has(&Property::Number) && !edit.is_addition()
+}
+
+/// Returns the changes of the options about validation. A declaration that is added or removed
+/// gains or loses all that it has.
+fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
+    if edit.kept().is_some() {
+        let options = edit.option_changes();
+        let validation = options.filter(|(_, meaning)| *meaning == OptionMeaning::Validation);
+        return validation.map(|(change, _)| change.clone()).collect();
+    }
+
+    let sides = pools.zip(edit.site.declarations);
+    let options = sides.map(|(pool, id)| Some(pool.options(id?)));
+    let of_only_version = options.new.or(options.old);
+    let Some(name) = of_only_version.and_then(validation::option_name) else {
+        return Vec::new();
+    };
+    let values = options.map(|options| {
+        let text = options?.read().get(name).to_string();
+        Some(wording::shorten_value(text))
+    });
+    vec![Change::optional(Property::option(name), values)]
+}
+
+/// Says what the validation refuses now, and gives the example of the proof.
+fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
+    let subject = context.subject();
+    let fields = context.fields();
+    let description = match (fields.old, fields.new) {
+        (Some(_), None) => return describe_removed_field(context, proof),
+        (None, Some(added)) => Description::new(
+            format!("the validation of {subject} refuses all old messages"),
+            help_for_added_field(added),
+        ),
+        _ => Description::new(
+            format!("the validation of {subject} is tighter"),
+            "keep the old rules until all clients and stored messages follow the new ones, \
+             then accept the change",
+        ),
+    };
+
+    let mut labels = proof.rules.as_ref().map(wording::list);
+    if labels.old.is_empty() {
+        "without it".clone_into(&mut labels.old);
+    }
+    description
+        .label_values(labels)
+        .consequence(valid_only_before(context, proof))
+}
+
+/// Says that only the old version accepts the example of a proof.
+fn valid_only_before(context: &Context<'_, '_>, proof: &Proof) -> String {
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
+    format!("{example} is valid {old}, but refused {new}")
+}
+
+fn help_for_added_field(field: &Field) -> &'static str {
+    if field.is_repeated {
+        "let the new field be empty, as it is in old messages"
+    } else if field.has_presence {
+        "do not require the new field"
+    } else {
+        "make the new field `optional`, and do not require it: \
+         otherwise, it is validated even if it is not set"
+    }
+}
+
+fn describe_removed_field(context: &Context<'_, '_>, proof: &Proof) -> Description {
+    let subject = context.subject();
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
+
+    Description::new(
+        format!("{subject} was removed from a request, but old servers demand it"),
+        "keep it, and drop its rules first",
+    )
+    .labels(wording::list(&proof.rules.old), context.without() + " now")
+    .consequence(format!("{example} is valid {new}, but refused {old}"))
+}

@@ -1,0 +1,315 @@
+//! The pool that owns linked files and their declarations.
+
+use std::ops::{Index, Range};
+use std::sync::Arc;
+
+use foldhash::HashSet;
+
+use super::declarations::{Enum, Field, File, Message, Method, Service};
+use super::extended::{ExtendedMessage, ExtensionLocation};
+use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
+use crate::model::to_u32;
+
+/// The number of the field `value` in the entry of a map.
+const MAP_VALUE_NUMBER: i32 = 2;
+
+/// The schema of a topic: a root message and everything that it uses.
+#[derive(Clone, Debug)]
+pub struct Schema {
+    pool: Arc<Pool>,
+    root: MessageId,
+}
+
+impl Schema {
+    /// Creates a schema whose values are messages of the type `root`.
+    pub fn new(pool: Arc<Pool>, root: MessageId) -> Self {
+        Self { pool, root }
+    }
+
+    /// The root message.
+    pub fn root(&self) -> MessageId {
+        self.root
+    }
+
+    /// The full name of the root message.
+    pub fn root_name(&self) -> &str {
+        &self.pool[self.root].name
+    }
+
+    /// The root file and everything that it imports.
+    pub fn pool(&self) -> &Arc<Pool> {
+        &self.pool
+    }
+}
+
+/// Linked files. An id is an index into one of these lists, and `pool[id]` is the element.
+///
+/// Messages, enums and services are in the order of their files. If a type may come from a missing
+/// import, an empty message stands in for it. These *unknown types* belong to a last file that has
+/// no name.
+#[derive(Debug, Default, PartialEq)]
+pub struct Pool {
+    /// Files. Imports come before the files that import them.
+    pub files: Vec<File>,
+    /// Messages. Nested messages come after the message that contains them.
+    #[expect(clippy::vec_box, reason = "linking need not copy them")]
+    pub messages: Vec<Box<Message>>,
+    /// Enums.
+    pub enums: Vec<Enum>,
+    /// Services.
+    pub services: Vec<Service>,
+    /// A copy of each extended message, with its extension fields. Sorted by the original's id.
+    pub(in crate::lang::protobuf) extended: Vec<ExtendedMessage>,
+}
+
+impl Pool {
+    /// The ids of all files.
+    pub fn file_ids(&self) -> impl Iterator<Item = FileId> + use<> {
+        (0..to_u32(self.files.len())).map(FileId)
+    }
+
+    /// The ids of all messages.
+    pub fn message_ids(&self) -> impl DoubleEndedIterator<Item = MessageId> + use<> {
+        (0..to_u32(self.messages.len())).map(MessageId)
+    }
+
+    /// All messages and enums, except the entries of maps.
+    pub fn types(&self) -> impl Iterator<Item = Target> {
+        let messages = self.message_ids().filter(|id| !self[*id].map_entry);
+        let enums = (0..to_u32(self.enums.len())).map(EnumId);
+        messages.map(Target::Message).chain(enums.map(Target::Enum))
+    }
+
+    /// The full names of all messages and enums.
+    pub fn type_names(&self) -> impl Iterator<Item = &str> {
+        let messages = self.messages.iter().map(|message| &*message.name);
+        let enums = self.enums.iter().map(|enumeration| &*enumeration.name);
+        messages.chain(enums)
+    }
+
+    /// The methods of all services.
+    pub fn methods(&self) -> impl Iterator<Item = &Method> {
+        self.services.iter().flat_map(|service| &service.methods)
+    }
+
+    /// Counts the messages, fields, enum values and methods.
+    pub fn declaration_count(&self) -> usize {
+        let mut count = self.messages.len();
+        for message in &self.messages {
+            count += message.fields.len();
+        }
+        for enumeration in &self.enums {
+            count += enumeration.values.len();
+        }
+        for service in &self.services {
+            count += service.methods.len();
+        }
+        count
+    }
+
+    /// Finds the file with this import path.
+    pub fn file_named(&self, name: &str) -> Option<FileId> {
+        self.file_ids().find(|id| *self[*id].name == *name)
+    }
+
+    /// The messages of a file, including nested ones.
+    pub fn messages_of(&self, file: FileId) -> impl Iterator<Item = MessageId> + use<> {
+        let indices = range_of_file(&self.messages, file, |message| message.file);
+        indices.map(|index| MessageId(to_u32(index)))
+    }
+
+    /// The top-level messages of a file in declaration order.
+    pub fn top_level_messages(&self, file: FileId) -> impl Iterator<Item = MessageId> + '_ {
+        self.messages_of(file)
+            .filter(|id| self[*id].parent.is_none())
+    }
+
+    /// The enums of a file, including nested ones.
+    pub fn enums_of(&self, file: FileId) -> &[Enum] {
+        let indices = range_of_file(&self.enums, file, |enumeration| enumeration.file);
+        &self.enums[indices]
+    }
+
+    /// The services of a file.
+    pub fn services_of(&self, file: FileId) -> &[Service] {
+        let indices = range_of_file(&self.services, file, |service| service.file);
+        &self.services[indices]
+    }
+
+    /// The ids of [`Self::enums_of`].
+    pub(super) fn enum_ids_of(&self, file: FileId) -> impl Iterator<Item = EnumId> + use<> {
+        let indices = range_of_file(&self.enums, file, |enumeration| enumeration.file);
+        indices.map(|index| EnumId(to_u32(index)))
+    }
+
+    /// The ids of [`Self::services_of`].
+    pub(super) fn service_ids_of(&self, file: FileId) -> impl Iterator<Item = ServiceId> + use<> {
+        let indices = range_of_file(&self.services, file, |service| service.file);
+        indices.map(|index| ServiceId(to_u32(index)))
+    }
+
+    /// Whether only the name of a message is known, because its file is missing or has errors.
+    pub fn is_incomplete(&self, id: MessageId) -> bool {
+        let file = self[id].file;
+        self[file].is_broken
+    }
+
+    /// Whether a message only stands in for a type that no available file declares.
+    pub fn is_unknown(&self, id: MessageId) -> bool {
+        let file = self[id].file;
+        self[file].name.is_empty()
+    }
+
+    /// The names of types that no available file declares.
+    pub fn unknown_types(&self) -> impl Iterator<Item = &str> {
+        // Their stand-ins are at the end of the list of messages.
+        self.message_ids()
+            .rev()
+            .take_while(|id| self.is_unknown(*id))
+            .map(|id| &*self[id].name)
+    }
+
+    /// The message or enum that a field uses. For a map, it is that of the values.
+    pub fn used_type(&self, field: &Field) -> Target {
+        let Some(entry) = field.map_entry() else {
+            return field.target;
+        };
+        match self[entry].field(MAP_VALUE_NUMBER) {
+            Some(value) => value.target,
+            None => Target::Scalar,
+        }
+    }
+
+    /// Returns the enums that any field has as its type.
+    pub fn enums_of_fields(&self) -> HashSet<EnumId> {
+        let messages = self.message_ids().map(|id| &self[self.with_extensions(id)]);
+        let fields = messages.flat_map(|message| &message.fields);
+        fields
+            .filter_map(|field| field.target.enumeration())
+            .collect()
+    }
+
+    /// Returns the requests of all methods, and all types that they reach.
+    pub fn types_in_requests(&self) -> HashSet<Target> {
+        let requests = self.methods().map(|method| method.request);
+        self.reachable_types(requests).into_iter().collect()
+    }
+
+    /// Returns the messages in `starts`, and all messages and enums that their fields use, directly
+    /// or indirectly. The nearest come first. A map field leads straight to the type of its values.
+    pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
+        let mut seen = HashSet::default();
+        let mut reached = Vec::new();
+        for start in starts.into_iter().map(Target::Message) {
+            if seen.insert(start) {
+                reached.push(start);
+            }
+        }
+
+        // The result is also the queue of types whose fields have not been followed yet.
+        let mut next = 0;
+        while let Some(&current) = reached.get(next) {
+            next += 1;
+            let Target::Message(message) = current else {
+                continue;
+            };
+            for field in &self[message].fields {
+                let used = self.used_type(field);
+                if used != Target::Scalar && seen.insert(used) {
+                    reached.push(used);
+                }
+            }
+        }
+        reached
+    }
+}
+
+/// Messages with their extension fields.
+impl Pool {
+    /// Returns the id of the copy of a message that includes its extension fields. If the message
+    /// is not extended, `id` itself is returned.
+    pub fn with_extensions(&self, id: MessageId) -> MessageId {
+        let found = self
+            .extended
+            .binary_search_by_key(&id, |extended| extended.original_id);
+        match found {
+            Ok(index) => MessageId(to_u32(self.messages.len() + index)),
+            Err(_) => id,
+        }
+    }
+
+    /// Returns the id of the message as it is declared. This undoes [`Self::with_extensions`].
+    pub fn without_extensions(&self, id: MessageId) -> MessageId {
+        match self.extended_message(id) {
+            Some(extended) => extended.original_id,
+            None => id,
+        }
+    }
+
+    /// The messages that have extension fields, each with the files that declare these.
+    pub fn extended_messages(
+        &self,
+    ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
+        self.extended.iter().map(|extended| {
+            let files = extended.locations.values().map(|location| location.file);
+            (extended.original_id, files)
+        })
+    }
+
+    /// Where the field with this index in a message is declared, if it is an extension field.
+    pub(super) fn extension_location(
+        &self,
+        message: MessageId,
+        index: u32,
+    ) -> Option<&ExtensionLocation> {
+        self.extended_message(message)?.locations.get(&index)
+    }
+
+    /// The extended message with this id, or `None` if it is the id of a message as it is declared.
+    fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
+        let index = id.index().checked_sub(self.messages.len())?;
+        self.extended.get(index)
+    }
+}
+
+/// Returns the indices of the declarations of one file, in a list that is sorted by file.
+fn range_of_file<T>(declarations: &[T], file: FileId, file_of: fn(&T) -> FileId) -> Range<usize> {
+    let start = declarations.partition_point(|declaration| file_of(declaration) < file);
+    let end = declarations.partition_point(|declaration| file_of(declaration) <= file);
+    start..end
+}
+
+impl Index<FileId> for Pool {
+    type Output = File;
+
+    fn index(&self, id: FileId) -> &File {
+        &self.files[id.index()]
+    }
+}
+
+impl Index<MessageId> for Pool {
+    type Output = Message;
+
+    fn index(&self, id: MessageId) -> &Message {
+        match id.index().checked_sub(self.messages.len()) {
+            None => &self.messages[id.index()],
+            Some(index) => &self.extended[index].message,
+        }
+    }
+}
+
+impl Index<EnumId> for Pool {
+    type Output = Enum;
+
+    fn index(&self, id: EnumId) -> &Enum {
+        &self.enums[id.index()]
+    }
+}
+
+impl Index<ServiceId> for Pool {
+    type Output = Service;
+
+    fn index(&self, id: ServiceId) -> &Service {
+        &self.services[id.index()]
+    }
+}

@@ -1,0 +1,93 @@
+//! Finds the root message of a stored schema by its name (contract, section 7).
+//!
+//! The name is not always the full name of the message: older clients stored aliases, which the
+//! broker still accepts.
+
+use regex_lite::{NoExpand, Regex};
+
+use super::ids::{FileId, MessageId};
+use super::pool::Pool;
+
+impl Pool {
+    /// Finds the message in a file that a stored root name refers to.
+    ///
+    /// Two lookups are tried. The relative one takes the name to be inside the file's package. The
+    /// legacy one, from older clients, treats the package as a regular expression. If the package
+    /// is not a valid expression, the search ends with `None` as soon as it gets to that lookup.
+    pub fn find_root_in(&self, file: FileId, name: &str) -> Option<MessageId> {
+        let package = &*self[file].package;
+
+        // If the name starts with the package, the relative lookup comes first.
+        if let Some(relative_name) = strip_package(name, package) {
+            if let Some(root) = self.find_relative(file, relative_name) {
+                return Some(root);
+            }
+            let package_pattern = Regex::new(package).ok()?;
+            return self.find_legacy(file, name, &package_pattern);
+        }
+
+        // Otherwise, the legacy lookup comes first.
+        let package_pattern = Regex::new(package).ok()?;
+        self.find_legacy(file, name, &package_pattern)
+            .or_else(|| self.find_relative(file, name))
+    }
+
+    /// Finds a message as older clients did: they remove the first match of the package from the
+    /// name, and then the first dot of the rest.
+    ///
+    /// In the package `a.b`, the names `.Order`, `aXb.Order` and `a.bOrder` all find `a.b.Order`.
+    fn find_legacy(&self, file: FileId, name: &str, package: &Regex) -> Option<MessageId> {
+        let without_package = package.replace(name, NoExpand(""));
+        let relative_name = without_package.replacen('.', "", 1);
+        self.find_relative(file, &relative_name)
+    }
+
+    /// Finds a message of a file by its name within the package. Trailing dots are ignored.
+    fn find_relative(&self, file: FileId, name: &str) -> Option<MessageId> {
+        let name = name.trim_end_matches('.');
+        let package = &*self[file].package;
+        let full_name = if package.is_empty() {
+            name.to_owned()
+        } else {
+            format!("{package}.{name}")
+        };
+
+        self.message_ids().find(|id| {
+            let message = &self[*id];
+            message.file == file && *message.name == *full_name
+        })
+    }
+}
+
+/// Returns a name without the package and the dot after it, or `None` if it does not start with
+/// them. Without a package, there is nothing to remove.
+fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
+    if package.is_empty() {
+        return Some(name);
+    }
+    name.strip_prefix(package)?.strip_prefix('.')
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::lang::protobuf::descriptor::{FileDescriptor, MessageDescriptor};
+    use crate::lang::protobuf::link::{Declarations, link};
+
+    #[test]
+    fn an_invalid_regular_expression_only_fails_the_legacy_lookup() {
+        let file = FileDescriptor {
+            name: "a.proto".into(),
+            package: "p(q".into(),
+            messages: vec![MessageDescriptor {
+                name: "Order".into(),
+                ..MessageDescriptor::default()
+            }],
+            ..FileDescriptor::default()
+        };
+        let (pool, _) = link(vec![Declarations::from_descriptor(&file)], Some("a.proto"));
+        let file = pool.file_named("a.proto").expect("the file");
+
+        assert!(pool.find_root_in(file, "p(q.Order").is_some());
+        assert_eq!(pool.find_root_in(file, "Order"), None);
+    }
+}

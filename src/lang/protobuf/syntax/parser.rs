@@ -1,0 +1,530 @@
+//! The parser's state, and the parts that all statements share: names, numbers, strings and blocks.
+//!
+//! This is a recursive descent parser that builds descriptors directly, without a syntax tree. The
+//! files in `statements` add the methods for the grammar. Their names follow a pattern:
+//!
+//! - `parse_…` reads a construct that starts at the current token.
+//! - `eat…` reads a token only if it comes next, and `expect…` fails if it does not.
+//! - `fail…` reports a syntax error and returns `None`. A `None` ends the file, because what
+//!   follows a syntax error could only be guessed.
+//! - `report_and_continue` reports any other mistake, such as a wrong label. Parsing goes on, so
+//!   that all such mistakes are shown together.
+
+use std::borrow::Cow;
+
+use super::lexer::{self, Lexer, MAX_ERRORS, Token, TokenKind};
+use super::span::{DeferredError, Diagnostic, NO_HELP, Span, Spans};
+use super::tag;
+use crate::lang::protobuf::descriptor::Visibility;
+use crate::lang::protobuf::descriptor::decode::MAX_DECLARED;
+use crate::lang::protobuf::descriptor::features::PROTO2;
+use crate::model::position;
+use crate::wording;
+
+/// How the first line starts that git writes for a merge conflict.
+pub(super) const CONFLICT_START: &[u8] = b"<<<<<<<";
+
+/// How all lines start that git writes for a merge conflict.
+const CONFLICT_MARKERS: [&[u8]; 3] = [CONFLICT_START, b"=======", b">>>>>>>"];
+
+/// Reads one source.
+#[derive(Default)]
+pub(super) struct Parser<'a> {
+    pub(super) lexer: Lexer<'a>,
+    /// The source, if it is valid UTF-8. Checking that once is faster than checking each name.
+    utf8_text: Option<&'a str>,
+    pub(super) mode: ParseMode,
+
+    /// The current token: the first one that has not been parsed.
+    pub(super) token: Token,
+    /// The span of the token before it.
+    pub(super) previous_span: Span,
+
+    /// The number of the file's `google.protobuf.Edition`.
+    pub(super) edition: i32,
+    /// Whether the file says which syntax or edition it has.
+    pub(super) has_syntax: bool,
+    /// The package, once it has been read.
+    pub(super) package: Cow<'a, str>,
+    /// The positions of all imports except `import option`.
+    pub(super) import_spans: Vec<Span>,
+    /// The positions of the imports with `import option`.
+    pub(super) option_import_spans: Vec<Span>,
+
+    /// The path of the current element. See [`tag`] for what it consists of.
+    pub(super) path: Vec<i32>,
+    /// How many messages contain the current element.
+    pub(super) depth: u32,
+    /// The keyword before the next message or enum.
+    pub(super) next_visibility: Option<Visibility>,
+    /// How many elements were declared so far. [`MAX_DECLARED`] is the limit.
+    pub(super) declared: usize,
+
+    /// The spans of all elements so far. `None` unless the source is parsed to find them.
+    pub(super) spans: Option<Spans>,
+    /// The errors whose spans are looked up at the end.
+    pub(super) deferred_errors: Vec<DeferredError>,
+}
+
+/// How the messages of a source are read.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum ParseMode {
+    /// As `protoc` reads them.
+    #[default]
+    Normal,
+    /// The text was printed from a descriptor, and may declare map entries like other messages.
+    Generated,
+    /// The contents of messages are skipped, for [`super::Outline`].
+    Outline,
+}
+
+/// A list in a descriptor that the parser adds declarations to, such as the enums of a message.
+pub(super) struct DescriptorList<'list, T> {
+    pub(super) items: &'list mut Vec<T>,
+    /// The tag of the list in its descriptor. It is part of the paths of the items.
+    pub(super) tag: i32,
+}
+
+impl<'list, T> DescriptorList<'list, T> {
+    pub(super) fn new(items: &'list mut Vec<T>, tag: i32) -> Self {
+        Self { items, tag }
+    }
+}
+
+/// Tokens.
+impl<'a> Parser<'a> {
+    /// Starts at the first token of a source.
+    pub(super) fn new(text: &'a [u8]) -> Self {
+        let mut lexer = Lexer::new(text);
+        Self {
+            token: lexer.next_token(),
+            utf8_text: str::from_utf8(lexer.text).ok(),
+            lexer,
+            edition: PROTO2,
+            ..Self::default()
+        }
+    }
+
+    /// Like [`Self::new`], for a parser that records where each element is.
+    pub(super) fn recording_spans(text: &'a [u8]) -> Self {
+        Self {
+            spans: Some(Spans::default()),
+            ..Self::new(text)
+        }
+    }
+
+    /// Returns the spans that were recorded.
+    pub(super) fn into_spans(self) -> Spans {
+        self.spans.unwrap_or_default()
+    }
+
+    /// Goes on to the next token.
+    pub(super) fn advance(&mut self) {
+        self.previous_span = self.token.span;
+        self.token = self.lexer.next_token();
+    }
+
+    /// Goes past a keyword that the caller has already seen with [`Self::peek_word`].
+    pub(super) fn skip_keyword(&mut self, keyword: &[u8]) {
+        debug_assert_eq!(self.peek_word(), keyword);
+        self.advance();
+    }
+
+    /// Returns the text of the current token.
+    pub(super) fn token_bytes(&self) -> &'a [u8] {
+        &self.lexer.text[self.token.span.range()]
+    }
+
+    /// Returns the text of the current token if it is a word, or else an empty text.
+    pub(super) fn peek_word(&self) -> &'a [u8] {
+        if self.token.kind == TokenKind::Word {
+            self.token_bytes()
+        } else {
+            b""
+        }
+    }
+
+    /// Returns a part of the source as text. Invalid UTF-8 becomes U+FFFD.
+    pub(super) fn text(&self, span: Span) -> Cow<'a, str> {
+        match self.utf8_text.and_then(|text| text.get(span.range())) {
+            Some(text) => Cow::Borrowed(text),
+            None => String::from_utf8_lossy(&self.lexer.text[span.range()]),
+        }
+    }
+
+    /// Returns the span from the token at `start` to the last one that was parsed.
+    pub(super) fn span_from(&self, start: Span) -> Span {
+        start.to(self.previous_span)
+    }
+
+    /// Reads a symbol if it comes next, and returns whether it did.
+    pub(super) fn eat(&mut self, symbol: u8) -> bool {
+        let is_next = self.token.is(symbol);
+        if is_next {
+            self.advance();
+        }
+        is_next
+    }
+
+    /// Reads a word if it comes next, and returns whether it did.
+    pub(super) fn eat_word(&mut self, word: &[u8]) -> bool {
+        let is_next = self.peek_word() == word;
+        if is_next {
+            self.advance();
+        }
+        is_next
+    }
+
+    /// Reads a symbol that has to come next.
+    ///
+    /// Here and in other methods, `expected` completes the error "expected …, found …".
+    pub(super) fn expect(&mut self, symbol: u8, expected: &str) -> Option<()> {
+        if self.eat(symbol) {
+            Some(())
+        } else {
+            self.fail_expected(expected)
+        }
+    }
+
+    /// Reads the semicolon that ends a statement.
+    pub(super) fn expect_semicolon(&mut self) -> Option<()> {
+        if self.eat(b';') {
+            Some(())
+        } else {
+            self.fail_missing_semicolon()
+        }
+    }
+}
+
+/// Names, values, lists and blocks.
+impl<'a> Parser<'a> {
+    /// Parses a name without dots, such as `Order`.
+    pub(super) fn parse_name(&mut self, expected: &str) -> Option<Cow<'a, str>> {
+        if self.token.kind != TokenKind::Word {
+            return self.fail_expected(expected);
+        }
+        let name = self.text(self.token.span);
+        self.advance();
+        Some(name)
+    }
+
+    /// Parses a name that may have dots, such as `Order` or `.shop.Order`.
+    ///
+    /// ```text
+    /// full_name = [ "." ] name { "." name }
+    /// ```
+    pub(super) fn parse_full_name(&mut self, mut expected: &str) -> Option<Cow<'a, str>> {
+        let start = self.token.span;
+        // This stays empty, unless there are spaces or comments in the name: `shop . Order`.
+        let mut joined = String::new();
+
+        if self.token.is(b'.') {
+            self.add_token_to_name(start, &mut joined);
+        }
+        loop {
+            if self.token.kind != TokenKind::Word {
+                return self.fail_expected(expected);
+            }
+            self.add_token_to_name(start, &mut joined);
+
+            if !self.token.is(b'.') {
+                break;
+            }
+            self.add_token_to_name(start, &mut joined);
+            expected = "a name after the dot";
+        }
+
+        if joined.is_empty() {
+            Some(self.text(self.span_from(start)))
+        } else {
+            Some(Cow::Owned(joined))
+        }
+    }
+
+    /// Reads a word or dot of the name that begins at `start`.
+    ///
+    /// As long as its tokens touch each other, the name can be borrowed from the source, and
+    /// `joined` stays empty. From the first gap on, `joined` holds the name so far.
+    fn add_token_to_name(&mut self, start: Span, joined: &mut String) {
+        let is_first = self.token.span == start;
+        let follows_gap = !is_first && self.token.span.start != self.previous_span.end;
+
+        if joined.is_empty() && follows_gap {
+            joined.push_str(&self.text(self.span_from(start)));
+        }
+        if !joined.is_empty() {
+            joined.push_str(&String::from_utf8_lossy(self.token_bytes()));
+        }
+        self.advance();
+    }
+
+    /// Parses a string. Adjacent ones are joined: `"shop/" "order.proto"`.
+    pub(super) fn parse_bytes(&mut self, expected: &str) -> Option<Cow<'a, [u8]>> {
+        if self.token.kind != TokenKind::String {
+            return self.fail_expected(expected);
+        }
+        let mut value = lexer::string_value(self.token_bytes());
+        self.advance();
+
+        while self.token.kind == TokenKind::String {
+            let continuation = lexer::string_value(self.token_bytes());
+            value.to_mut().extend_from_slice(&continuation);
+            self.advance();
+        }
+        Some(value)
+    }
+
+    /// Like [`Self::parse_bytes`], but returns text. Invalid UTF-8 becomes U+FFFD, as in
+    /// descriptors.
+    pub(super) fn parse_string(&mut self, expected: &str) -> Option<Cow<'a, str>> {
+        let text = match self.parse_bytes(expected)? {
+            Cow::Borrowed(bytes) => String::from_utf8_lossy(bytes),
+            Cow::Owned(bytes) => Cow::Owned(String::from_utf8_lossy(&bytes).into_owned()),
+        };
+        Some(text)
+    }
+
+    /// Parses an integer that fits into 32 bits, such as `7`, `-1` or `0x1F`.
+    pub(super) fn parse_integer(&mut self, expected: &str) -> Option<i32> {
+        let sign = if self.eat(b'-') { -1 } else { 1 };
+        if self.token.kind != TokenKind::Integer {
+            return self.fail_expected(expected);
+        }
+
+        let value = lexer::integer_value(self.token_bytes())
+            .and_then(|magnitude| i64::try_from(magnitude).ok())
+            .and_then(|magnitude| i32::try_from(sign * magnitude).ok());
+        self.advance();
+
+        if value.is_none() {
+            let message = "the number does not fit into 32 bits";
+            return self.fail(self.previous_span, message, "choose a smaller number");
+        }
+        value
+    }
+
+    /// Parses `true` or `false`.
+    pub(super) fn parse_boolean(&mut self) -> Option<bool> {
+        if self.eat_word(b"true") {
+            Some(true)
+        } else if self.eat_word(b"false") {
+            Some(false)
+        } else {
+            self.fail_expected("`true` or `false`")
+        }
+    }
+
+    /// Parses one or more items with commas between them.
+    ///
+    /// ```text
+    /// list = item { "," item }
+    /// ```
+    pub(super) fn parse_list(
+        &mut self,
+        mut parse_item: impl FnMut(&mut Self) -> Option<()>,
+    ) -> Option<()> {
+        parse_item(self)?;
+        while self.eat(b',') {
+            parse_item(self)?;
+        }
+        Some(())
+    }
+
+    /// Parses any number of statements between braces.
+    ///
+    /// ```text
+    /// block = "{" { statement } "}"
+    /// ```
+    pub(super) fn parse_block(
+        &mut self,
+        mut parse_statement: impl FnMut(&mut Self) -> Option<()>,
+    ) -> Option<()> {
+        let opening_brace = self.token.span;
+        self.expect(b'{', "`{`")?;
+
+        while !self.eat(b'}') {
+            if self.token.kind == TokenKind::End {
+                return self.fail_unclosed(opening_brace);
+            }
+            parse_statement(self)?;
+        }
+        Some(())
+    }
+
+    /// Skips `{ … }` without splitting it into tokens. The current token is the opening brace.
+    pub(super) fn skip_block(&mut self) {
+        let mut depth = 1usize;
+        while depth > 0 && self.token.kind != TokenKind::End {
+            self.token = self.lexer.next_brace();
+            if self.token.is(b'{') {
+                depth += 1;
+            } else {
+                depth -= 1;
+            }
+        }
+        self.advance();
+    }
+}
+
+/// The current element, and its spans.
+impl<'a> Parser<'a> {
+    /// Parses a keyword and a name, such as `message Order`, and enters the element that they
+    /// declare. Returns the name.
+    ///
+    /// The element will be at `index` in its parent's list with the tag `list_tag`.
+    pub(super) fn begin_declaration(
+        &mut self,
+        expected_name: &str,
+        list_tag: i32,
+        index: usize,
+    ) -> Option<Cow<'a, str>> {
+        // The caller has already seen the keyword.
+        self.advance();
+        let name = self.parse_name(expected_name)?;
+
+        self.enter_element(list_tag, index);
+        self.record_span(&[tag::NAME], self.previous_span);
+        Some(name)
+    }
+
+    /// Ends the declaration that began at `start`: records its span, counts it, and returns to its
+    /// parent.
+    pub(super) fn end_declaration(&mut self, start: Span) {
+        self.record_element_span(self.span_from(start));
+        self.leave_element();
+        self.count_declarations(1);
+    }
+
+    /// Makes a child the current element: the one at `index` in the list with the tag `list_tag`.
+    pub(super) fn enter_element(&mut self, list_tag: i32, index: usize) {
+        self.path.extend([list_tag, descriptor_index(index)]);
+    }
+
+    /// Makes the parent of the current element the current one again.
+    pub(super) fn leave_element(&mut self) {
+        self.path.truncate(self.parent_path_length());
+    }
+
+    /// Returns the length of the path without the tag and the index of the current element.
+    pub(super) fn parent_path_length(&self) -> usize {
+        self.path.len().saturating_sub(2)
+    }
+
+    /// Records the span of the whole current element, if this parser records spans.
+    pub(super) fn record_element_span(&mut self, span: Span) {
+        self.record_span(&[], span);
+    }
+
+    /// Records the span of a part of the current element, if this parser records spans. `part` is
+    /// the path from the element to that part, such as `[tag::NAME]`.
+    pub(super) fn record_span(&mut self, part: &[i32], span: Span) {
+        if let Some(spans) = &mut self.spans {
+            spans.insert(&self.path, part, span);
+        }
+    }
+
+    /// Adds to the number of declarations. If there are too many, the rest of the source is
+    /// skipped.
+    pub(super) fn count_declarations(&mut self, count: usize) {
+        self.declared = self.declared.saturating_add(count);
+        if self.declared > MAX_DECLARED {
+            self.lexer.close();
+        }
+    }
+}
+
+/// Errors.
+impl Parser<'_> {
+    /// Reports an error after which parsing can go on.
+    ///
+    /// If the error is at the marker of a merge conflict or at the `{{` of a template, that is
+    /// reported instead, because it is the real cause.
+    #[cold]
+    pub(super) fn report_and_continue(
+        &mut self,
+        span: Span,
+        message: impl Into<String>,
+        help: &str,
+    ) {
+        let errors = &self.lexer.errors;
+        // A token gets only one error, and the lexer may have found one first.
+        let is_duplicate = errors.last().is_some_and(|error| error.span == span);
+        if is_duplicate || self.lexer.is_closed || errors.len() >= MAX_ERRORS {
+            return;
+        }
+
+        let text = &self.lexer.text[span.start as usize..];
+        let is_conflict = CONFLICT_MARKERS
+            .iter()
+            .any(|marker| text.starts_with(marker));
+        let error = if is_conflict {
+            let help = "keep one of the two sides and delete the marker lines";
+            Diagnostic::new(span, "unresolved merge conflict", help)
+        } else if text.starts_with(b"{{") {
+            let help = "check what the template generates, or leave it out: `--exclude ./PATH`";
+            Diagnostic::new(span, "unexpected `{{`", help)
+        } else {
+            Diagnostic::new(span, message, help)
+        };
+        self.lexer.errors.push(error);
+    }
+
+    /// Reports an error after which the rest of the file cannot be read, and returns `None`.
+    pub(super) fn fail<T>(
+        &mut self,
+        span: Span,
+        message: impl Into<String>,
+        help: &str,
+    ) -> Option<T> {
+        self.report_and_continue(span, message, help);
+        None
+    }
+
+    /// Fails because the current token is not what should come here.
+    #[cold]
+    pub(super) fn fail_expected<T>(&mut self, expected: &str) -> Option<T> {
+        let message = format!("expected {expected}, found {}", self.describe_token());
+        self.fail(self.token.span, message, NO_HELP)
+    }
+
+    /// Fails because the file ends inside a block.
+    pub(super) fn fail_unclosed<T>(&mut self, opening_brace: Span) -> Option<T> {
+        let line = position(self.lexer.text, opening_brace.start).line;
+        let message = "expected `}`, found the end of the file";
+        let help = format!("close the `{{` on line {line}");
+        self.fail(self.token.span, message, &help)
+    }
+
+    /// Fails because a statement does not end with a semicolon. The help only suggests adding one
+    /// if the line ends here.
+    #[cold]
+    fn fail_missing_semicolon(&mut self) -> Option<()> {
+        let gap = self.previous_span.end as usize..self.token.span.start as usize;
+        let is_end_of_line = self.lexer.text[gap].contains(&b'\n');
+        if !is_end_of_line {
+            return self.fail_expected("`;`");
+        }
+
+        let message = format!("expected `;`, found {}", self.describe_token());
+        let previous_token = self.text(self.previous_span);
+        let help = format!("add `;` after `{}`", wording::cut(&previous_token));
+        self.fail(self.token.span, message, &help)
+    }
+
+    /// Returns what error messages call the current token.
+    fn describe_token(&self) -> String {
+        match self.token.kind {
+            TokenKind::End => "the end of the file".to_owned(),
+            TokenKind::String => "a string".to_owned(),
+            _ => {
+                let text = String::from_utf8_lossy(self.token_bytes());
+                format!("`{}`", wording::cut(&text))
+            }
+        }
+    }
+}
+
+/// Converts an index to the type that descriptors and their paths use.
+pub(super) fn descriptor_index(index: usize) -> i32 {
+    i32::try_from(index).unwrap_or(i32::MAX)
+}

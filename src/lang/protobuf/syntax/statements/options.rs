@@ -1,0 +1,318 @@
+//! Options, in `option name = value;` and in `[name = value]`.
+//!
+//! The parser reads `deprecated` and the options that affect how values are read, most of which are
+//! features. It keeps the text of all others, even if they do not exist.
+
+use std::borrow::Cow;
+
+use crate::lang::protobuf::descriptor::EncodedFeatures;
+use crate::lang::protobuf::descriptor::options::{
+    Behaviors, KNOWN_OPTIONS, OptionTarget, WrittenOption, WrittenOptions, file_option_tag,
+    without_parentheses,
+};
+use crate::lang::protobuf::syntax::lexer::TokenKind;
+use crate::lang::protobuf::syntax::parser::{CONFLICT_START, Parser};
+use crate::lang::protobuf::syntax::span::Span;
+use crate::lang::protobuf::syntax::tag;
+
+/// The options of one element, while it is parsed.
+pub(super) struct ElementOptions {
+    target: OptionTarget,
+    pub(super) is_deprecated: bool,
+    pub(super) features: EncodedFeatures,
+    /// The values of `(google.api.field_behavior)`.
+    pub(super) behaviors: Behaviors,
+    /// The text of all options that the element does not have as attributes.
+    pub(super) written: WrittenOptions,
+
+    /// An option of files. `None` if it is not set.
+    pub(super) java_string_check_utf8: Option<bool>,
+    /// An option of messages.
+    pub(super) message_set_wire_format: bool,
+    /// An option of fields. `None` if it is not set.
+    pub(super) packed: Option<bool>,
+    /// An option of enums.
+    pub(super) allow_alias: bool,
+}
+
+impl ElementOptions {
+    /// Starts without any options.
+    pub(super) fn new(target: OptionTarget) -> Self {
+        Self {
+            target,
+            is_deprecated: false,
+            features: EncodedFeatures::default(),
+            behaviors: Behaviors::default(),
+            written: WrittenOptions::NONE,
+            java_string_check_utf8: None,
+            message_set_wire_format: false,
+            packed: None,
+            allow_alias: false,
+        }
+    }
+
+    /// Keeps the text of an option. `rest` is what follows its name.
+    fn keep(&mut self, name: &str, rest: &[u8]) {
+        self.written
+            .add(self.target, WrittenOption::Text { name, rest });
+    }
+}
+
+impl<'a> Parser<'a> {
+    /// Parses `option name = value;` into `options`.
+    pub(super) fn parse_option_statement(&mut self, options: &mut ElementOptions) -> Option<()> {
+        self.skip_keyword(b"option");
+        self.parse_option(options)?;
+        self.expect_semicolon()
+    }
+
+    /// Parses the `[name = value, …]` of an enum value or extension range, if it has one.
+    pub(super) fn parse_option_list(&mut self, target: OptionTarget) -> Option<ElementOptions> {
+        let mut options = ElementOptions::new(target);
+        if self.eat(b'[') {
+            self.parse_list(|parser| parser.parse_option(&mut options))?;
+            self.expect(b']', "`,` or `]`")?;
+        }
+        Some(options)
+    }
+
+    /// Parses `name = value` into `options`.
+    pub(super) fn parse_option(&mut self, options: &mut ElementOptions) -> Option<()> {
+        match (self.peek_word(), options.target) {
+            // These have no such attribute.
+            (b"deprecated", OptionTarget::Oneof | OptionTarget::ExtensionRange) => {
+                self.parse_and_keep_boolean_option(options)?;
+            }
+            (b"deprecated", _) => {
+                let start = self.token.span;
+                options.is_deprecated = self.parse_boolean_option()?;
+                self.record_option_span(options.target, "deprecated", start);
+            }
+            (b"java_string_check_utf8", OptionTarget::File) => {
+                options.java_string_check_utf8 = Some(self.parse_and_keep_boolean_option(options)?);
+            }
+            (b"message_set_wire_format", OptionTarget::Message) => {
+                options.message_set_wire_format = self.parse_boolean_option()?;
+            }
+            (b"packed", OptionTarget::Field) => options.packed = Some(self.parse_boolean_option()?),
+            (b"allow_alias", OptionTarget::Enum) => {
+                options.allow_alias = self.parse_and_keep_boolean_option(options)?;
+            }
+            (name, _) => {
+                if let Some(message) = misplaced_option_error(name) {
+                    self.report_and_continue(self.token.span, message, "remove it");
+                }
+                self.parse_other_option(options)?;
+            }
+        }
+        Some(())
+    }
+
+    /// Like [`Self::parse_boolean_option`], but also adds the text of the option to `options`.
+    fn parse_and_keep_boolean_option(&mut self, options: &mut ElementOptions) -> Option<bool> {
+        let name_span = self.token.span;
+        let value = self.parse_boolean_option()?;
+
+        let name = self.text(name_span);
+        options.keep(&name, self.text_after(name_span));
+        self.record_option_span(options.target, &name, name_span);
+        Some(value)
+    }
+
+    /// Parses `name = true` or `name = false`, and returns the value.
+    pub(super) fn parse_boolean_option(&mut self) -> Option<bool> {
+        self.skip_name_and_equals_sign()?;
+        self.parse_boolean()
+    }
+
+    /// Skips `name =`, where the name is one word that the caller has already seen.
+    pub(super) fn skip_name_and_equals_sign(&mut self) -> Option<()> {
+        self.advance();
+        self.expect(b'=', "`=`")
+    }
+
+    /// Parses an option that is not one of the booleans in [`ElementOptions`], and adds it to
+    /// `options`.
+    ///
+    /// ```proto
+    /// features.field_presence = IMPLICIT
+    /// (google.api.field_behavior) = REQUIRED
+    /// (google.api.http).get = "/v1/orders"
+    /// ```
+    fn parse_other_option(&mut self, options: &mut ElementOptions) -> Option<()> {
+        let start = self.token.span;
+        let name = self.parse_option_name()?;
+        let end_of_name = self.previous_span;
+        let is_whole_value = self.token.is(b'=');
+        self.skip_rest_of_option()?;
+        let rest = self.text_after(end_of_name);
+
+        if name.refers_to("features", &self.package) {
+            self.encode_features_option(self.span_from(start), rest, &mut options.features);
+        }
+
+        // A value of `(google.api.field_behavior)` that we know becomes an attribute of the field,
+        // and is not kept as text.
+        let is_behavior = options.target == OptionTarget::Field
+            && name.refers_to(Behaviors::OPTION_NAME, &self.package);
+        if is_behavior && is_whole_value {
+            // The value is the last token.
+            let value = self.text(self.previous_span);
+            let is_known = options.behaviors.add_by_name(&value);
+            if is_known {
+                return Some(());
+            }
+        }
+
+        let name = if is_behavior {
+            Behaviors::OPTION_NAME.into()
+        } else {
+            name.into_stored(options.target, &self.package)
+        };
+        options.keep(&name, rest);
+        self.record_option_span(options.target, &name, start);
+        Some(())
+    }
+
+    /// Returns the source from the end of `span` to the end of the last token that was parsed.
+    fn text_after(&self, span: Span) -> &'a [u8] {
+        &self.lexer.text[span.end as usize..self.previous_span.end as usize]
+    }
+
+    /// Records where the option that began at `start` is, if it belongs to a file. Reports about
+    /// any other option point at its declaration.
+    fn record_option_span(&mut self, target: OptionTarget, name: &str, start: Span) {
+        if target == OptionTarget::File && self.spans.is_some() {
+            let path = [tag::file::OPTIONS, file_option_tag(name)];
+            self.record_span(&path, self.span_from(start));
+        }
+    }
+
+    /// Parses one part of the name of an option: `go_package` or `(google.api.http)`.
+    fn parse_option_name(&mut self) -> Option<OptionName<'a>> {
+        if !self.eat(b'(') {
+            let name = self.parse_name("the name of an option")?;
+            return Some(OptionName::BuiltIn(name));
+        }
+
+        let name = self.parse_full_name("the name of an option")?;
+        self.expect(b')', "`)`")?;
+        Some(OptionName::Custom(name))
+    }
+
+    /// Skips what follows the first part of an option's name.
+    ///
+    /// ```text
+    /// rest  = { "." option_name } "=" value
+    /// value = [ "-" ] ( number | "inf" | "nan" ) | word | string | aggregate
+    /// ```
+    fn skip_rest_of_option(&mut self) -> Option<()> {
+        while self.eat(b'.') {
+            self.parse_option_name()?;
+        }
+        self.expect(b'=', "`=`")?;
+
+        let has_minus = self.eat(b'-');
+        match self.token.kind {
+            TokenKind::Integer | TokenKind::Float => self.advance(),
+            TokenKind::Word if !has_minus => self.advance(),
+            TokenKind::Word if matches!(self.peek_word(), b"inf" | b"nan") => self.advance(),
+            TokenKind::String if !has_minus => {
+                self.parse_bytes("a value")?;
+            }
+            TokenKind::Symbol(b'{') if !has_minus => self.skip_aggregate()?,
+            _ => return self.fail_expected("a value"),
+        }
+        Some(())
+    }
+
+    /// Skips a message in text format, such as `{ get: "/v1/orders" body: "*" }`.
+    ///
+    /// Only braces have to match, because other brackets may be in comments that start with `#`.
+    fn skip_aggregate(&mut self) -> Option<()> {
+        let opening_brace = self.token.span;
+        let mut depth = 0u32;
+
+        loop {
+            match self.token.kind {
+                TokenKind::Symbol(b'{') => depth += 1,
+                TokenKind::Symbol(b'}') => depth -= 1,
+                TokenKind::Symbol(b'<') if self.is_at_merge_conflict() => {
+                    return self.fail_expected("a value");
+                }
+                TokenKind::End => return self.fail_unclosed(opening_brace),
+                _ => {}
+            }
+            self.advance();
+
+            if depth == 0 {
+                return Some(());
+            }
+        }
+    }
+
+    /// Whether git's marker for the start of a merge conflict begins at the current token.
+    fn is_at_merge_conflict(&self) -> bool {
+        self.lexer.text[self.token.span.start as usize..].starts_with(CONFLICT_START)
+    }
+}
+
+/// One part of the name of an option, as it is written.
+enum OptionName<'a> {
+    /// An option of `descriptor.proto`, such as `go_package`.
+    BuiltIn(Cow<'a, str>),
+    /// An extension such as `(google.api.http)`, without its parentheses.
+    Custom(Cow<'a, str>),
+}
+
+impl<'a> OptionName<'a> {
+    /// Returns the name under which the option is stored: the full one for the [`KNOWN_OPTIONS`],
+    /// and otherwise the one that is written. Custom options have parentheses.
+    fn into_stored(self, target: OptionTarget, package: &str) -> Cow<'a, str> {
+        for known in &KNOWN_OPTIONS {
+            if known.target == target && self.refers_to(known.name, package) {
+                return known.name.into();
+            }
+        }
+        match self {
+            Self::BuiltIn(name) => name,
+            Self::Custom(name) => ["(", &name, ")"].concat().into(),
+        }
+    }
+
+    /// Whether this name means the option `known` in a file of this package. `known` is a built-in
+    /// option such as `go_package`, or a full name in parentheses such as `(google.api.http)`.
+    fn refers_to(&self, known: &str, package: &str) -> bool {
+        match self {
+            Self::BuiltIn(name) => name == known,
+            Self::Custom(name) => without_parentheses(known)
+                .is_some_and(|full_name| resolves_to(name, full_name, package)),
+        }
+    }
+}
+
+/// Whether `name`, written in a file of this package, can mean `full_name`.
+///
+/// A name may leave out what it has in common with the package. In the package `google.cloud`, all
+/// of `api.http`, `google.api.http` and `.google.api.http` mean `google.api.http`.
+fn resolves_to(name: &str, full_name: &str, package: &str) -> bool {
+    match full_name.strip_suffix(name) {
+        Some("") => true,
+        Some(left_out) => left_out.ends_with('.') && format!("{package}.").starts_with(left_out),
+        // A leading dot means that nothing is left out.
+        None => name.strip_prefix('.') == Some(full_name),
+    }
+}
+
+/// Returns the error for an option that affects how values are read, and is set on an element that
+/// does not have it. `None` for all other options.
+fn misplaced_option_error(name: &[u8]) -> Option<&'static str> {
+    match name {
+        b"allow_alias" => Some("`allow_alias` is an option of enums"),
+        b"java_string_check_utf8" => Some("`java_string_check_utf8` is an option of files"),
+        b"map_entry" => Some("`map_entry` cannot be set: declare a map field instead"),
+        b"message_set_wire_format" => Some("`message_set_wire_format` is an option of messages"),
+        b"packed" => Some("`packed` is an option of fields"),
+        _ => None,
+    }
+}

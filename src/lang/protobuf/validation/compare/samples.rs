@@ -1,0 +1,144 @@
+//! Chooses the values that rules are tried with, and puts them into words.
+//!
+//! Rules treat all values between two of their limits alike. So a few samples stand for all values:
+//! if none of them shows a difference, there is none.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+
+use crate::lang::protobuf::schema::{Pool, Target};
+use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::validation::constraint::{Check, Sample, SizeLimit};
+use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
+use crate::lang::protobuf::validation::mask;
+use crate::lang::protobuf::validation::number::{Number, NumberCheck, Scale};
+
+/// The size of the largest message. No list has more items.
+const MAX_ITEMS: u64 = 1 << 31;
+
+/// The work of making a sample.
+const STEPS_PER_SAMPLE: usize = 8;
+
+/// Returns samples for all values of a domain that some checks tell apart, simple ones first.
+///
+/// Zero is left out. The budget also pays for trying each sample with each check.
+pub fn for_checks(
+    domain: Domain,
+    checks: &[&Check],
+    budget: &mut Budget,
+) -> Result<Vec<Sample>, Undecidable> {
+    // The work is only known afterwards, so at least do not start it with an empty budget.
+    budget.spend(1)?;
+    let samples = match domain {
+        Domain::Number(scale) => numbers(scale, checks),
+        Domain::FieldMask => masks(checks),
+        Domain::List | Domain::Map => collections(domain, checks),
+        Domain::Message => vec![Sample::Message],
+        Domain::String | Domain::Bytes | Domain::Any => return Err(Undecidable),
+    };
+    budget.spend(samples.len() * (STEPS_PER_SAMPLE + checks.len()))?;
+    Ok(samples)
+}
+
+/// Returns the numbers around the limits of the checks and of the type, without zero. For rules
+/// such as `lt_now`, these are times at some offset from the moment of validation.
+fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
+    let range = scale.positions();
+    let mut limits = BTreeSet::from([0, *range.start(), *range.end()]);
+    let mut offsets = BTreeSet::new();
+    for check in checks {
+        match check {
+            Check::Number(check @ NumberCheck::FromNow(_)) => offsets.extend(check.limits()),
+            Check::Number(check) => limits.extend(check.limits()),
+            _ => {}
+        }
+    }
+    limits.retain(|limit| range.contains(limit));
+    offsets.retain(|offset| Scale::Duration.positions().contains(offset));
+
+    // The offset 0 makes a poor example, because that moment is over before it is validated.
+    let mut offsets = Scale::Duration.around(&offsets);
+    offsets.sort_by_key(|offset| *offset == 0);
+    let mut numbers: Vec<Number> = offsets.into_iter().map(Number::FromNow).collect();
+
+    for position in scale.around(&limits) {
+        if position != 0 && range.contains(&position) {
+            numbers.push(Number::At(position));
+        }
+    }
+    if scale.is_floating() {
+        numbers.push(Number::Nan);
+    }
+    numbers.into_iter().map(Sample::Number).collect()
+}
+
+fn masks(checks: &[&Check]) -> Vec<Sample> {
+    let mut of_masks = Vec::new();
+    for check in checks {
+        if let Check::Mask(check) = check {
+            of_masks.push(check);
+        }
+    }
+    let masks = mask::masks_to_try(&of_masks);
+    masks.into_iter().map(Sample::Mask).collect()
+}
+
+fn collections(domain: Domain, checks: &[&Check]) -> Vec<Sample> {
+    let mut sizes = BTreeSet::from([1, 2]);
+    for check in checks {
+        if let Check::Size(_, SizeLimit::AtLeast(size) | SizeLimit::AtMost(size)) = check {
+            sizes.extend([size.saturating_sub(1), *size, size.saturating_add(1)]);
+        }
+    }
+
+    let mut samples = Vec::new();
+    for &size in sizes.range(1..=MAX_ITEMS) {
+        if domain == Domain::List && size > 1 {
+            samples.push(Sample::EqualItems(size));
+        }
+        samples.push(Sample::DistinctItems(size));
+    }
+    samples
+}
+
+/// Puts a value that a check refuses into words.
+pub fn show(pool: &Pool, value_type: ValidatedType, sample: &Sample, check: &Check) -> String {
+    match (sample, value_type.domain) {
+        (Sample::Zero, Domain::Number(scale)) => show_number(pool, value_type, scale, 0),
+        (Sample::Zero, Domain::String | Domain::Bytes) => "\"\"".to_owned(),
+        (Sample::Number(Number::At(position)), Domain::Number(scale)) => {
+            show_number(pool, value_type, scale, *position)
+        }
+        (Sample::Number(Number::FromNow(offset)), _) => {
+            let side = if *offset < 0 { "ago" } else { "from now" };
+            format!("a time {} {side}", Scale::Duration.show(offset.abs()))
+        }
+        (Sample::Number(Number::Nan), _) => "NaN".to_owned(),
+        (Sample::Mask(paths), _) => {
+            let quoted = paths.iter().map(|path| format!("{path:?}")).join(", ");
+            format!("the mask [{quoted}]")
+        }
+        (Sample::EqualItems(size), _) if *check == Check::Unique => {
+            format!("a list of {size} equal items")
+        }
+        (Sample::EqualItems(size) | Sample::DistinctItems(size), _) => format!("a size of {size}"),
+        _ => "an empty value".to_owned(),
+    }
+}
+
+/// Writes a number, with its name if it is the value of an enum.
+fn show_number(pool: &Pool, value_type: ValidatedType, scale: Scale, position: i128) -> String {
+    let number = scale.show(position);
+    if scale == Scale::Timestamp {
+        return format!("the timestamp {number}");
+    }
+    let Target::Enum(id) = value_type.target else {
+        return number;
+    };
+    let mut values = pool[id].values.iter();
+    match values.find(|value| i128::from(value.number) == position) {
+        Some(value) => format!("{number} (`{}`)", value.name),
+        None => number,
+    }
+}

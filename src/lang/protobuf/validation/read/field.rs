@@ -1,0 +1,408 @@
+//! Turns the options of a field into [`Constraint`]s.
+
+use itertools::Itertools;
+use strum::VariantArray;
+
+use super::message::{MessageRules, cel_source};
+use super::typed::typed_checks;
+use crate::lang::protobuf::options::OptionValue;
+use crate::lang::protobuf::schema::{DefaultValue, Field, Pool, Target};
+use crate::lang::protobuf::validation::constraint::{Check, Constraint, Exemption, WrittenRule};
+use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
+use crate::lang::protobuf::validation::family::Family;
+
+/// How many rules of one family are compared for one value. More count as one malformed rule.
+const MAX_RULES: usize = 50;
+
+/// All rules for a field.
+#[derive(Clone, Debug)]
+pub struct FieldRules {
+    /// The rules for the field as a whole.
+    pub whole: ValueRules,
+    /// Those for the items of a list, or for the keys and the values of a map.
+    pub parts: Vec<ValueRules>,
+    /// The library that is told not to validate the messages in the field, if there is one.
+    pub skipped_by: Option<Family>,
+}
+
+/// The rules for a field as a whole, or for one of its parts.
+#[derive(Clone, Debug)]
+pub struct ValueRules {
+    /// What they are for.
+    pub part: FieldPart,
+    /// The type of the values.
+    pub value_type: ValidatedType,
+    /// Whether a value that is not set differs from zero.
+    pub has_presence: bool,
+    /// The rules of both families.
+    pub constraints: Vec<Constraint>,
+}
+
+impl ValueRules {
+    /// Returns the check that the value is populated.
+    pub fn presence_check(&self) -> Check {
+        if self.has_presence {
+            Check::IsSet
+        } else {
+            Check::IsNotZero
+        }
+    }
+}
+
+/// What rules can be for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum FieldPart {
+    Whole,
+    Items,
+    Keys,
+    Values,
+}
+
+impl FieldPart {
+    /// The field of the option that has the rules for this part.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
+
+impl FieldRules {
+    /// Returns the rules of a field that has no options.
+    pub fn none(pool: &Pool, field: &Field) -> Self {
+        let rules_for = |part, field: &Field| ValueRules {
+            part,
+            value_type: ValidatedType::of_one_value(pool, field),
+            has_presence: false,
+            constraints: Vec::new(),
+        };
+
+        let mut parts = Vec::new();
+        if let Some(entry) = field.map_entry() {
+            let names = [FieldPart::Keys, FieldPart::Values];
+            for (part, field) in names.into_iter().zip(&pool[entry].fields) {
+                parts.push(rules_for(part, field));
+            }
+        } else if field.is_repeated {
+            parts.push(rules_for(FieldPart::Items, field));
+        }
+
+        let whole = ValueRules {
+            part: FieldPart::Whole,
+            value_type: ValidatedType::of_field(pool, field),
+            has_presence: field.has_presence,
+            constraints: Vec::new(),
+        };
+        Self {
+            whole,
+            parts,
+            skipped_by: None,
+        }
+    }
+
+    /// Reads the rules of a field in a message.
+    pub fn read(pool: &Pool, message: &MessageRules<'_>, field: &Field) -> Self {
+        let mut rules = Self::none(pool, field);
+        let options = field.options().read();
+        for &family in Family::VARIANTS {
+            if message.is_disabled(family) {
+                rules.skipped_by = Some(family);
+                continue;
+            }
+            let reader = RuleReader {
+                pool,
+                message,
+                field,
+                family,
+            };
+            reader.add_to_field(options.get(family.field_option()), &mut rules);
+        }
+        rules
+    }
+
+    /// The rules for the whole field and for its parts.
+    pub fn constraints(&self) -> impl Iterator<Item = &Constraint> {
+        let of_parts = self.parts.iter().flat_map(|part| &part.constraints);
+        self.whole.constraints.iter().chain(of_parts)
+    }
+}
+
+/// When the rules for a value do not apply.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ignoring {
+    /// Only if a field with presence is not set.
+    Normal,
+    /// Also if a field without presence is zero.
+    IfUnpopulated,
+    /// Also if a field with presence is set to zero.
+    IfZero,
+    Always,
+}
+
+/// Reads the rules of one family for one field.
+struct RuleReader<'a> {
+    pool: &'a Pool,
+    message: &'a MessageRules<'a>,
+    field: &'a Field,
+    family: Family,
+}
+
+/// A check, and the rule that it comes from: `max_len = 10`.
+struct NamedCheck {
+    text: String,
+    check: Check,
+}
+
+impl RuleReader<'_> {
+    /// Adds the rules in the `option` of a field: those for the whole field, and for its parts.
+    fn add_to_field(&self, option: &OptionValue, rules: &mut FieldRules) {
+        if self.skips_messages(option) {
+            rules.skipped_by = Some(self.family);
+        }
+        self.add_to_value(option, &mut rules.whole);
+        if self.ignoring(option) == Some(Ignoring::Always) {
+            return;
+        }
+
+        let of_container = option.get(rules.whole.value_type.rules_name);
+        for part in &mut rules.parts {
+            let of_part = of_container.get(part.part.name());
+            if part.part != FieldPart::Keys && self.skips_messages(of_part) {
+                rules.skipped_by = Some(self.family);
+            }
+            self.add_to_value(of_part, part);
+        }
+    }
+
+    fn skips_messages(&self, option: &OptionValue) -> bool {
+        self.ignoring(option) == Some(Ignoring::Always) || option.get("message").is_on("skip")
+    }
+
+    /// Reads `ignore` and its older spellings. `None` if it is not understood.
+    fn ignoring(&self, option: &OptionValue) -> Option<Ignoring> {
+        if option.is_on("skipped") {
+            return Some(Ignoring::Always);
+        }
+        if option.is_on("ignore_empty") {
+            return Some(Ignoring::IfUnpopulated);
+        }
+        // protoc-gen-validate has it among the rules for a type: `string.ignore_empty`.
+        let mut typed_rules = option.fields().map(|(_, typed)| typed);
+        if typed_rules.any(|typed| typed.is_on("ignore_empty")) {
+            return Some(Ignoring::IfZero);
+        }
+
+        let Some(ignore) = option.all("ignore").last() else {
+            return Some(Ignoring::Normal);
+        };
+        let default = self.field.default_value();
+        let is_default_zero = default.is_none() || default == DefaultValue::zero(self.field.kind);
+        match ignore.word() {
+            "IGNORE_UNSPECIFIED" => Some(Ignoring::Normal),
+            "IGNORE_IF_ZERO_VALUE" | "IGNORE_IF_UNPOPULATED" | "IGNORE_EMPTY" => {
+                Some(Ignoring::IfUnpopulated)
+            }
+            "IGNORE_IF_DEFAULT_VALUE" | "IGNORE_DEFAULT" if is_default_zero => {
+                Some(Ignoring::IfZero)
+            }
+            "IGNORE_ALWAYS" => Some(Ignoring::Always),
+            _ => None,
+        }
+    }
+
+    /// Reads the `option` for one value, which is the whole field or its items, keys or values, and
+    /// adds a constraint to its `rules` for each check.
+    fn add_to_value(&self, option: &OptionValue, rules: &mut ValueRules) {
+        self.recognize_unknown_enum(option, rules);
+        if self.is_switched_off(option) {
+            return;
+        }
+
+        let ignoring = self.effective_ignoring(option, rules.part);
+        for NamedCheck { text, check } in self.comparable_checks(option, rules) {
+            let written = WrittenRule {
+                family: self.family,
+                text: match rules.part {
+                    FieldPart::Whole => text,
+                    part => format!("{}.{text}", part.name()),
+                },
+            };
+            rules.constraints.push(Constraint {
+                exemption: exempt_values(&check, ignoring, rules),
+                check,
+                written: Some(written),
+            });
+        }
+    }
+
+    /// Whether an option says that its rules never apply. One that is marked as `malformed` is not
+    /// trusted in that.
+    fn is_switched_off(&self, option: &OptionValue) -> bool {
+        self.ignoring(option) == Some(Ignoring::Always) && !option.get("malformed").is_set()
+    }
+
+    /// Returns when the rules in an option do not apply, given the rules of the message, too.
+    fn effective_ignoring(&self, option: &OptionValue, part: FieldPart) -> Ignoring {
+        let written = self.ignoring(option).unwrap_or(Ignoring::Normal);
+
+        // A field that a `oneof` rule of its message names is only validated if it is populated.
+        let is_in_oneof_rule = part == FieldPart::Whole
+            && self.family == Family::Protovalidate
+            && self.message.is_in_choice(self.field);
+        if written == Ignoring::Normal && is_in_oneof_rule {
+            return Ignoring::IfUnpopulated;
+        }
+        written
+    }
+
+    /// A type from a missing import counts as a message, but rules can show that it is an enum.
+    fn recognize_unknown_enum(&self, option: &OptionValue, rules: &mut ValueRules) {
+        let Target::Message(id) = rules.value_type.target else {
+            return;
+        };
+        if !self.pool.is_unknown(id) || !option.get("enum").is_set() {
+            return;
+        }
+        rules.value_type = ValidatedType::unknown_enum();
+        let file = &self.pool[self.message.declaration.file];
+        if file.dialect == "proto3" && self.field.oneof.is_none() {
+            rules.has_presence = false;
+        }
+    }
+
+    /// Like [`Self::checks`], but all count as one malformed rule if they are too many, or if
+    /// nobody knows when they apply.
+    fn comparable_checks(&self, option: &OptionValue, rules: &ValueRules) -> Vec<NamedCheck> {
+        if self.ignoring(option).is_some() {
+            let checks = self.checks(option, rules);
+            if checks.len() <= MAX_RULES {
+                return checks;
+            }
+        }
+        vec![malformed("rules", &[option])]
+    }
+
+    /// Reads the rules that any type can have, and those for the type of the value.
+    fn checks(&self, option: &OptionValue, rules: &ValueRules) -> Vec<NamedCheck> {
+        let mut checks = Vec::new();
+        for name in field_names(option) {
+            let values: Vec<&OptionValue> = option.all(name).collect();
+            let is_typed = name == rules.value_type.rules_name
+                || name == "message" && rules.value_type.target.message().is_some();
+            match name {
+                // These say when the other rules apply, and are read by `ignoring`.
+                "ignore" | "ignore_empty" | "skipped" => {}
+                "required" => checks.extend(self.required(option.get(name), rules)),
+                "cel" | "cel_expression" => checks.extend(values.into_iter().map(expression)),
+                _ if is_typed => self.add_typed_checks(option.get(name), rules, &mut checks),
+                // An extension is a rule that the user has defined.
+                _ if name.starts_with('(') => checks.push(opaque(name, &values)),
+                _ => checks.push(malformed(name, &values)),
+            }
+        }
+        checks
+    }
+
+    /// Reads the rules for one type, such as those in `string { … }`.
+    fn add_typed_checks(
+        &self,
+        typed: &OptionValue,
+        rules: &ValueRules,
+        checks: &mut Vec<NamedCheck>,
+    ) {
+        let is_container = matches!(rules.value_type.domain, Domain::List | Domain::Map);
+        for name in field_names(typed) {
+            let values: Vec<&OptionValue> = typed.all(name).collect();
+            match name {
+                // These refuse nothing by themselves.
+                "example" | "ignore_empty" | "skip" | "strict" => {}
+                // These have the rules for the parts, which `add_to_field` reads.
+                "items" | "keys" | "values" if is_container => {}
+                "required" => checks.extend(self.required(typed.get(name), rules)),
+                _ if name.starts_with('(') => checks.push(opaque(name, &values)),
+                _ => match typed_checks(self.pool, rules.value_type, typed, name) {
+                    Some(found) => checks.extend(found.into_iter().map(|check| NamedCheck {
+                        text: rule_text(name, &values),
+                        check,
+                    })),
+                    None => checks.push(malformed(name, &values)),
+                },
+            }
+        }
+    }
+
+    /// Reads `required`. `None` if it has no effect.
+    fn required(&self, value: &OptionValue, rules: &ValueRules) -> Option<NamedCheck> {
+        match value.word() {
+            "true" => {}
+            "false" => return None,
+            _ => return Some(malformed("required", &[value])),
+        }
+
+        if rules.part != FieldPart::Whole {
+            // A message in a list or map is always set. For other types, the rule is not defined.
+            return match rules.value_type.target {
+                Target::Message(_) => None,
+                _ => Some(opaque("required", &[value])),
+            };
+        }
+        // protoc-gen-validate only looks at the member of a oneof that is set.
+        if self.family == Family::ProtocGenValidate && self.field.oneof.is_some() {
+            return None;
+        }
+        Some(NamedCheck {
+            text: rule_text("required", &[value]),
+            check: rules.presence_check(),
+        })
+    }
+}
+
+/// Returns the values that a check does not look at.
+fn exempt_values(check: &Check, ignoring: Ignoring, rules: &ValueRules) -> Exemption {
+    let zero = match ignoring {
+        Ignoring::Normal => false,
+        Ignoring::IfUnpopulated => !rules.has_presence,
+        Ignoring::IfZero | Ignoring::Always => true,
+    };
+    match check {
+        Check::IsSet | Check::IsNotZero => Exemption::default(),
+        Check::Malformed(_) => Exemption { unset: false, zero },
+        _ => Exemption {
+            unset: zero || rules.has_presence,
+            zero,
+        },
+    }
+}
+
+/// The names of the fields of a message, each only once.
+fn field_names(message: &OptionValue) -> impl Iterator<Item = &str> {
+    message.fields().map(|(name, _)| name).dedup()
+}
+
+/// Writes a rule as in `max_len = 10` or `in = [1, 2]`.
+fn rule_text(name: &str, values: &[&OptionValue]) -> String {
+    let joined = values.iter().join(", ");
+    if values.len() > 1 || matches!(name, "in" | "not_in") {
+        format!("{name} = [{joined}]")
+    } else {
+        format!("{name} = {joined}")
+    }
+}
+
+fn malformed(name: &str, values: &[&OptionValue]) -> NamedCheck {
+    let text = rule_text(name, values);
+    let check = Check::Malformed(text.clone());
+    NamedCheck { text, check }
+}
+
+fn opaque(name: &str, values: &[&OptionValue]) -> NamedCheck {
+    let text = rule_text(name, values);
+    let check = Check::Opaque(text.clone());
+    NamedCheck { text, check }
+}
+
+fn expression(rule: &OptionValue) -> NamedCheck {
+    match cel_source(rule) {
+        Some(source) => opaque("cel", &[source]),
+        None => malformed("cel", &[rule]),
+    }
+}

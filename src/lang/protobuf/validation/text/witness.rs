@@ -1,0 +1,104 @@
+//! A string that a search has found, and how an example shows it.
+
+use itertools::Itertools;
+
+use super::Encoding;
+use super::alphabet::Letter;
+use crate::lang::protobuf::options::OptionValue;
+use crate::lang::protobuf::validation::domain::Domain;
+
+/// How often an example repeats a character before it counts it instead.
+const MAX_REPEATED: u64 = 24;
+
+/// A string. It may have millions of characters, so equal ones in a row are only counted.
+#[derive(Debug)]
+pub struct Witness {
+    encoding: Encoding,
+    runs: Vec<LetterRun>,
+}
+
+/// One letter, several times.
+#[derive(Debug)]
+struct LetterRun {
+    letter: Letter,
+    count: u64,
+}
+
+impl Witness {
+    /// Returns the empty string.
+    pub fn new(encoding: Encoding) -> Self {
+        Self {
+            encoding,
+            runs: Vec::new(),
+        }
+    }
+
+    /// Adds a letter to the end, `count` times.
+    pub fn push(&mut self, letter: Letter, count: u64) {
+        match self.runs.last_mut() {
+            Some(last) if last.letter.character == letter.character => last.count += count,
+            _ => self.runs.push(LetterRun { letter, count }),
+        }
+    }
+
+    /// The characters that occur in it.
+    pub fn characters(&self) -> impl Iterator<Item = char> {
+        self.runs.iter().map(|run| run.letter.character)
+    }
+
+    /// How many strings the rules cannot tell from this one, including itself.
+    pub fn variant_count(&self) -> u64 {
+        let mut variants: u64 = 1;
+        for run in &self.runs {
+            let count = u32::try_from(run.count).unwrap_or(u32::MAX);
+            variants = variants.saturating_mul(run.letter.group_size.saturating_pow(count));
+        }
+        variants
+    }
+
+    /// Its bytes, unless it has a run that is too long to write out.
+    pub fn bytes(&self) -> Option<Vec<u8>> {
+        if self.runs.iter().any(|run| run.count > MAX_REPEATED) {
+            return None;
+        }
+        Some(self.encode(&self.runs))
+    }
+
+    /// Writes it for an example: `"ab"`, `a string of 81 characters`, or `"ab" + 79 × "c"`.
+    pub fn show(&self, domain: Domain) -> String {
+        if let [run] = &self.runs[..]
+            && run.count > MAX_REPEATED
+            && run.letter.character == 'a'
+        {
+            return match domain {
+                Domain::Bytes => format!("a value of {} bytes", run.count),
+                _ => format!("a string of {} characters", run.count),
+            };
+        }
+
+        let are_short =
+            |one: &LetterRun, next: &LetterRun| one.count.max(next.count) <= MAX_REPEATED;
+        let pieces = self.runs.chunk_by(are_short);
+        pieces.map(|piece| self.show_piece(piece)).join(" + ")
+    }
+
+    /// Writes one long run, or several short ones.
+    fn show_piece(&self, runs: &[LetterRun]) -> String {
+        match runs {
+            [run] if run.count > MAX_REPEATED => {
+                let once = LetterRun { count: 1, ..*run };
+                let quoted = OptionValue::Text(self.encode(&[once]));
+                format!("{} × {quoted}", run.count)
+            }
+            _ => OptionValue::Text(self.encode(runs)).to_string(),
+        }
+    }
+
+    fn encode(&self, runs: &[LetterRun]) -> Vec<u8> {
+        let mut text = String::new();
+        for run in runs {
+            text.extend((0..run.count).map(|_| run.letter.character));
+        }
+        self.encoding.encode(text)
+    }
+}

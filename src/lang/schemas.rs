@@ -1,0 +1,99 @@
+//! The schemas of one version, in all languages.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use super::{Language, SchemaSet};
+use crate::model::{InputError, OldNew, Origin, Result};
+use crate::vfs::FileTreeId;
+
+/// The parts of a [`SchemaSet`] that are needed before it is compared.
+pub trait SetContents {
+    /// Returns the origins of all files that were read, including imports.
+    fn file_origins(&self) -> Vec<&Origin>;
+
+    /// Returns the full names of the types that the set declares, once for each declaration.
+    fn declared_names(&self) -> Vec<&str>;
+
+    /// Returns the paths that the files import, to tell whether they depend on a submodule.
+    fn dependencies(&self) -> Vec<Dependency<'_>> {
+        Vec::new()
+    }
+
+    /// Returns the errors of a set that is known to have no valid file.
+    fn fatal_errors(&self) -> Option<Vec<InputError>> {
+        None
+    }
+}
+
+/// An import of one file by another.
+pub struct Dependency<'a> {
+    /// The path in the import statement.
+    pub path: &'a str,
+    pub is_missing: bool,
+    /// Whether the importing file is in a test or vendor directory.
+    pub is_from_tests: bool,
+}
+
+/// The schemas of one version. The default has none, like a deleted directory. Cheap to clone.
+#[derive(Clone, Debug, Default)]
+pub struct Schemas {
+    /// At most one set for each language.
+    pub sets: Vec<SchemaSet>,
+    /// The directory that was loaded. `None` for a single file.
+    pub directory: Option<SchemaDirectory>,
+}
+
+/// A directory that was loaded as one version.
+#[derive(Clone, Debug)]
+pub struct SchemaDirectory {
+    pub tree: FileTreeId,
+    pub path: PathBuf,
+    /// Whether it has schemas, and all are in test or vendor directories. This comes from the
+    /// listing, so it does not depend on which files were parsed.
+    pub has_only_tests: bool,
+}
+
+impl Schemas {
+    pub fn get(&self, language: Language) -> Option<&SchemaSet> {
+        self.sets.iter().find(|set| set.language() == language)
+    }
+
+    pub fn languages(&self) -> impl Iterator<Item = Language> {
+        self.sets.iter().map(SchemaSet::language)
+    }
+
+    pub fn contents(&self) -> impl Iterator<Item = &dyn SetContents> {
+        self.sets.iter().map(SchemaSet::contents)
+    }
+
+    /// Returns the languages in which two versions are compared: all of them for directories, and
+    /// only its own for a single file. Fails if the other version lacks the language of that file.
+    pub(super) fn compared_languages(
+        schemas: OldNew<&Self>,
+    ) -> Result<Vec<Language>, OldNew<Language>> {
+        let OldNew { old, new } =
+            schemas.map(|schemas| schemas.languages().collect::<BTreeSet<_>>());
+        let are_directories = schemas.old.directory.is_some() && schemas.new.directory.is_some();
+
+        match (old.first(), new.first()) {
+            (Some(&from), Some(&to)) if !are_directories => {
+                if old.is_disjoint(&new) {
+                    return Err(OldNew { old: from, new: to });
+                }
+                Ok(old.intersection(&new).copied().collect())
+            }
+            _ => Ok(old.union(&new).copied().collect()),
+        }
+    }
+}
+
+/// Wraps the set of a single file.
+impl From<SchemaSet> for Schemas {
+    fn from(set: SchemaSet) -> Self {
+        Self {
+            sets: vec![set],
+            directory: None,
+        }
+    }
+}

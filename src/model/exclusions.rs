@@ -1,0 +1,104 @@
+//! Patterns for `--exclude` and for the paths in `[[allow]]`.
+
+use std::sync::LazyLock;
+
+use globset::{GlobBuilder, GlobSet};
+use regex_lite::Regex;
+
+use super::error::InvalidValue;
+use crate::wording;
+
+/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
+pub const UNSTABLE: &str = "@unstable";
+
+/// Globs with gitignore's `*` and `**`. A glob that matches a directory matches all files below it.
+#[derive(Clone, Debug, Default)]
+pub struct PathPatterns(GlobSet);
+
+impl PathPatterns {
+    /// Compiles the patterns. Fails if one is not a valid glob.
+    pub fn new<'p>(patterns: impl IntoIterator<Item = &'p String>) -> Result<Self, InvalidValue> {
+        let invalid = |error: globset::Error| InvalidValue(error.to_string());
+
+        let mut set = GlobSet::builder();
+        for pattern in patterns {
+            let glob = match pattern.trim_start_matches("./").trim_matches('/') {
+                "" | "." => "**",
+                glob => glob,
+            };
+            set.add(
+                GlobBuilder::new(glob)
+                    .literal_separator(true)
+                    .backslash_escape(true)
+                    .build()
+                    .map_err(invalid)?,
+            );
+        }
+        set.build().map(Self).map_err(invalid)
+    }
+
+    /// Whether a pattern matches a relative path, or one of its parent directories.
+    pub fn matches(&self, path: &str) -> bool {
+        if self.0.is_empty() {
+            return false;
+        }
+        let mut parents = path.match_indices('/').map(|(slash, _)| &path[..slash]);
+        self.0.is_match(path) || parents.any(|parent| self.0.is_match(parent))
+    }
+}
+
+/// Files that are compared only where other files use their types.
+///
+/// A pattern with a `/` is a path. Any other is a package or namespace, and includes those below it.
+#[derive(Clone, Debug, Default)]
+pub struct Exclusions {
+    paths: PathPatterns,
+    namespaces: Vec<String>,
+}
+
+impl Exclusions {
+    /// Compiles the patterns. Fails if a path is not a valid glob.
+    pub fn new(patterns: &[String]) -> Result<Self, InvalidValue> {
+        let mut paths = Vec::new();
+        let mut namespaces = Vec::new();
+        for pattern in patterns {
+            if pattern.contains('/') {
+                paths.push(pattern);
+            } else {
+                namespaces.extend([pattern.clone(), format!("{pattern}.*")]);
+            }
+        }
+
+        let paths = PathPatterns::new(paths)?;
+        Ok(Self { paths, namespaces })
+    }
+
+    pub fn has_paths(&self) -> bool {
+        !self.paths.0.is_empty()
+    }
+
+    pub fn has_namespaces(&self) -> bool {
+        !self.namespaces.is_empty()
+    }
+
+    pub fn has_path(&self, path: &str) -> bool {
+        self.paths.matches(path)
+    }
+
+    pub fn has_namespace(&self, namespace: &str) -> bool {
+        self.namespaces
+            .iter()
+            .any(|pattern| match pattern.as_str() {
+                UNSTABLE => is_unstable(namespace),
+                _ => wording::matches(pattern, namespace),
+            })
+    }
+}
+
+/// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
+fn is_unstable(package: &str) -> bool {
+    static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
+        LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
+
+    VERSION.as_ref().is_ok_and(|regex| regex.is_match(package))
+}

@@ -1,0 +1,78 @@
+//! Resolves the level of a violation from the profile and the settings.
+
+use crate::model::{Claim, Direction, Impact, Level, Profile, Rule};
+
+/// The settings that determine levels.
+#[derive(Clone, Debug)]
+pub struct LevelPolicy {
+    pub profile: Profile,
+    /// Levels for single rules. The last entry for a rule applies.
+    pub overrides: Vec<(&'static Rule, Level)>,
+    pub denies_warnings: bool,
+}
+
+impl LevelPolicy {
+    /// Returns the level that the user has set for a rule, if any.
+    pub fn level_of(&self, rule: &Rule) -> Option<Level> {
+        let (_, level) = self.overrides.iter().rfind(|(named, _)| *named == rule)?;
+        Some(*level)
+    }
+
+    /// Whether the user has turned any rule off.
+    pub fn turns_rules_off(&self) -> bool {
+        self.overrides
+            .iter()
+            .any(|(rule, _)| self.level_of(rule) == Some(Level::Off))
+    }
+
+    /// Returns the level of a claim if both directions are asked about.
+    pub fn level<S>(&self, claim: &Claim<S>) -> Level {
+        self.level_for(claim, &Direction::BOTH)
+    }
+
+    /// Returns the level of a claim that counts for the directions that are asked about.
+    pub fn level_for<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
+        // An unfinished comparison is never lowered to a pass.
+        if claim.is_undecided {
+            return Level::Error;
+        }
+        self.apply_settings(claim.rule, self.level_in_profile(claim, asked))
+    }
+
+    /// Whether the profile makes a claim an error, whatever the settings say about its rule.
+    pub fn is_break<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> bool {
+        claim.is_undecided || self.level_in_profile(claim, asked) == Level::Error
+    }
+
+    /// Returns the highest level that the claims of a rule can have.
+    pub fn highest_level(&self, rule: &Rule) -> Level {
+        self.apply_settings(rule, rule.levels.in_profile(self.profile))
+    }
+
+    fn level_in_profile<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
+        let level = claim.levels.in_profile(self.profile);
+        if level != Level::Error {
+            return level;
+        }
+        match self.profile {
+            Profile::Wire if claim.impact == Some(Impact::None) => Level::Info,
+            Profile::Pulsar if !is_rejected(claim, asked) => Level::Warning,
+            _ => Level::Error,
+        }
+    }
+
+    fn apply_settings(&self, rule: &Rule, level_in_profile: Level) -> Level {
+        let level = self.level_of(rule).unwrap_or(level_in_profile);
+        if level == Level::Warning && self.denies_warnings {
+            return Level::Error;
+        }
+        level
+    }
+}
+
+/// Whether a registry refuses a claim. Pulsar's broker knows nothing about responses, so it never
+/// sees a claim that only counts because of them.
+fn is_rejected<S>(claim: &Claim<S>, asked: &[Direction]) -> bool {
+    claim.registry_refusal.is_some()
+        || (claim.broker_rejection.is_some() && claim.is_asked_directly(asked))
+}

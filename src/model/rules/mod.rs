@@ -1,0 +1,23 @@
+//! Rules that do not belong to one language or registry. Each has a source file and a page.
+
+pub mod added;
+pub mod always_incompatible;
+pub mod comparison_limit_exceeded;
+pub mod edited;
+pub mod enum_value_removed;
+pub mod field_removed;
+pub mod file_skipped;
+pub mod message_removed;
+pub mod name_reused;
+pub mod not_compared;
+pub mod number_reused;
+pub mod option_changed;
+pub mod package_renamed;
+pub mod schema_reconstruction_failed;
+pub mod settings_changed;
+pub mod unknown_strategy;
+
+use super::question::rule::Rule;
+
+/// The rules about whole files. Languages and registries list the other rules among their own.
+pub static FILE_RULES: &[&Rule] = &[&file_skipped::RULE, &settings_changed::RULE];

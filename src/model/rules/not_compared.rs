@@ -1,0 +1,17 @@
+//! Something changed, but cannot be compared.
+
+use crate::model::finding::described::Description;
+use crate::model::finding::stated::StatedClaim;
+use crate::model::question::rule::{Rule, rule};
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    NOT_COMPARED,
+    Undecided,
+    "something changed, but cannot be compared"
+);
+
+/// Claims something other than a pair of declarations, such as a submodule.
+pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> StatedClaim {
+    StatedClaim::stated(&RULE, element, Description::new(message, help))
+}

@@ -1,0 +1,126 @@
+//! What Confluent's Schema Registry refuses, as version 8.3.1 does with its default settings.
+//!
+//! The registry does not ask who can read whom, but has rules of its own: it accepts a renumbered
+//! field, and refuses to lose a message that nobody uses. `docs/contributing/confluent-contract.md`
+//! lists them. They are in [`protobuf`] and [`avro`], and `answer` reads what a live registry says.
+//!
+//! Each refusal is a claim of `REGISTRY_REJECTS`. It has the element and the concern that our own
+//! rules give to the same edit, so that users get one finding for both.
+
+mod words;
+mod answer;
+pub mod protobuf;
+pub mod avro;
+mod subjects;
+mod live;
+
+use std::sync::{Arc, Mutex};
+
+pub use answer::{LiveReason, LiveRefusal, LiveResponse};
+use foldhash::HashMap;
+use subjects::KnownSubjects;
+
+use super::question::{Comparisons, Question};
+use super::verdict::{Evaluation, RegistryVerdict};
+use super::{Registry, Scope};
+use crate::lang::{Engines, Mode, Pair};
+use crate::model::{Broker, OldNew, Origin, Strategy};
+use crate::parallel::lock;
+
+/// A registry with Confluent's interface. Implementations differ, so the response of a live one
+/// takes precedence over our copy of the rules.
+pub struct Confluent<'a> {
+    live: Option<&'a LiveResponse>,
+    /// In an audit, the subjects of each version that are already registered.
+    known: Mutex<HashMap<usize, Arc<KnownSubjects>>>,
+}
+
+impl<'a> Confluent<'a> {
+    pub fn new(live: Option<&'a LiveResponse>) -> Self {
+        Self {
+            live,
+            known: Mutex::default(),
+        }
+    }
+
+    fn known_subjects(&self, engines: &Engines, proposed: usize) -> Arc<KnownSubjects> {
+        if let Some(known) = lock(&self.known).get(&proposed) {
+            return Arc::clone(known);
+        }
+        let known = Arc::new(KnownSubjects::find(engines, proposed));
+        lock(&self.known).insert(proposed, Arc::clone(&known));
+        known
+    }
+
+    /// Applies our copy of the rules to the subjects that are not registered yet.
+    fn apply_rules(&self, engines: &Engines, question: &Question) -> Evaluation {
+        // Most edits are accepted anyway, and checking that is faster than searching all versions.
+        let mut rejections = subjects::refusals(engines, question, &KnownSubjects::default());
+        if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Rejected {
+            let known = self.known_subjects(engines, question.proposed);
+            rejections = subjects::refusals(engines, question, &known);
+
+            // A file that has not changed since the latest version needs no note.
+            if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Accepted
+                && let Some(index) = known.since
+                && index + 1 < question.proposed
+                && engines.options.mode == Mode::Check
+            {
+                return Evaluation {
+                    rejections,
+                    ..reused(&engines.options.versions[index].name())
+                };
+            }
+        }
+
+        let verdict = RegistryVerdict::from_pairs(&rejections);
+        Evaluation {
+            rejections,
+            ..verdict.into()
+        }
+    }
+}
+
+impl Registry for Confluent<'_> {
+    fn evaluate(&self, scope: &Scope, question: &Question, compared: &Comparisons) -> Evaluation {
+        match self.live {
+            None if !is_registered(scope, question.proposed) => {
+                self.apply_rules(scope.engines(), question)
+            }
+            None | Some(LiveResponse::Accepted) => RegistryVerdict::Accepted.into(),
+            Some(LiveResponse::Registered(number)) => reused(&format!("v{number}")),
+            Some(LiveResponse::Refused(refusal)) => Evaluation {
+                rejections: live::refusals(scope.engines(), question, refusal, &compared.pairs),
+                ..RegistryVerdict::Rejected.into()
+            },
+        }
+    }
+
+    fn rejections_between(&self, scope: &Scope, indices: OldNew<usize>) -> Vec<Pair> {
+        if is_registered(scope, indices.new) {
+            return Vec::new();
+        }
+        let engines = scope.engines();
+        let question =
+            Question::new(Strategy::Full, Broker::default(), indices.new).only_against(indices.old);
+        subjects::refusals(
+            engines,
+            &question,
+            &self.known_subjects(engines, indices.new),
+        )
+    }
+}
+
+fn reused(version: &str) -> Evaluation {
+    let mut evaluation = Evaluation::from(RegistryVerdict::Reused);
+    evaluation.diagnostics.note(format!(
+        "the registry takes the schema without a check, because it equals {version}"
+    ));
+    evaluation
+}
+
+/// Whether an audited version comes from a live registry, which has therefore accepted it.
+fn is_registered(scope: &Scope, index: usize) -> bool {
+    let options = scope.options();
+    options.mode == Mode::Audit && matches!(options.versions[index].origin, Origin::Registry(_))
+}

@@ -1,0 +1,99 @@
+//! Whether the registry takes two files for the same schema. It does not check one that it has.
+
+use std::sync::Arc;
+
+use foldhash::HashMap;
+use sha2::{Digest, Sha256};
+
+use super::fields::plain_fields;
+use crate::lang::protobuf::schema::{FileId, Pool};
+use crate::lang::protobuf::{Diff, FileSet, Matching, PackageHistory, syntax};
+use crate::model::OldNew;
+
+/// Stands for the tokens of a source and of all that it imports.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct SourceDigest([u8; 32]);
+
+/// Returns the digest of each own file that is a source. Two files have the same one if they and
+/// their imports only differ in layout and comments.
+///
+/// This is for the versions that a team has written itself. It is cheap for thousands of files.
+pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
+    let pool = files.pool();
+    let mut by_name: HashMap<&Arc<str>, SourceDigest> = HashMap::default();
+    let mut own_digests = Vec::new();
+
+    // Imports come before the files that import them.
+    for id in pool.file_ids() {
+        let Some(text) = files.text(&pool[id].name) else {
+            continue;
+        };
+        let mut hasher = Sha256::new();
+        // In a directory, each name is another subject. A single file may have any name.
+        if files.is_tree {
+            hasher.update(pool[id].name.as_bytes());
+        }
+        for token in syntax::tokens(&text) {
+            hasher.update(token);
+            hasher.update(b"\n");
+        }
+        for import in &pool[id].imports {
+            if let Some(SourceDigest(imported)) = by_name.get(&import.path) {
+                hasher.update(imported);
+            }
+        }
+
+        let digest = SourceDigest(hasher.finalize().into());
+        by_name.insert(&pool[id].name, digest);
+        if files.is_own(id) {
+            own_digests.push((id, digest));
+        }
+    }
+    own_digests
+}
+
+/// Whether a file equals what a live registry has.
+///
+/// The registry prints a schema in its own way, so the tokens may differ although the declarations
+/// do not. It keeps the order of messages and of fields, but moves the oneofs.
+pub fn are_same(files: OldNew<&FileSet>) -> bool {
+    if !files.old.broken().is_empty() || !files.new.broken().is_empty() {
+        return false;
+    }
+    let matching = Matching::of_files(files, &PackageHistory::default());
+    let diff = Diff::new(&matching);
+    if !diff.types.is_empty() || !diff.other_edits.is_empty() {
+        return false;
+    }
+
+    let pools = matching.pools;
+    matching
+        .files
+        .iter()
+        .all(|ids| declaration_order(pools.old, ids.old) == declaration_order(pools.new, ids.new))
+}
+
+/// The order of the fields of a message.
+#[derive(PartialEq)]
+struct FieldOrder<'p> {
+    message: &'p str,
+    /// The numbers of the fields outside of oneofs, as they follow each other.
+    numbers: Vec<i32>,
+}
+
+/// Returns the messages in a file, as they follow each other.
+fn declaration_order(pool: &Pool, file: FileId) -> Vec<FieldOrder<'_>> {
+    let mut order = Vec::new();
+    for message in pool.messages_of(file).map(|id| &pool[id]) {
+        if message.map_entry {
+            continue;
+        }
+        let mut fields: Vec<_> = plain_fields(message).collect();
+        fields.sort_by_key(|field| field.index);
+        order.push(FieldOrder {
+            message: &message.name,
+            numbers: fields.iter().map(|field| field.number).collect(),
+        });
+    }
+    order
+}

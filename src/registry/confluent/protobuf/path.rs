@@ -1,0 +1,108 @@
+//! Finds the declaration that a live registry names with a path such as `#/Order/pay/4`.
+
+use super::scopes::MessageScopes;
+use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
+use crate::lang::protobuf::{ProtobufClaim, Site};
+use crate::model::{Change, OldNew, Property, to_u32};
+use crate::registry::confluent::answer::LiveReason;
+use crate::registry::confluent::words::describe_live;
+use crate::registry::pulsar::rules::registry_rejects;
+
+/// Makes a claim about the declaration that a reason names, in two versions of the subject.
+/// Returns `None` if it has no path, or neither version has that declaration.
+pub fn claim_at_path(
+    reason: &LiveReason,
+    pools: OldNew<&Pool>,
+    files: OldNew<FileId>,
+) -> Option<ProtobufClaim> {
+    let path = reason.path.as_deref()?;
+    let sides = pools.zip(files);
+    let ends = sides.map(|(pool, file)| follow_path(path, pool, file));
+    let site = Site {
+        declarations: ends.map(|end| end.declaration),
+        containers: ends.map(|end| end.container),
+    };
+    if site.declarations.old.is_none() && site.declarations.new.is_none() {
+        return None;
+    }
+
+    // Which property the registry objects to is not known, so its name for the reason stands in.
+    let property = Property::option(reason.name.as_deref().unwrap_or("refusal"));
+    let sides = pools.zip(site.declarations);
+    let values = sides.map(|(pool, declaration)| Some(summary(pool, declaration?)));
+    let changes = vec![Change::optional(property, values)];
+
+    let why = reason.sentence.clone();
+    let claim = ProtobufClaim::about(
+        &registry_rejects::RULE,
+        pools,
+        site,
+        changes,
+        move |context| describe_live(&format!("the edit of `{}`", context.element), &why),
+    );
+    Some(claim.refused_as(reason.name.as_deref()))
+}
+
+/// How far a path leads in one version.
+#[derive(Clone, Copy)]
+struct PathEnd {
+    /// The declaration at its end, if the version has that.
+    declaration: Option<ElementId>,
+    /// If not, the last one on the way there.
+    container: Option<ElementId>,
+}
+
+fn follow_path(path: &str, pool: &Pool, file: FileId) -> PathEnd {
+    let scopes = MessageScopes::new(pool);
+
+    let mut reached = ElementId::File(file);
+    for step in path.split('/').filter(|step| !step.is_empty()) {
+        if let Some(nested) = scopes.message_named(reached, step) {
+            reached = ElementId::Message(nested);
+        } else if let Some(member) = member(pool, reached, step) {
+            reached = member;
+        } else {
+            return PathEnd {
+                declaration: None,
+                container: Some(reached),
+            };
+        }
+    }
+    PathEnd {
+        declaration: Some(reached),
+        container: None,
+    }
+}
+
+/// Finds a field by its number, or a oneof by its name, in a message or a oneof.
+fn member(pool: &Pool, owner: ElementId, step: &str) -> Option<ElementId> {
+    let id = pool.owner(owner).message()?;
+    if let Ok(number) = step.parse() {
+        let index = pool[id].position(number)?;
+        return Some(ElementId::Field(id, to_u32(index), Aspect::Whole));
+    }
+    let index = pool[id]
+        .oneofs
+        .iter()
+        .position(|oneof| oneof.name == step)?;
+    Some(ElementId::Oneof(id, to_u32(index)))
+}
+
+/// Returns what a declaration is like, so that accepting one refusal does not accept another edit.
+fn summary(pool: &Pool, declaration: ElementId) -> String {
+    if let ElementId::Oneof(id, index) = declaration {
+        let oneof = &pool[id].oneofs[index as usize];
+        let numbers: Vec<i32> = pool[id].numbers_in(oneof).collect();
+        return format!("{numbers:?}");
+    }
+    let Some(field) = pool.field(declaration) else {
+        return pool.full_name(declaration);
+    };
+
+    let type_name = pool.type_name(pool.file(declaration), field);
+    if field.is_repeated && !field.is_map {
+        format!("repeated {type_name}")
+    } else {
+        type_name
+    }
+}

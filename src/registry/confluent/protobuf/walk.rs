@@ -1,0 +1,387 @@
+//! Compares two versions of a file as the registry does.
+//!
+//! It pairs messages by their names and nesting, fields by their numbers, and oneofs by their
+//! names. It does not look at enums, groups, extensions, options, services or what is reserved.
+
+use foldhash::{HashMap, HashSet};
+
+use super::fields::{
+    RegistryType, is_plain, name_in_package, plain_fields, visible_field, written_label,
+};
+use super::reason::RefusalReason;
+use super::scopes::MessageScopes;
+use crate::lang::protobuf::schema::{
+    Aspect, ElementId, Field, FileId, Message, MessageId, Oneof, Pool,
+};
+use crate::lang::protobuf::{ProtobufClaim, Site, oneof_membership, type_texts};
+use crate::model::{Change, Direction, OldNew, Property, WriterReader, to_u32};
+use crate::registry::pulsar::rules::registry_rejects;
+
+/// Limits the memory. One refusal is enough for the verdict, and a report lists fewer than these.
+const MAX_REFUSALS: usize = 50_000;
+
+/// Finds what is refused in one direction.
+pub(super) struct RegistryWalk<'a> {
+    pools: WriterReader<&'a Pool>,
+    scopes: WriterReader<&'a MessageScopes<'a>>,
+    direction: Direction,
+    /// The messages that are yet to be compared.
+    pending: Vec<WriterReader<MessageId>>,
+    /// Those that are or were pending. Many files may use the same imported message.
+    seen: HashSet<WriterReader<MessageId>>,
+    claims: Vec<ProtobufClaim>,
+}
+
+impl<'a> RegistryWalk<'a> {
+    pub(super) fn new(
+        pools: OldNew<&'a Pool>,
+        scopes: OldNew<&'a MessageScopes<'a>>,
+        direction: Direction,
+    ) -> Self {
+        Self {
+            pools: WriterReader::from_versions(pools, direction),
+            scopes: WriterReader::from_versions(scopes, direction),
+            direction,
+            pending: Vec::new(),
+            seen: HashSet::default(),
+            claims: Vec::new(),
+        }
+    }
+
+    /// Compares two versions of a subject, with the imported messages that their fields use.
+    pub(super) fn compare_files(&mut self, ids: WriterReader<FileId>) {
+        let files = self.pools.get(ids);
+        // Too little is known about a file with errors. These are reported instead.
+        if files.writer.is_broken || files.reader.is_broken {
+            return;
+        }
+
+        self.compare_packages(ids);
+        self.compare_scopes(ids.map(ElementId::File));
+        while let Some(messages) = self.pending.pop()
+            && self.claims.len() < MAX_REFUSALS
+        {
+            self.compare_scopes(messages.map(ElementId::Message));
+            self.compare_plain_fields(messages);
+            self.compare_oneofs(messages);
+        }
+    }
+
+    /// Returns a claim for each refusal.
+    pub(super) fn finish(self) -> Vec<ProtobufClaim> {
+        self.claims
+    }
+
+    fn compare_packages(&mut self, ids: WriterReader<FileId>) {
+        let files = self.pools.get(ids).versions(self.direction);
+        let packages = files.map(|file| &*file.package);
+        if packages.old == packages.new {
+            return;
+        }
+
+        let site = Site::of(ids.map(ElementId::File).versions(self.direction));
+        let change = Change::new(Property::Package, packages);
+        let mut claim = self.claim(RefusalReason::PackageChanged, site, change);
+        // `PACKAGE_RENAMED` is about the new package, too, and not about each of its files.
+        if !packages.new.is_empty() {
+            claim = claim.named(packages.new.to_owned());
+        }
+        self.claims.push(claim);
+    }
+
+    /// Pairs the messages that are declared in two files or messages.
+    fn compare_scopes(&mut self, scopes: WriterReader<ElementId>) {
+        for (name, writer) in self.scopes.writer.messages_in(scopes.writer) {
+            if let Some(reader) = self.scopes.reader.message_named(scopes.reader, name) {
+                self.compare_later(WriterReader { writer, reader });
+                continue;
+            }
+
+            let declarations = WriterReader {
+                writer: Some(ElementId::Message(writer)),
+                reader: None,
+            };
+            let names = WriterReader {
+                writer: Some(&self.pools.writer[writer].name),
+                reader: None,
+            };
+            let change = Change::optional(Property::Name, names.versions(self.direction));
+            let site = self.site(scopes, declarations);
+            self.refuse(RefusalReason::MessageRemoved, site, change);
+        }
+    }
+
+    fn compare_later(&mut self, ids: WriterReader<MessageId>) {
+        if !self.pools.has_incomplete(ids) && self.seen.insert(ids) {
+            self.pending.push(ids);
+        }
+    }
+
+    /// Compares the fields that are in no oneof. The type of one that enters or leaves a oneof is
+    /// not compared.
+    fn compare_plain_fields(&mut self, ids: WriterReader<MessageId>) {
+        let messages = self.pools.get(ids);
+
+        for field in plain_fields(messages.writer) {
+            match visible_field(messages.reader, field.number) {
+                Some(kept) if is_plain(messages.reader, kept) => {
+                    self.compare_fields(ids, field.number);
+                }
+                None if field.is_required => {
+                    self.refuse_number(RefusalReason::RequiredFieldRemoved, ids, field.number);
+                }
+                _ => {}
+            }
+        }
+        for field in plain_fields(messages.reader) {
+            let written = messages.writer.field(field.number);
+            if field.is_required && !written.is_some_and(|old| is_plain(messages.writer, old)) {
+                self.refuse_number(RefusalReason::RequiredFieldAdded, ids, field.number);
+            }
+        }
+    }
+
+    /// Compares the oneofs of the reader. One that only the writer has is never looked at.
+    fn compare_oneofs(&mut self, ids: WriterReader<MessageId>) {
+        let messages = self.pools.get(ids);
+        let written: HashMap<&str, &Oneof> = messages
+            .writer
+            .declared_oneofs()
+            .map(|(_, oneof)| (&*oneof.name, oneof))
+            .collect();
+
+        for (index, oneof) in messages.reader.declared_oneofs() {
+            let namesake = written.get(&*oneof.name).copied();
+            if let Some(reason) = refused_move(messages, oneof) {
+                let oneofs = WriterReader {
+                    writer: namesake,
+                    reader: Some(oneof),
+                };
+                self.refuse_move(reason, ids, oneofs, index);
+            }
+
+            if let Some(namesake) = namesake {
+                self.compare_oneof_members(ids, namesake, index);
+            }
+        }
+    }
+
+    /// Looks for the fields of a `written` oneof in the reader's oneof with this index.
+    fn compare_oneof_members(&mut self, ids: WriterReader<MessageId>, written: &Oneof, index: u32) {
+        let messages = self.pools.get(ids);
+        for number in messages.writer.numbers_in(written) {
+            let member = messages.reader.field(number);
+            if member.is_some_and(|member| member.oneof == Some(index)) {
+                self.compare_fields(ids, number);
+            } else {
+                self.refuse_number(RefusalReason::OneofFieldRemoved, ids, number);
+            }
+        }
+    }
+
+    /// Refuses the field with a number, which both messages have, if it has another type. If not,
+    /// it is refused if it is numeric and has another label.
+    fn compare_fields(&mut self, ids: WriterReader<MessageId>, number: i32) {
+        let messages = self.pools.get(ids);
+        let Some(fields) = messages.map(|message| message.field(number)).both() else {
+            return;
+        };
+        let Some(field_ids) = self.field_ids(ids, number).both() else {
+            return;
+        };
+        let declarations = field_ids.versions(self.direction);
+        let site = Site::of(declarations);
+
+        if let Some(reason) = self.compare_types(fields) {
+            let pools = self.pools.versions(self.direction);
+            let texts = type_texts(pools, declarations, fields.versions(self.direction));
+            let change = Change::new(Property::Type, texts);
+            self.refuse(reason, site.with_aspect(Aspect::Type), change);
+        } else if let Some(change) = self.numeric_label_change(messages, fields) {
+            let site = site.with_aspect(Aspect::Label);
+            self.refuse(RefusalReason::FieldNumericLabelChanged, site, change);
+        }
+    }
+
+    /// Returns the change if two numeric fields are both written with a label, but not the same.
+    fn numeric_label_change(
+        &self,
+        messages: WriterReader<&Message>,
+        fields: WriterReader<&Field>,
+    ) -> Option<Change> {
+        if !RegistryType::of(self.pools.reader, fields.reader).is_numeric() {
+            return None;
+        }
+        let sides = self.pools.zip(messages).zip(fields);
+        let labels = sides.map(|((pool, message), field)| written_label(pool, message, field));
+        let labels = labels.both()?;
+        if labels.writer == labels.reader {
+            return None;
+        }
+        Some(Change::new(
+            Property::Label,
+            labels.versions(self.direction),
+        ))
+    }
+
+    /// Returns why one type cannot replace the other. Messages with the same name are queued, to be
+    /// compared later.
+    fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<RefusalReason> {
+        let types = self
+            .pools
+            .zip(fields)
+            .map(|(pool, field)| RegistryType::of(pool, field));
+        match (types.writer, types.reader) {
+            (RegistryType::Scalar(writer), RegistryType::Scalar(reader)) => {
+                if writer == reader {
+                    return None;
+                }
+                Some(RefusalReason::FieldScalarKindChanged)
+            }
+            (RegistryType::Message(writer), RegistryType::Message(reader)) => {
+                self.compare_named_types(WriterReader { writer, reader })
+            }
+            (RegistryType::Map(writer), RegistryType::Map(reader)) => {
+                self.compare_entries(WriterReader { writer, reader })
+            }
+            _ => Some(RefusalReason::FieldKindChanged),
+        }
+    }
+
+    /// Compares the names of two messages that a field uses. If these are the same, the messages
+    /// are compared later, so that a refusal points at the edit inside them.
+    fn compare_named_types(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
+        let WriterReader { writer, reader } = self.pools;
+        if name_in_package(writer, ids.writer) != name_in_package(reader, ids.reader) {
+            return Some(RefusalReason::FieldNamedTypeChanged);
+        }
+
+        // The registry has one copy of the well-known types for all versions.
+        let file = &reader[reader[ids.reader].file];
+        if !file.is_well_known() {
+            self.compare_later(ids);
+        }
+        None
+    }
+
+    /// Compares the keys and the values of two maps. If both are refused, the values count.
+    fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
+        let entries = self.pools.get(ids);
+
+        let mut last_reason = None;
+        for (writer, reader) in entries.writer.fields.iter().zip(&entries.reader.fields) {
+            // Entries that are written by hand may contain themselves.
+            if writer.is_map || reader.is_map {
+                continue;
+            }
+            if let Some(reason) = self.compare_types(WriterReader { writer, reader }) {
+                last_reason = Some(reason);
+            }
+        }
+        last_reason
+    }
+
+    /// Refuses the field with a number. If both messages have it, the change is that of its oneof.
+    /// Otherwise, it is that the field was added or removed.
+    fn refuse_number(&mut self, reason: RefusalReason, ids: WriterReader<MessageId>, number: i32) {
+        let messages = self.pools.get(ids).versions(self.direction);
+        let fields = messages.map(|message| message.field(number));
+        let change = match fields.both() {
+            Some(fields) => {
+                let sides = messages.zip(fields);
+                let oneofs = sides.map(|(message, field)| {
+                    let index = message.declared_oneof_of(field)?;
+                    Some(&message.oneofs[index as usize].name)
+                });
+                Change::optional(Property::Oneof, oneofs)
+            }
+            None => Change::optional(Property::Number, fields.map(|field| Some(field?.number))),
+        };
+
+        let site = self.site(ids.map(ElementId::Message), self.field_ids(ids, number));
+        self.refuse(reason, site, change);
+    }
+
+    /// Refuses that fields moved into the reader's oneof with this index.
+    fn refuse_move(
+        &mut self,
+        reason: RefusalReason,
+        ids: WriterReader<MessageId>,
+        oneofs: WriterReader<Option<&Oneof>>,
+        index: u32,
+    ) {
+        let messages = self.pools.get(ids).versions(self.direction);
+        let Some(change) = oneof_membership(messages, oneofs.versions(self.direction)) else {
+            return;
+        };
+        let declarations = WriterReader {
+            writer: None,
+            reader: Some(ElementId::Oneof(ids.reader, index)),
+        };
+        let site = self.site(ids.map(ElementId::Message), declarations);
+        self.refuse(reason, site, change);
+    }
+
+    fn refuse(&mut self, reason: RefusalReason, site: Site, change: Change) {
+        self.claims.push(self.claim(reason, site, change));
+    }
+
+    fn claim(&self, reason: RefusalReason, site: Site, change: Change) -> ProtobufClaim {
+        let direction = self.direction;
+        let pools = self.pools.versions(direction);
+        let changes = vec![change.clone()];
+        ProtobufClaim::about(
+            &registry_rejects::RULE,
+            pools,
+            site,
+            changes,
+            move |context| reason.describe(context.element, &change, direction),
+        )
+        .refused_as(Some(reason.into()))
+        .in_direction(direction)
+    }
+
+    /// Returns the site of a declaration that one of two files or messages may lack.
+    fn site(
+        &self,
+        owners: WriterReader<ElementId>,
+        declarations: WriterReader<Option<ElementId>>,
+    ) -> Site {
+        Site::inside(
+            owners.versions(self.direction),
+            declarations.versions(self.direction),
+        )
+    }
+
+    /// Returns the field with a number, in each message that has one.
+    fn field_ids(
+        &self,
+        ids: WriterReader<MessageId>,
+        number: i32,
+    ) -> WriterReader<Option<ElementId>> {
+        self.pools.zip(ids).map(|(pool, id)| {
+            let index = pool[id].position(number)?;
+            Some(ElementId::Field(id, to_u32(index), Aspect::Whole))
+        })
+    }
+}
+
+/// Returns why the fields that moved into a oneof of the reader may not be there, if that is so.
+fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<RefusalReason> {
+    let mut plain_before = 0;
+    let mut in_oneof_before = 0;
+    for number in messages.reader.numbers_in(oneof) {
+        match visible_field(messages.writer, number) {
+            Some(field) if is_plain(messages.writer, field) => plain_before += 1,
+            Some(_) => in_oneof_before += 1,
+            None => {}
+        }
+    }
+
+    match plain_before {
+        0 => None,
+        1 if in_oneof_before == 0 => None,
+        1 => Some(RefusalReason::FieldMovedToExistingOneof),
+        _ => Some(RefusalReason::MultipleFieldsMovedToOneof),
+    }
+}

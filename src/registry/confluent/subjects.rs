@@ -1,0 +1,164 @@
+//! Applies the registry's rules to each subject: a Protobuf file, or a top-level Avro schema.
+
+use std::sync::Arc;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::{avro, protobuf};
+use crate::lang::avro::{AvroPlan, AvroSchema};
+use crate::lang::protobuf::schema::FileId;
+use crate::lang::{AnyClaim, Engines, Pair};
+use crate::model::OldNew;
+use crate::registry::question::Question;
+
+/// The proposed subjects that equal an existing version, and are accepted without a check.
+#[derive(Default)]
+pub(super) struct KnownSubjects {
+    files: HashSet<FileId>,
+    /// The Avro schemas that equal no existing version, as JSON. `None` if none is known.
+    unknown_schemas: Option<HashSet<String>>,
+    /// The index of the oldest version that is needed to find them all.
+    pub(super) since: Option<usize>,
+}
+
+impl KnownSubjects {
+    /// Looks for each subject of the proposed version in the earlier ones, newest first.
+    pub(super) fn find(engines: &Engines, proposed: usize) -> Self {
+        let digests = |index| {
+            engines
+                .protobuf
+                .sources(index)
+                .into_iter()
+                .flat_map(protobuf::source_digests)
+        };
+        let mut unknown_files = digests(proposed)
+            .map(|(id, digest)| (digest, id))
+            .into_group_map();
+
+        let mut known = Self::default();
+        for index in (0..proposed).rev() {
+            for (_, digest) in digests(index) {
+                if let Some(files) = unknown_files.remove(&digest) {
+                    known.files.extend(files);
+                    known.since = Some(index);
+                }
+            }
+
+            let mut different = different_schemas(&engines.avro.plan(Some(index), proposed));
+            if let Some(unknown) = &known.unknown_schemas {
+                different.retain(|schema| unknown.contains(schema));
+                if different.len() < unknown.len() {
+                    known.since = Some(index);
+                }
+            }
+            known.unknown_schemas = Some(different);
+        }
+        known
+    }
+
+    fn has_schema(&self, schema: &AvroSchema) -> bool {
+        self.unknown_schemas
+            .as_ref()
+            .is_some_and(|unknown| !unknown.contains(&schema.to_json()))
+    }
+}
+
+/// Returns the JSON of the proposed schemas that differ from their old versions.
+fn different_schemas(plan: &AvroPlan) -> HashSet<String> {
+    let different = plan
+        .pairs
+        .iter()
+        .filter(|pair| !pair.schemas().is_some_and(avro::are_same));
+    different.map(|pair| pair.new.schema.to_json()).collect()
+}
+
+/// Returns the rejections of the subjects that are not `known`: one pair for those that the
+/// registry cannot parse, and one for each compared version.
+pub(super) fn refusals(engines: &Engines, question: &Question, known: &KnownSubjects) -> Vec<Pair> {
+    let proposed = question.proposed;
+    let mut pairs = vec![Pair {
+        proposed,
+        claims: invalid_parts(engines, question, known),
+        ..Pair::default()
+    }];
+
+    for existing in question.compared() {
+        let indices = OldNew {
+            old: existing,
+            new: proposed,
+        };
+        let (claims, opposite) = refusals_between(engines, indices, known)
+            .into_iter()
+            .partition(|claim| claim.counts_for_any(question.strategy.directions()));
+        pairs.push(Pair {
+            existing: Some(existing),
+            proposed,
+            claims,
+            opposite,
+            ..Pair::default()
+        });
+    }
+    pairs
+}
+
+fn invalid_parts(engines: &Engines, question: &Question, known: &KnownSubjects) -> Vec<AnyClaim> {
+    let mut claims = Vec::new();
+    let latest = question.existing.clone().next_back();
+    for pair in &engines.avro.plan(latest, question.proposed).pairs {
+        if !known.has_schema(&pair.new.schema) {
+            claims.extend(
+                avro::invalid_parts(&pair.new.schema)
+                    .into_iter()
+                    .map(|claim| pair.attach(claim)),
+            );
+        }
+    }
+
+    if let Some(files) = engines.protobuf.sources(question.proposed) {
+        let uploaded = files
+            .own_files()
+            .iter()
+            .copied()
+            .filter(|id| !known.files.contains(id));
+        claims.extend(
+            protobuf::invalid_files(files, uploaded)
+                .into_iter()
+                .map(AnyClaim::from),
+        );
+    }
+    claims
+}
+
+/// Returns the rejections between two versions, in both directions.
+fn refusals_between(
+    engines: &Engines,
+    indices: OldNew<usize>,
+    known: &KnownSubjects,
+) -> Vec<AnyClaim> {
+    if let Err(language_change) = engines.languages(indices) {
+        return vec![language_change.refused_as(None).into()];
+    }
+
+    let mut claims = Vec::new();
+    for pair in &engines.avro.plan(Some(indices.old), indices.new).pairs {
+        if let Some(schemas) = pair.schemas()
+            && !known.has_schema(schemas.new)
+        {
+            claims.extend(
+                avro::refusals(schemas)
+                    .into_iter()
+                    .map(|claim| pair.attach(claim)),
+            );
+        }
+    }
+
+    if let Some(pools) = engines.protobuf.pools(indices) {
+        let mut files = engines.protobuf.matching_files(indices);
+        files.retain(|ids| !known.files.contains(&ids.new));
+        for claim in protobuf::refusals(pools.as_ref().map(Arc::as_ref), &files) {
+            claims.push(engines.protobuf.attach(indices, claim));
+        }
+    }
+    claims
+}

@@ -1,0 +1,118 @@
+//! The boundary between the pipeline and schema registries.
+//!
+//! A registry affects a check in two ways. If the subject is a topic, it selects the versions to
+//! compare: see [`Scope`]. And it has a verdict of its own, which settings cannot change: see
+//! [`Registry`]. The clients for live registries are in `source`, because they load versions.
+
+mod question;
+mod verdict;
+pub mod pulsar;
+pub mod confluent;
+
+use confluent::{Confluent, LiveResponse};
+pub use pulsar::TopicHistory;
+use pulsar::{Pulsar, native_checker};
+pub use question::{Comparisons, Question};
+pub use verdict::{Evaluation, RegistryVerdict};
+
+use crate::lang::{ComparisonJob, EngineOptions, Engines, Language, Pair};
+use crate::model::{Admission, Broker, Checker, Finding, Matrix, OldNew, Profile};
+
+/// The compatibility rules of a registry. The defaults are those of a check without one.
+pub trait Registry: Sync {
+    /// Returns the verdict on the proposed version, given the results of our own comparisons.
+    fn evaluate(
+        &self,
+        _scope: &Scope,
+        _question: &Question,
+        _compared: &Comparisons,
+    ) -> Evaluation {
+        Evaluation::from(RegistryVerdict::Unknown)
+    }
+
+    /// Returns the rejections between any two versions of an audit, in both directions, unless the
+    /// comparisons already have them.
+    fn rejections_between(&self, _scope: &Scope, _indices: OldNew<usize>) -> Vec<Pair> {
+        Vec::new()
+    }
+
+    /// Returns the clients that cannot connect with the versions of an audit. `matrix` only saves work.
+    fn rejected_clients(
+        &self,
+        _scope: &Scope,
+        _matrix: Option<&Matrix>,
+        _findings: &[Finding],
+    ) -> Option<Admission> {
+        None
+    }
+}
+
+struct NoRegistry;
+
+impl Registry for NoRegistry {}
+
+/// Returns the registry that a live response or the profile selects.
+pub fn select_registry<'a>(
+    profile: Profile,
+    broker: Broker,
+    live: Option<&'a LiveResponse>,
+) -> Box<dyn Registry + 'a> {
+    match (live, profile) {
+        (Some(_), _) | (None, Profile::Confluent) => Box::new(Confluent::new(live)),
+        (None, Profile::Pulsar) => Box::new(Pulsar { broker }),
+        (None, _) => Box::new(NoRegistry),
+    }
+}
+
+/// The versions of a history, in the form in which they are compared.
+pub enum Scope {
+    /// All declarations of each version.
+    Files(Engines),
+    /// The one schema that a topic stores for each version.
+    Topic(Box<TopicHistory>),
+}
+
+impl Scope {
+    pub fn engines(&self) -> &Engines {
+        match self {
+            Self::Files(engines) => engines,
+            Self::Topic(topic) => topic.engines(None),
+        }
+    }
+
+    pub fn topic(&self) -> Option<&TopicHistory> {
+        match self {
+            Self::Files(_) => None,
+            Self::Topic(topic) => Some(topic),
+        }
+    }
+
+    pub fn options(&self) -> &EngineOptions {
+        &self.engines().options
+    }
+}
+
+/// Compares two versions in one language, with the registry's checker if the profile has one.
+pub fn compare_language(
+    engines: &Engines,
+    language: Language,
+    job: &ComparisonJob<'_>,
+    checker: Checker,
+) -> Pair {
+    let is_pulsar = job.levels.profile == Profile::Pulsar;
+    match language {
+        Language::Protobuf if is_pulsar && checker == Checker::Advanced => {
+            let has_root = engines.protobuf.has_root(job.indices.new);
+            engines.protobuf.compare_with(
+                job,
+                if has_root {
+                    native_checker::compare_roots
+                } else {
+                    native_checker::compare_files
+                },
+            )
+        }
+        Language::Avro if is_pulsar => engines.avro.compare_with(job, pulsar::avro_rejection),
+        _ => engines.get(language).compare(job),
+    }
+}

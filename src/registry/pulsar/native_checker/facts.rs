@@ -1,0 +1,108 @@
+//! The values in the line that the broker logs for a rule, in its words (contract, section 3).
+
+use std::fmt::Display;
+
+use super::budget::Excess;
+use crate::lang::protobuf::rules::{
+    cardinality_changed, default_changed, map_changed, utf8_validation_added,
+};
+use crate::lang::protobuf::schema::{Enum, Field};
+use crate::lang::protobuf::{ProtobufClaim, UnreadableValue};
+use crate::model::{BrokerFacts, Rule, WriterReader};
+use crate::wording::cut_utf16;
+
+/// How much of a path the broker prints, in UTF-16 units.
+const MAX_PATH: usize = 768;
+
+/// How much of a value it prints.
+const MAX_VALUE: usize = 256;
+
+/// How much of a default it prints.
+const MAX_DEFAULT: usize = 64;
+
+impl ProtobufClaim {
+    /// Says that the broker rejects the claim, and what it logs.
+    pub(super) fn rejected(mut self, facts: BrokerFacts) -> Self {
+        self.broker_rejection = Some(Box::new(facts));
+        self
+    }
+}
+
+/// Returns the facts with only a path, and perhaps the number of a field.
+pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
+    BrokerFacts {
+        path: Some(cut_utf16(path, MAX_PATH)),
+        field,
+        ..BrokerFacts::default()
+    }
+}
+
+/// Returns the facts about something that the writer and the reader have different values for.
+pub(super) fn of_values(
+    path: &str,
+    field: Option<i32>,
+    values: WriterReader<impl Display>,
+) -> BrokerFacts {
+    let WriterReader { writer, reader } = values.map(|value| Some(cut_value(&value)));
+    BrokerFacts {
+        writer,
+        reader,
+        ..at_path(path, field)
+    }
+}
+
+pub(super) fn of_excess(path: &str, excess: Excess) -> BrokerFacts {
+    BrokerFacts {
+        work: Some(excess.work),
+        limit: Some(excess.limit),
+        ..at_path(path, None)
+    }
+}
+
+pub(super) fn cut_value(value: &impl Display) -> String {
+    cut_utf16(&value.to_string(), MAX_VALUE)
+}
+
+/// Returns what two fields with the same number have, for the rule that objects to them.
+pub(super) fn field_values(rule: &Rule, fields: WriterReader<&Field>) -> WriterReader<String> {
+    fields.map(|field| {
+        if *rule == map_changed::RULE {
+            field.is_map.to_string()
+        } else if *rule == cardinality_changed::RULE {
+            cardinality_changed::cardinality(field).to_owned()
+        } else if *rule == default_changed::RULE {
+            let default = field.default_value().map(ToString::to_string);
+            cut_utf16(&default.unwrap_or_default(), MAX_DEFAULT)
+        } else if *rule == utf8_validation_added::RULE {
+            let state = if field.utf8_validated {
+                "checked"
+            } else {
+                "unchecked"
+            };
+            state.to_owned()
+        } else {
+            field.kind.name().to_owned()
+        }
+    })
+}
+
+/// Returns what two enums have for a value that the reader does not get.
+pub(super) fn enum_values(
+    enums: WriterReader<&Enum>,
+    value: UnreadableValue,
+) -> WriterReader<String> {
+    match value {
+        UnreadableValue::Renumbered(indices) => enums.zip(indices).map(|(owner, index)| {
+            let value = &owner.values[index as usize];
+            format!("{}={}", value.name, value.number)
+        }),
+        UnreadableValue::AnyNumber => WriterReader {
+            writer: "open".to_owned(),
+            reader: "closed".to_owned(),
+        },
+        UnreadableValue::Unknown(index) => WriterReader {
+            writer: enums.writer.values[index as usize].number.to_string(),
+            reader: "absent".to_owned(),
+        },
+    }
+}

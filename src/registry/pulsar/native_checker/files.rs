@@ -1,0 +1,163 @@
+//! The broker's view of whole files: what it would say if any message were the root of a topic.
+
+use foldhash::HashSet;
+
+use super::budget::{HOSTILE_LIMIT, WorkBudget};
+use super::facts;
+use super::scan::{Objection, Scanner};
+use crate::lang::protobuf;
+use crate::lang::protobuf::rules::enum_value_not_readable;
+use crate::lang::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
+use crate::lang::protobuf::{
+    Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, ProtobufClaim, Reading,
+    Renames,
+};
+use crate::model::{Levels, OldNew, Side};
+
+/// Compares all declarations of a matching, and marks the claims that the broker would reject.
+/// Unsupported constructs are only reported in messages that changed.
+pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
+    let matching = diff.matching;
+    let mut claims = Claims::new(request);
+
+    for claim in protobuf::read::claims(diff, &request, Renames::Ignored) {
+        if is_rejected(diff.pools, &claim) {
+            let facts = facts::at_path(&claim.element, None);
+            claims.add(claim.rejected(facts));
+        } else {
+            claims.add(claim);
+        }
+    }
+
+    let changed = changed_messages(diff);
+    for &direction in request.directions {
+        let reading = Reading::new(
+            matching,
+            direction,
+            Renames::Ignored,
+            ImpactDepth::OwnChanges,
+        );
+        for claim in unsupported_in(&reading, &changed) {
+            claims.add(claim);
+        }
+    }
+    Compared::with_reading_claims(diff, claims)
+}
+
+/// Whether the broker has the rule of a claim, and would get to its declaration.
+fn is_rejected(pools: OldNew<&Pool>, claim: &ProtobufClaim) -> bool {
+    if claim.levels != Levels::Break {
+        return false;
+    }
+
+    // The broker only gets to an enum through a field. A claim has evidence if there is one.
+    let location = claim.site.location;
+    let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
+    if *claim.rule == enum_value_not_readable::RULE && !is_about_method {
+        return claim.site.evidence.is_some();
+    }
+
+    // The broker never compares an extension: it refuses a message with extensions as a whole.
+    !is_extension(pools, location.declarations)
+}
+
+fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> bool {
+    let fields = pools.zip(declarations).map(|(pool, id)| pool.field(id?));
+    fields.new.or(fields.old).is_some_and(Field::is_extension)
+}
+
+/// Returns the messages that differ themselves, in an enum that they use, or in what their file
+/// has that the broker does not cover.
+fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
+    let edited = types_with_other_descriptors(diff);
+    let enum_users: HashSet<&OldNew<MessageId>> = diff.enum_users.iter().collect();
+
+    let mut changed = Vec::new();
+    for types in diff.matching.compared_types() {
+        let Some(ids) = types.map(Target::message).both() else {
+            continue;
+        };
+        let messages = ids.map(ElementId::Message);
+        let is_changed = edited.contains(&types)
+            || enum_users.contains(&ids)
+            || support_differs(diff.pools.files(messages));
+        if is_changed && diff.matching.coverage(messages.map(Some)) > Coverage::Nothing {
+            changed.push(ids);
+        }
+    }
+    changed
+}
+
+/// Returns the types that differ in more than an extension that comes or goes, which leaves the
+/// descriptor of its message as it is.
+fn types_with_other_descriptors(diff: &Diff<'_>) -> HashSet<OldNew<Target>> {
+    let changes_descriptor =
+        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.site.declarations);
+
+    diff.types
+        .iter()
+        .filter(|types| types.edits.is_empty() || types.edits.iter().any(changes_descriptor))
+        .map(|types| types.ids)
+        .collect()
+}
+
+/// Whether two files differ in what they have that the broker does not cover.
+fn support_differs(files: OldNew<&File>) -> bool {
+    let OldNew { old, new } = files;
+    old.unsupported_syntax != new.unsupported_syntax
+        || old.unsupported_feature != new.unsupported_feature
+}
+
+/// Returns the claims about unsupported constructs in both versions of some messages. If that is
+/// too much work, a claim says so, and the remaining messages are skipped.
+fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufClaim> {
+    let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
+    let mut claims = Vec::new();
+
+    for &versions in messages {
+        for side in [Side::Writer, Side::Reader] {
+            if budget.is_stopped() {
+                return claims;
+            }
+            claims.extend(unsupported_on_side(reading, versions, side, &mut budget));
+        }
+    }
+    claims
+}
+
+/// Scans the one of two `versions` of a message that the writer or the reader has, and returns a
+/// claim for each objection.
+fn unsupported_on_side(
+    reading: &Reading<'_>,
+    versions: OldNew<MessageId>,
+    side: Side,
+    budget: &mut WorkBudget,
+) -> Vec<ProtobufClaim> {
+    let pool = reading.pools.of(side);
+    let id = reading.roles(versions).of(side);
+    let mut scanner = Scanner::new(pool, budget);
+    scanner.scan_message(id);
+
+    let new_name = &reading.matching.pools.new[versions.new].name;
+    let mut claims = Vec::new();
+    for mut objection in scanner.objections {
+        // Both versions of a moved message are one finding, under the new name.
+        if let Objection::Unsupported(unsupported) = &mut objection {
+            unsupported.path = renamed(&unsupported.path, &pool[id].name, new_name);
+        }
+        let mut claim = objection.into_claim(reading, side);
+        claim.site.location.containers = versions.map(|id| Some(ElementId::Message(id)));
+        claims.push(claim);
+    }
+    claims
+}
+
+/// Replaces the name of a message at the start of a path.
+fn renamed(path: &str, name: &str, new_name: &str) -> String {
+    match path.strip_prefix(name) {
+        Some(member) if member.is_empty() || member.starts_with('.') => {
+            format!("{new_name}{member}")
+        }
+        _ => path.to_owned(),
+    }
+}

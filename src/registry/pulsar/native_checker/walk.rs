@@ -1,0 +1,460 @@
+//! The broker's walk over pairs of messages, breadth first (contract, section 2.3). Each pair is
+//! compared once. The order and the work of each step are part of the contract.
+
+use std::fmt::Display;
+
+use foldhash::HashSet;
+
+use super::budget::{BROKER_LIMIT, WorkBudget};
+use super::facts;
+use super::scan::{Scanner, limit_claim};
+use crate::lang::protobuf::read::{InnerClaims, TypeUser, compare_fields};
+use crate::lang::protobuf::rules::{
+    enum_value_not_readable, field_number_changed, not_compared, oneof_conflict,
+    required_field_not_guaranteed, root_message_changed,
+};
+use crate::lang::protobuf::schema::{Aspect, ElementId, EnumId, MessageId, Target};
+use crate::lang::protobuf::{
+    FieldPair, ImpactDepth, Matching, MessagePair, ProtobufClaim, Reading, Renames,
+    set_with_another, unreadable_values,
+};
+use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
+
+/// Paths are cut after 768 characters, so deeper steps cannot change them.
+const MAX_DEPTH: u32 = 400;
+
+/// What the broker charges for each field of the reader's message (contract, section 5).
+const WORK_PER_READER_FIELD: usize = 3;
+
+/// What a pair of messages costs once the broker's limit is exceeded. Cycles of messages can lead
+/// to very many pairs, and each takes memory.
+const WORK_PER_PAIR_PAST_LIMIT: usize = 100;
+
+/// The index of the step that compares the root messages.
+const ROOT_STEP: usize = 0;
+
+/// The result of the broker's comparison in one direction.
+#[derive(Default)]
+pub struct BrokerReading {
+    /// What it objects to. The first claim is what it reports.
+    pub claims: Vec<ProtobufClaim>,
+    /// `None` if it would not have finished.
+    pub work: Option<Work>,
+}
+
+/// Compares the root messages of a matching and everything that they reach, as the broker does.
+pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading {
+    let Some(roots) = matching.roots else {
+        return BrokerReading::default();
+    };
+    // The broker reports only the first problem, so its impact includes everything inside.
+    let reading = Reading::new(
+        matching,
+        direction,
+        Renames::Ignored,
+        ImpactDepth::Everything,
+    );
+    let roots = reading.roles(roots);
+
+    let mut walk = Walk::new(reading, roots);
+    walk.compare_root_names(roots);
+    walk.scan(Side::Writer, roots.writer);
+    walk.scan(Side::Reader, roots.reader);
+
+    // The broker stops at a claim from those checks. We go on, but our work is then not the same.
+    let broker_starts_walk = walk.claims.is_empty();
+    walk.compare_reachable_pairs();
+
+    let work = if broker_starts_walk && !walk.budget.is_exceeded {
+        Some(walk.budget.work)
+    } else {
+        None
+    };
+    BrokerReading {
+        claims: walk.claims,
+        work,
+    }
+}
+
+/// The state of a comparison in one direction.
+struct Walk<'a> {
+    reading: Reading<'a>,
+    budget: WorkBudget,
+    claims: Vec<ProtobufClaim>,
+    /// The pairs in the order in which they are compared. Methods refer to them by their indices.
+    steps: Vec<WalkStep<'a>>,
+    queued: HashSet<WriterReader<MessageId>>,
+    compared_enums: HashSet<WriterReader<EnumId>>,
+}
+
+/// A pair of messages, and how it was first reached.
+#[derive(Clone, Copy)]
+struct WalkStep<'a> {
+    ids: WriterReader<MessageId>,
+    /// `None` for the roots.
+    origin: Option<StepOrigin<'a>>,
+    depth: u32,
+    /// If the messages are not versions of each other: the fields whose type was replaced.
+    user: Option<FieldPair<'a>>,
+}
+
+/// The step that led to another one, and the field of the reader that did.
+#[derive(Clone, Copy)]
+struct StepOrigin<'a> {
+    step: usize,
+    field_name: &'a str,
+}
+
+impl WalkStep<'_> {
+    fn at_roots(ids: WriterReader<MessageId>) -> Self {
+        Self {
+            ids,
+            origin: None,
+            depth: 0,
+            user: None,
+        }
+    }
+}
+
+/// A member of the reader's message of a step.
+#[derive(Clone, Copy)]
+struct WalkPosition<'a> {
+    step: usize,
+    name: &'a str,
+    /// The number of the field that the broker prints.
+    number: i32,
+    /// The fields that a claim belongs to, if it is about the inside of a type that was replaced.
+    user: Option<FieldPair<'a>>,
+}
+
+impl<'a> Walk<'a> {
+    /// Starts a walk in which only the root messages are queued.
+    fn new(reading: Reading<'a>, roots: WriterReader<MessageId>) -> Self {
+        Self {
+            reading,
+            budget: WorkBudget::with_limit(BROKER_LIMIT),
+            claims: Vec::new(),
+            steps: vec![WalkStep::at_roots(roots)],
+            queued: HashSet::from_iter([roots]),
+            compared_enums: HashSet::default(),
+        }
+    }
+
+    fn compare_root_names(&mut self, roots: WriterReader<MessageId>) {
+        if let Some(claim) = root_message_changed::check(&mut self.reading) {
+            let names = self.reading.pools.get(roots).map(|root| &*root.name);
+            let facts = facts::of_values(names.writer, None, names);
+            self.claims.push(claim.rejected(facts));
+        }
+    }
+
+    /// Looks for constructs that the broker does not support in all that one side's root reaches.
+    fn scan(&mut self, side: Side, root: MessageId) {
+        let mut scanner = Scanner::new(self.reading.pools.of(side), &mut self.budget);
+        scanner.scan_from(&[root]);
+        for objection in scanner.objections {
+            self.claims.push(objection.into_claim(&self.reading, side));
+        }
+    }
+
+    /// Compares the roots, and then each pair of messages that this queues.
+    fn compare_reachable_pairs(&mut self) {
+        self.budget.start_walk();
+        self.charge(1, ROOT_STEP, None);
+
+        let mut next = ROOT_STEP;
+        while next < self.steps.len() && !self.budget.is_stopped() {
+            self.compare_messages(next);
+            next += 1;
+        }
+    }
+
+    /// Compares the pair of messages of a step in four passes, in the broker's order: the numbers
+    /// of fields, required fields, oneofs, and the types of fields.
+    fn compare_messages(&mut self, step: usize) {
+        let WalkStep { ids, user, .. } = self.steps[step];
+        // Only sources can have a type from a missing import, and the broker never sees those.
+        if self.reading.pools.has_incomplete(ids) {
+            // If one of the messages replaces the other, the field is reported as not compared.
+            if let Some(user) = user {
+                let claim = not_compared::claim_messages(&self.reading, ids);
+                let claim = self.for_user(claim, &user);
+                self.claims.push(claim);
+            }
+            return;
+        }
+
+        let pair = self.reading.messages(ids);
+        let field_count = pair.messages.reader.fields.len();
+        self.charge(
+            field_count.saturating_mul(WORK_PER_READER_FIELD),
+            step,
+            None,
+        );
+
+        for index in pair.reader_indices() {
+            self.compare_number(step, &pair, index);
+        }
+        for index in pair.reader_indices() {
+            self.compare_requirement(step, &pair, index);
+        }
+        for index in pair.messages.reader.oneofs_by_member() {
+            self.compare_oneof(step, &pair, index);
+        }
+        for index in pair.reader_indices() {
+            if let Some(fields) = pair.by_number(index) {
+                self.compare_fields(step, &fields);
+            }
+        }
+    }
+
+    /// Rejects the reader's field at `index` if the writer has its name under another number.
+    fn compare_number(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
+        let position = self.field_position(step, pair, index);
+        if let Some(moved) = field_number_changed::moved(pair, index) {
+            let claim = field_number_changed::claim(&mut self.reading, pair, &moved);
+            self.reject(claim, position, moved.fields.map(|field| field.number));
+            return;
+        }
+
+        // The broker looks names up among the extensions that the message declares, too.
+        let extensions = &pair.messages.writer.extensions;
+        let Ok(found) =
+            extensions.binary_search_by_key(&position.name, |extension| &extension.name)
+        else {
+            return;
+        };
+        let numbers = WriterReader {
+            writer: extensions[found].number,
+            reader: position.number,
+        };
+        if numbers.writer != numbers.reader {
+            let claim = self.claim_other_number(pair, index, numbers);
+            self.reject(claim, position, numbers);
+        }
+    }
+
+    /// Claims that a field of the reader has another number than an extension with its name.
+    fn claim_other_number(
+        &self,
+        pair: &MessagePair<'a>,
+        index: u32,
+        numbers: WriterReader<i32>,
+    ) -> ProtobufClaim {
+        let field = ElementId::Field(pair.ids.reader, index, Aspect::Number);
+        let change = Change::new(Property::Number, self.reading.versions(numbers));
+        self.reading.claim(
+            &field_number_changed::RULE,
+            pair.site_in_reader(field),
+            vec![change],
+            Some(Impact::Lost),
+            field_number_changed::describe,
+        )
+    }
+
+    /// Rejects the reader's field at `index` if it is required, and the writer may leave it out.
+    fn compare_requirement(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
+        let Some(claim) = required_field_not_guaranteed::check(&self.reading, pair, index) else {
+            return;
+        };
+        let values = WriterReader {
+            writer: if pair.by_number(index).is_some() {
+                "optional"
+            } else {
+                "absent"
+            },
+            reader: "required",
+        };
+        self.reject(claim, self.field_position(step, pair, index), values);
+    }
+
+    /// Rejects the reader's oneof at `index` if the writer can set two of its members at once.
+    fn compare_oneof(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
+        let oneof = &pair.messages.reader.oneofs[index as usize];
+        self.charge(1, step, None);
+        if oneof.synthetic {
+            return;
+        }
+        self.charge(oneof.members.len().saturating_mul(2), step, None);
+
+        if let Some(offender) = set_with_another(pair.messages, oneof)
+            && let Some(claim) = oneof_conflict::check(&self.reading, pair, index)
+        {
+            let position = WalkPosition {
+                step,
+                name: &oneof.name,
+                number: pair.messages.writer.fields[offender as usize].number,
+                user: self.steps[step].user,
+            };
+            let values = WriterReader {
+                writer: "independent groups",
+                reader: "oneof",
+            };
+            self.reject(claim, position, values);
+        }
+    }
+
+    /// Compares two fields with the same number, and then the messages or enums that they use.
+    fn compare_fields(&mut self, step: usize, fields: &FieldPair<'a>) {
+        let position = WalkPosition {
+            step,
+            name: &fields.fields.reader.name,
+            number: fields.fields.reader.number,
+            user: self.steps[step].user,
+        };
+        let compared = compare_fields(&mut self.reading, fields);
+        for claim in compared.claims {
+            let values = facts::field_values(claim.rule, fields.fields);
+            self.reject(claim, position, values);
+        }
+
+        let Some(types) = compared.types else {
+            return;
+        };
+        let user = self.user_inside(position, fields, types);
+        let position = WalkPosition { user, ..position };
+        if let Some(ids) = types.map(Target::enumeration).both() {
+            self.compare_enums(position, fields, ids);
+        } else if let Some(ids) = types.map(Target::message).both() {
+            self.queue_messages(position, ids);
+        }
+    }
+
+    /// Returns the fields that claims about the inside of two types belong to: none if the types
+    /// are versions of each other, and otherwise the outermost ones whose type was replaced.
+    fn user_inside(
+        &self,
+        position: WalkPosition<'a>,
+        fields: &FieldPair<'a>,
+        types: WriterReader<Target>,
+    ) -> Option<FieldPair<'a>> {
+        // The entries of maps are part of their fields.
+        if fields.fields.writer.is_map && fields.fields.reader.is_map {
+            return position.user;
+        }
+        let types = self.reading.versions(types);
+        if self.reading.matching.are_versions(types) {
+            return None;
+        }
+        position.user.or(Some(*fields))
+    }
+
+    /// Rejects each value of the writer's enum that the reader cannot read. A pair of enums is only
+    /// compared for the first `fields` that use it.
+    fn compare_enums(
+        &mut self,
+        position: WalkPosition<'a>,
+        fields: &FieldPair<'a>,
+        ids: WriterReader<EnumId>,
+    ) {
+        if !self.compared_enums.insert(ids) {
+            return;
+        }
+        let enums = self.reading.pools.get(ids);
+        let value_count = enums
+            .writer
+            .values
+            .len()
+            .saturating_add(enums.reader.values.len());
+        let work = value_count.saturating_mul(2).saturating_add(1);
+        self.charge(work, position.step, Some(position.name));
+        if self.budget.is_stopped() {
+            return;
+        }
+
+        for value in unreadable_values(enums) {
+            let claim = enum_value_not_readable::claim(&mut self.reading, ids, value, Some(fields));
+            self.reject(claim, position, facts::enum_values(enums, value));
+        }
+    }
+
+    /// Adds a step for the messages that the field at `position` uses, unless they have one.
+    fn queue_messages(&mut self, position: WalkPosition<'a>, ids: WriterReader<MessageId>) {
+        if !self.queued.insert(ids) {
+            return;
+        }
+        let is_cheap = !self.budget.is_exceeded || self.reading.pools.writer[ids.writer].map_entry;
+        let work = if is_cheap {
+            1
+        } else {
+            WORK_PER_PAIR_PAST_LIMIT
+        };
+        self.charge(work, position.step, Some(position.name));
+
+        // Beyond `MAX_DEPTH`, a step keeps the origin of the previous one, and so its path.
+        let from = self.steps[position.step];
+        let mut step = WalkStep {
+            ids,
+            user: position.user,
+            ..from
+        };
+        if from.depth < MAX_DEPTH {
+            step.origin = Some(StepOrigin {
+                step: position.step,
+                field_name: position.name,
+            });
+            step.depth += 1;
+        }
+        self.steps.push(step);
+    }
+
+    fn field_position(&self, step: usize, pair: &MessagePair<'a>, index: u32) -> WalkPosition<'a> {
+        let field = pair.reader_field(index);
+        WalkPosition {
+            step,
+            name: &field.name,
+            number: field.number,
+            user: self.steps[step].user,
+        }
+    }
+
+    /// Adds a claim that the broker rejects. `values` are what it prints for writer and reader.
+    fn reject(
+        &mut self,
+        claim: ProtobufClaim,
+        position: WalkPosition<'a>,
+        values: WriterReader<impl Display>,
+    ) {
+        let claim = match &position.user {
+            Some(user) => self.for_user(claim, user),
+            None => claim,
+        };
+        if *claim.rule == not_compared::RULE {
+            self.claims.push(claim);
+            return;
+        }
+
+        let path = self.path(position.step, Some(position.name));
+        let facts = facts::of_values(&path, Some(position.number), values);
+        self.claims.push(claim.rejected(facts));
+    }
+
+    /// Turns a claim about the inside of a replaced type into one about the fields that use it.
+    fn for_user(&mut self, claim: ProtobufClaim, user: &FieldPair<'_>) -> ProtobufClaim {
+        let user = TypeUser::of_fields(&mut self.reading, user);
+        user.claim(&self.reading, &InnerClaims::of_one(claim))
+    }
+
+    /// Charges work at a step, or at a member of its reader's message.
+    fn charge(&mut self, amount: usize, step: usize, member: Option<&str>) {
+        if let Some(excess) = self.budget.charge(amount) {
+            let path = self.path(step, member);
+            self.claims.push(limit_claim(&self.reading, path, excess));
+        }
+    }
+
+    /// Returns the path that the broker prints: the reader's root, the names of its fields that
+    /// lead to a step, and that of a member of the message there.
+    fn path(&self, step: usize, member: Option<&str>) -> String {
+        let mut names = Vec::from_iter(member);
+        let mut current = &self.steps[step];
+        while let Some(origin) = current.origin {
+            names.push(origin.field_name);
+            current = &self.steps[origin.step];
+        }
+        names.push(&self.reading.pools.reader[current.ids.reader].name);
+
+        names.reverse();
+        names.join(".")
+    }
+}

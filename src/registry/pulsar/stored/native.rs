@@ -1,0 +1,57 @@
+//! Turns the stored data of a `PROTOBUF_NATIVE` schema back into declarations, which the contract
+//! calls reconstruction (section 7). It fails exactly where the broker fails.
+
+use std::sync::Arc;
+
+use super::envelope::{self, Envelope};
+use super::unreadable::Unreadable;
+use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::lang::protobuf::link::{Declarations, link};
+use crate::lang::protobuf::schema::{MessageId, Pool, Schema};
+use crate::wording;
+
+/// Builds the schema that native data describes: reads the JSON envelope, decodes and links the
+/// descriptors in it, and looks up the root message.
+pub(super) fn reconstruct(data: &[u8]) -> Result<Schema, Unreadable> {
+    let envelope = envelope::read(data).map_err(Unreadable::invalid)?;
+    let descriptors = decode_set(&envelope.descriptor_set).map_err(|error| {
+        Unreadable::invalid(format!(
+            "`fileDescriptorSet` is not a valid descriptor set: {error}"
+        ))
+    })?;
+    let files: Vec<Declarations> = descriptors
+        .iter()
+        .map(Declarations::from_descriptor)
+        .collect();
+
+    // If the root cannot be built, the broker blames an unsupported construct in any file of the
+    // set, whether the root uses that file or not.
+    let unsupported = files.iter().find_map(Declarations::first_unsupported);
+
+    let (pool, _) = link(files, Some(&envelope.root_file));
+    match (find_root(&pool, &envelope), unsupported) {
+        (Ok(root), _) => Ok(Schema::new(Arc::new(pool), root)),
+        (Err(why), Some(construct)) => Err(Unreadable::with_unsupported_construct(why, construct)),
+        (Err(why), None) => Err(Unreadable::invalid(why)),
+    }
+}
+
+/// Finds the message that the envelope names as its root.
+///
+/// Fails if its file is missing, could not be linked, or does not declare it.
+fn find_root(pool: &Pool, envelope: &Envelope) -> Result<MessageId, String> {
+    let file_name = &envelope.root_file;
+    let Some(file) = pool.file_named(file_name) else {
+        let file_name = wording::cut(file_name);
+        return Err(format!("the set has no root file `{file_name}`"));
+    };
+    if let Some(error) = &pool[file].error {
+        return Err(error.to_string());
+    }
+
+    let Some(root) = pool.find_root_in(file, &envelope.root_message) else {
+        let message_name = wording::cut(&envelope.root_message);
+        return Err(format!("`{file_name}` has no message `{message_name}`"));
+    };
+    Ok(root)
+}

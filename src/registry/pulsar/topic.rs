@@ -1,0 +1,233 @@
+//! Compares the versions of a topic, in the order in which the registry does.
+
+use std::sync::Arc;
+
+use super::line::LineContext;
+use super::registry::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
+use super::stored::StoredSchema;
+use super::{line, notices};
+use crate::lang::avro::{AvroEngine, TopLevelSchema};
+use crate::lang::protobuf::schema::{ElementId, Schema};
+use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
+use crate::lang::{AnyClaim, ComparisonJob, EngineOptions, Engines, Language, Pair};
+use crate::model::{Component, Fingerprint, Location, Profile};
+use crate::registry::compare_language;
+use crate::registry::question::{Comparisons, Question};
+
+/// The schemas of a topic, oldest first. The key and the value of a `KEY_VALUE` schema can be in
+/// different languages, so each has its own engines.
+pub struct TopicHistory {
+    /// `None` for an unreadable version.
+    schemas: Vec<Option<StoredSchema>>,
+    /// Whether an error may have hidden versions.
+    pub may_lack_versions: bool,
+    whole: Engines,
+    key: Engines,
+    value: Engines,
+}
+
+impl TopicHistory {
+    pub fn new(options: &Arc<EngineOptions>, schemas: Vec<Option<StoredSchema>>) -> Self {
+        Self {
+            may_lack_versions: false,
+            whole: engines(options, &schemas, None),
+            key: engines(options, &schemas, Some(Component::Key)),
+            value: engines(options, &schemas, Some(Component::Value)),
+            schemas,
+        }
+    }
+
+    pub fn engines(&self, component: Option<Component>) -> &Engines {
+        match component {
+            None => &self.whole,
+            Some(Component::Key) => &self.key,
+            Some(Component::Value) => &self.value,
+        }
+    }
+
+    pub(super) fn options(&self) -> &EngineOptions {
+        &self.whole.options
+    }
+
+    pub(super) fn stored(
+        &self,
+        index: usize,
+        component: Option<Component>,
+    ) -> Option<&StoredSchema> {
+        part(self.schemas[index].as_ref()?, component)
+    }
+
+    /// Makes all comparisons that the registry would make if none failed.
+    pub fn compare(&self, question: &Question) -> Comparisons {
+        let RegistryPlan { steps, reused } = self.plan(question);
+        let pairs = steps
+            .into_iter()
+            .map(|step| self.run(question, step))
+            .collect();
+        Comparisons { pairs, reused }
+    }
+
+    /// Returns notes about changes that the broker overlooks, or that it will reject later.
+    pub fn notes(&self) -> Vec<String> {
+        notices::about_topic(&self.schemas.iter().map(Option::as_ref).collect::<Vec<_>>())
+    }
+
+    /// Returns the fingerprint of the existing schema of a pair, if the registry stores it.
+    pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
+        self.stored(pair.existing?, pair.component)?.fingerprint()
+    }
+
+    /// Returns the line that the broker logs for a violation, if it rejects that.
+    pub fn broker_line(&self, pair: &Pair, claim: &AnyClaim) -> Option<String> {
+        claim.broker_rejection.as_ref()?;
+        let context = LineContext {
+            strategy: pair.strategy,
+            existing_version: pair
+                .existing
+                .and_then(|index| self.options().versions[index].number),
+            existing_fingerprint: self.fingerprint(pair),
+        };
+        line::for_claim(claim, context)
+    }
+
+    /// The plan is empty if the proposed version is unreadable.
+    pub(super) fn plan(&self, question: &Question) -> RegistryPlan {
+        let Some(proposed) = self.stored(question.proposed, None) else {
+            return RegistryPlan::default();
+        };
+        let mut registered = Vec::new();
+        for index in question.existing.clone() {
+            if let Some(schema) = self.stored(index, None) {
+                registered.push(ExistingVersion { index, schema });
+            }
+        }
+
+        let oldest_compared = question.compared().start;
+        let too_old = registered.partition_point(|version| version.index < oldest_compared);
+        let proposal = SchemaProposal {
+            strategy: question.strategy,
+            broker: question.broker,
+            profile: self.options().levels.profile,
+            registered: &registered,
+            compared: &registered[too_old..],
+            is_first: question.existing.is_empty() && !self.may_lack_versions,
+            proposed,
+            has_other_bytes: question.has_other_bytes,
+        };
+        proposal.plan()
+    }
+
+    pub(super) fn run(&self, question: &Question, step: PlannedStep) -> Pair {
+        let PlannedStep {
+            existing,
+            component,
+            action,
+        } = step;
+        let EngineOptions {
+            versions, levels, ..
+        } = self.options();
+        let proposed = question.proposed;
+
+        match (action, existing) {
+            (Action::Compare(strategy), Some(existing)) => {
+                let job = ComparisonJob {
+                    component,
+                    strategy,
+                    ..question.job(levels, existing)
+                };
+                let avro = job
+                    .indices
+                    .map(|index| self.stored(index, component).and_then(avro_schema));
+                let language = if avro.both().is_some() {
+                    Language::Avro
+                } else {
+                    Language::Protobuf
+                };
+                compare_language(
+                    self.engines(component),
+                    language,
+                    &job,
+                    question.broker.checker,
+                )
+            }
+            (Action::Compare(strategy) | Action::Skip(strategy), _) => Pair {
+                existing,
+                proposed,
+                component,
+                strategy: Some(strategy),
+                is_identical: true,
+                ..Pair::default()
+            },
+            (Action::Refuse(refusal), _) => {
+                let culprit = existing.map(|index| &*versions[index]);
+                let claim = refusal.claim(culprit, &versions[proposed], levels.profile);
+                Pair {
+                    component,
+                    ..Pair::stated(existing, proposed, claim)
+                }
+            }
+        }
+    }
+}
+
+fn part(schema: &StoredSchema, component: Option<Component>) -> Option<&StoredSchema> {
+    match component {
+        Some(component) => Some(schema.components()?.get(component)),
+        None => Some(schema),
+    }
+}
+
+fn engines(
+    options: &Arc<EngineOptions>,
+    schemas: &[Option<StoredSchema>],
+    component: Option<Component>,
+) -> Engines {
+    let parts: Vec<_> = schemas
+        .iter()
+        .map(|schema| part(schema.as_ref()?, component).cloned())
+        .collect();
+    let profile = options.levels.profile;
+    let messages = parts.iter().cloned().map(|part| match part {
+        Some(schema) => ProtobufVersion::Rooted(Box::new(StoredMessage { schema, profile })),
+        None => ProtobufVersion::Unreadable,
+    });
+
+    Engines {
+        protobuf: ProtobufEngine::new(options, messages.collect()),
+        avro: AvroEngine::for_stored(
+            options,
+            Box::new(move |index| avro_schema(parts[index].as_ref()?)),
+        ),
+        ..Engines::new(options, vec![None; schemas.len()])
+    }
+}
+
+fn avro_schema(stored: &StoredSchema) -> Option<TopLevelSchema> {
+    let schema_type = stored.schema_type();
+    Some(TopLevelSchema {
+        encoding: schema_type.avro_encoding()?,
+        schema: stored.avro().ok()?,
+        describes_other_format: schema_type.is_legacy(),
+        document: stored.avro_document().cloned(),
+        file: None,
+    })
+}
+
+struct StoredMessage {
+    schema: StoredSchema,
+    profile: Profile,
+}
+
+impl RootedSchema for StoredMessage {
+    fn root(&self) -> Option<Schema> {
+        self.schema.protobuf(self.profile).ok()
+    }
+
+    fn locate(&self, element: ElementId) -> Option<Location> {
+        self.schema.locate(element)
+    }
+
+    fn sources(&self) -> Option<&FileSet> {
+        self.schema.files()
+    }
+}

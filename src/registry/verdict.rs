@@ -1,0 +1,60 @@
+//! The verdict of a registry on a proposed schema.
+
+use crate::lang::Pair;
+use crate::model::{Diagnostics, Rejection};
+
+/// From best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RegistryVerdict {
+    Accepted,
+    /// The schema equals a registered version, and is not checked.
+    Reused,
+    /// There is no registry, or its rules could not be applied.
+    Unknown,
+    Rejected,
+}
+
+impl RegistryVerdict {
+    /// Whether the registry accepts the schema. `None` if that is unknown, as it is after errors.
+    pub fn accepts(self, diagnostics: &Diagnostics) -> Option<bool> {
+        match self {
+            Self::Rejected => Some(false),
+            Self::Accepted | Self::Reused if !diagnostics.has_errors() => Some(true),
+            _ => None,
+        }
+    }
+
+    pub(super) fn from_pairs(pairs: &[Pair]) -> Self {
+        let mut verdict = Self::Accepted;
+        for claim in pairs.iter().flat_map(|pair| &pair.claims) {
+            if claim.is_refused_by_server() {
+                return Self::Rejected;
+            }
+            if claim.is_undecided {
+                verdict = Self::Unknown;
+            }
+        }
+        verdict
+    }
+}
+
+/// A verdict with its reasons.
+pub struct Evaluation {
+    pub verdict: RegistryVerdict,
+    /// The rejections that are not already part of the comparisons.
+    pub rejections: Vec<Pair>,
+    pub diagnostics: Diagnostics,
+    /// Set if a producer with the schema is accepted, but a consumer is not.
+    pub refused_consumer: Option<Rejection>,
+}
+
+impl From<RegistryVerdict> for Evaluation {
+    fn from(verdict: RegistryVerdict) -> Self {
+        Self {
+            verdict,
+            rejections: Vec::new(),
+            diagnostics: Diagnostics::default(),
+            refused_consumer: None,
+        }
+    }
+}

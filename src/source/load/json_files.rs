@@ -1,0 +1,121 @@
+//! Reports changed schemas in `.json` files. A directory is loaded by extension, so they would
+//! otherwise pass without a comparison.
+
+use std::path::Path;
+
+use crate::lang::Schemas;
+use crate::lang::avro::{AvroForm, AvroOutline, is_avro};
+use crate::model::rules::file_skipped;
+use crate::model::{OldNew, Origin, Profile, Result, SourceFile, StatedClaim, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::history::{History, Input};
+use crate::source::plan::FollowedPath;
+use crate::source::read::is_json_schema;
+use crate::vfs::{FileTree, has_suffix, walk_files};
+
+/// Reports the changed files that contain a named Avro schema, if there are other Avro files.
+/// With the profile `confluent`, also reports JSON Schemas.
+pub(super) fn skipped(
+    context: &LoadContext<'_>,
+    profile: Option<Profile>,
+    history: &History,
+    followed: Option<&FollowedPath>,
+) -> Result<Vec<StatedClaim>> {
+    let [.., old, new] = &history.versions[..] else {
+        return Ok(Vec::new());
+    };
+    let Some(directories) = OldNew { old, new }
+        .map(|input| input.schemas()?.directory.as_ref())
+        .both()
+    else {
+        return Ok(Vec::new());
+    };
+
+    let has_avro = match followed {
+        Some(followed) => followed.new.all_files()?.paths().any(is_avro),
+        None => new.schemas().and_then(Schemas::avro).is_some(),
+    };
+    let expects_json_schema = profile == Some(Profile::Confluent);
+    if !has_avro && !expects_json_schema {
+        return Ok(Vec::new());
+    }
+
+    let trees = OldNew {
+        old: directories.old.tree.open(&context.repositories)?,
+        new: directories.new.tree.open(&context.repositories)?,
+    };
+    let mut claims = Vec::new();
+    for name in candidates(context, &trees.new, &directories.new.path, followed)? {
+        // A file that cannot be read, such as a deleted one, has no schema to check.
+        let paths = directories.map(|directory| directory.path.join(&name));
+        let texts = trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
+            tree.refuse_escaping_links(path).ok()?;
+            tree.read(path, context.inputs.max_size).ok()
+        });
+        let Some(text) = texts.new.as_ref().filter(|_| texts.old != texts.new) else {
+            continue;
+        };
+
+        let file = trees
+            .new
+            .editable(paths.new.strip_prefix(".").unwrap_or(&paths.new));
+        let outline = AvroOutline::new(AvroForm::Schema, text);
+        let claim = if has_avro && !outline.names.defined.is_empty() {
+            if is_loaded(context, new, &file)
+                || context.exclusions().has_namespace(outline.namespace())
+            {
+                continue;
+            }
+            file_skipped::is_json(&file, "an Avro schema", "change its extension to `.avsc`")
+        } else if expects_json_schema && is_json_schema(text) {
+            file_skipped::is_json(
+                &file,
+                "a JSON Schema",
+                "JSON Schema is not supported: review the change by hand",
+            )
+        } else {
+            continue;
+        };
+        claims.push(claim.affecting([SourceFile::new(name, outline.namespace())]));
+    }
+    Ok(claims)
+}
+
+/// Lists the `.json` files in a directory that may have changed and are not excluded.
+fn candidates(
+    context: &LoadContext<'_>,
+    tree: &FileTree,
+    directory: &Path,
+    followed: Option<&FollowedPath>,
+) -> Result<Vec<String>> {
+    let is_json = |path: &Path| has_suffix(path, ".json");
+    let Some(FollowedPath { new, snapshots }) = followed else {
+        let mut names = walk_files(tree, directory, is_json)?;
+        names.retain(|name| !context.exclusions().has_path(name));
+        return Ok(names);
+    };
+    let Some(old) = snapshots.last() else {
+        return Ok(Vec::new());
+    };
+
+    let is_wanted = |file: &Path| {
+        is_json(file) && file.starts_with(&new.path) && !new.is_excluded(file, context.exclusions())
+    };
+    let files = new.differing_files(old, context.inputs.max_size, is_wanted)?;
+    Ok(files
+        .iter()
+        .filter_map(|file| file.strip_prefix(&new.path).ok())
+        .map(with_slashes)
+        .collect())
+}
+
+/// Whether a file is compared after all, because it is imported or named as an argument.
+fn is_loaded(context: &LoadContext<'_>, version: &Input, file: &Origin) -> bool {
+    let mut sets = version.schemas().into_iter().flat_map(Schemas::contents);
+    sets.any(|set| set.file_origins().contains(&file))
+        || context
+            .inputs
+            .proposed
+            .iter()
+            .any(|source| source.origin() == *file)
+}

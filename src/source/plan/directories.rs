@@ -1,0 +1,81 @@
+//! Finds the two directories of a check, if each of its sides is one.
+
+use crate::model::{OldNew, Result};
+use crate::source::context::LoadContext;
+use crate::source::read::{directory, proposed};
+use crate::source::request::Source;
+use crate::source::tracked::TrackedPath;
+use crate::vfs::{FileTree, TreePath};
+
+/// Returns the directories of both versions, or `None` if one is anything else, such as a file or a
+/// list of versions.
+pub fn compared_directories(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    existing: &Source,
+) -> Result<Option<OldNew<TreePath>>> {
+    let Some(new) = proposed_directory(context, proposed)? else {
+        return Ok(None);
+    };
+    let Some(old) = existing_directory(context, proposed, existing)? else {
+        return Ok(None);
+    };
+
+    if existing.may_list_versions() {
+        let children = new.tree.list(&new.path)?;
+        let names: Vec<String> = children.into_iter().map(|child| child.name).collect();
+        if !directory::mirrors(&old.tree.list(&old.path)?, &names) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(OldNew { old, new }))
+}
+
+fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreePath>> {
+    match proposed::locate(context, source)? {
+        Some(place) => if_directory(place),
+        None => Ok(None),
+    }
+}
+
+/// Returns the directory that the existing `source` names. Returns `None` if it is no directory, or
+/// a revision that is not exactly one commit.
+fn existing_directory(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    source: &Source,
+) -> Result<Option<TreePath>> {
+    let Source::Git { revision, path, .. } = source else {
+        return proposed_directory(context, source);
+    };
+
+    let repositories = &context.repositories;
+    let tracked = match path {
+        Some(path) => TrackedPath::in_work_tree(path, Some(proposed), repositories)?,
+        None => TrackedPath::find(proposed, repositories)?,
+    };
+    let snapshots = tracked.history(revision)?.snapshots;
+    let [snapshot] = &snapshots[..] else {
+        return Ok(None);
+    };
+    if proposed.path().is_some() {
+        snapshot.prefetch();
+    }
+
+    // Without a path of its own, a revision follows the proposed directory to where it was.
+    let path = match path {
+        Some(_) => tracked.path,
+        None => tracked.old_paths(&snapshots)?.remove(0),
+    };
+    let tree = FileTree::Git(snapshot.clone());
+    if_directory(TreePath { tree, path })
+}
+
+/// Returns a place unless it has no directory.
+fn if_directory(place: TreePath) -> Result<Option<TreePath>> {
+    place.tree.refuse_escaping_links(&place.path)?;
+    if !place.tree.is_dir(&place.path)? {
+        return Ok(None);
+    }
+    Ok(Some(place))
+}

@@ -1,0 +1,286 @@
+//! Decides whether whole files or a single root type are compared, and finds that root.
+//!
+//! A topic has one root, while files may declare many types. So the root has to be found in each
+//! version, even where it had another name.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::history::no_sources;
+use crate::lang::avro::AvroRoot;
+use crate::lang::{EngineOptions, Engines, protobuf};
+use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
+use crate::registry::pulsar::StoredSchema;
+use crate::registry::{Scope, TopicHistory};
+use crate::source::{History, Input, Locator};
+
+/// What a topic stores for a version, or all errors of that version.
+type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
+
+/// The settings that select a root.
+#[derive(Clone, Copy)]
+pub struct RootOptions<'a> {
+    /// The root that the user named.
+    pub name: Option<&'a str>,
+    pub profile: Option<Profile>,
+    pub broker: Option<Broker>,
+    pub live: Option<&'a Locator>,
+}
+
+/// A history that is ready to be compared.
+pub struct ResolvedHistory {
+    pub scope: Scope,
+    /// For each version, the errors that make it unusable.
+    pub errors: Vec<Vec<InputError>>,
+    /// The full name of the root in the latest usable version. `None` if whole files are compared.
+    pub root: Option<String>,
+}
+
+impl RootOptions<'_> {
+    /// Returns the profile that the user has set, or else that of the registry.
+    pub fn profile(self, history: &History) -> Profile {
+        match (self.profile, self.live) {
+            (Some(profile), _) => profile,
+            (None, Some(Locator::Subject(_))) => Profile::Confluent,
+            (None, _) if self.implies_topic(history) => Profile::Pulsar,
+            (None, _) => Profile::Standard,
+        }
+    }
+
+    /// Whether the user has named a root although each version has its own.
+    pub fn is_redundant(self, history: &History) -> bool {
+        let has_own_root = |input: &Input| input.names_root() && !input.is_avro_collection();
+        self.name.is_some() && history.versions.iter().all(has_own_root)
+    }
+
+    pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
+        let inputs = self.with_avro_roots(history);
+
+        // A single Avro schema needs no root, so any mention of Pulsar makes it a topic's schema.
+        let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
+        if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
+            let (schemas, errors): (Vec<_>, _) =
+                schemas(&inputs, self.name, options.levels.profile)
+                    .map(split_errors)
+                    .unzip();
+            let root = schemas
+                .iter()
+                .flatten()
+                .next_back()
+                .and_then(StoredSchema::title);
+            let mut topic = TopicHistory::new(options, schemas);
+            topic.may_lack_versions = history.diagnostics.has_errors();
+            return ResolvedHistory {
+                scope: Scope::Topic(Box::new(topic)),
+                errors,
+                root: root.or(self.name.map(str::to_owned)),
+            };
+        }
+
+        let versions = inputs.iter().map(|input| match input.schemas() {
+            Some(_) if has_one_avro_schema && input.is_empty() => {
+                Err(no_sources(&input.version.origin).into())
+            }
+            Some(schemas) => Ok(schemas.clone()),
+            None => Err(input.errors().to_vec()),
+        });
+        let (versions, errors) = versions.map(split_errors).unzip();
+        let latest = inputs.iter().rfind(|input| input.content.is_ok());
+        let root = latest
+            .filter(|input| is_one_avro_schema(input))
+            .and_then(only_root);
+        ResolvedHistory {
+            scope: Scope::Files(Engines::new(options, versions)),
+            errors,
+            root: root.or(self.name.map(str::to_owned)),
+        }
+    }
+
+    /// Whether the inputs or the options make this the history of a topic, whatever the profile is.
+    fn implies_topic(self, history: &History) -> bool {
+        let inputs = &history.versions;
+        if inputs.iter().any(|input| input.stored().is_some()) {
+            return true;
+        }
+        if (self.name.is_none() && self.broker.is_none()) || history.has_no_schema() {
+            return false;
+        }
+
+        // Users rely on a live topic to name the root message, but one without versions cannot.
+        let relies_on_topic = self.name.is_none() && matches!(self.live, Some(Locator::Topic(_)));
+        !relies_on_topic || implied_root(inputs).is_some()
+    }
+
+    fn mentions_pulsar(self) -> bool {
+        self.profile == Some(Profile::Pulsar)
+            || self.broker.is_some()
+            || matches!(self.live, Some(Locator::Topic(_)))
+    }
+
+    /// Where a version with many Avro types meets a single schema or a registry, replaces it with the
+    /// matching type. Outside a registry, the engine pairs the types of a directory itself.
+    fn with_avro_roots(self, history: &History) -> Cow<'_, [Input]> {
+        let inputs = &history.versions;
+        let has_registry = self.live.is_some()
+            || self.broker.is_some()
+            || inputs.iter().any(|input| input.stored().is_some());
+        let is_single = |input: &Input| {
+            input.schemas().is_some_and(|schemas| {
+                let has_many_types = schemas.directory.is_some()
+                    || schemas.avro().is_some_and(|set| set.files().is_some());
+                !input.is_empty() && !has_many_types
+            })
+        };
+        if self.name.is_some() || !(has_registry || inputs.iter().any(is_single)) {
+            return Cow::Borrowed(inputs);
+        }
+
+        // An unreadable version may be the one that names the type. Its error is enough.
+        let latest_schema = inputs
+            .iter()
+            .rfind(|input| input.is_avro() && !input.is_avro_collection());
+        if latest_schema.is_none() && inputs.iter().any(|input| input.content.is_err()) {
+            return Cow::Borrowed(inputs);
+        }
+
+        let name = latest_schema.and_then(only_root);
+        let narrow = |input: &Input| {
+            if has_registry || self.mentions_pulsar() || input.is_avro_collection() {
+                input.with_avro_root(AvroRoot::Like(name.as_deref()))
+            } else {
+                input.clone()
+            }
+        };
+        inputs.iter().map(narrow).collect()
+    }
+}
+
+fn is_one_avro_schema(input: &Input) -> bool {
+    input
+        .avro_document()
+        .is_some_and(|document| !document.is_collection())
+}
+
+fn split_errors<T>(result: Result<T, Vec<InputError>>) -> (Option<T>, Vec<InputError>) {
+    match result {
+        Ok(value) => (Some(value), Vec::new()),
+        Err(errors) => (None, errors),
+    }
+}
+
+/// Returns what a topic would store for each input. `named_root` is the root message that the user
+/// named.
+fn schemas(
+    inputs: &[Input],
+    named_root: Option<&str>,
+    profile: Profile,
+) -> impl Iterator<Item = StoredOrErrors> {
+    let root = RootSearch::new(inputs, named_root);
+    let latest_registered = inputs.iter().rev().find_map(Input::stored);
+
+    inputs.iter().map(move |input| {
+        let schema = root.find_in(input)?;
+        if profile == Profile::Pulsar
+            && let Some(error) = schema.invalid_in_pulsar()
+        {
+            return Err(error.into());
+        }
+        match latest_registered {
+            Some(latest) => Ok(schema.on_topic(latest)),
+            None => Ok(schema),
+        }
+    })
+}
+
+/// The root message to look for in each version.
+struct RootSearch<'a> {
+    /// Its name. Without one, each version must have only one message that can be the root.
+    name: Option<String>,
+    /// The version from which it is followed through renames. `None` if no version has the
+    /// message that the user named: then the name is misspelled, and nothing may stand in for it.
+    start: Option<&'a Input>,
+}
+
+impl<'a> RootSearch<'a> {
+    fn new(inputs: &'a [Input], named_root: Option<&str>) -> Self {
+        let Some(name) = named_root else {
+            return Self {
+                name: implied_root(inputs),
+                start: inputs.last(),
+            };
+        };
+
+        let latest_with_name = inputs
+            .iter()
+            .rfind(|input| input.files().is_some() && input.topic(Some(name)).is_ok());
+        Self {
+            name: Some(name.to_owned()),
+            start: latest_with_name,
+        }
+    }
+
+    /// Returns the schema that has this root in one version.
+    fn find_in(&self, input: &Input) -> StoredOrErrors {
+        let errors = match input.topic(self.name.as_deref()) {
+            Ok(schema) => return Ok(schema),
+            Err(errors) => errors,
+        };
+
+        let only_lacks_root = errors
+            .iter()
+            .all(|error| error.kind == ErrorKind::UnknownRoot);
+        if only_lacks_root && let Some(schema) = self.find_under_other_name(input) {
+            return Ok(schema);
+        }
+        Err(errors)
+    }
+
+    /// Looks for the root in a version that has no message of its name.
+    fn find_under_other_name(&self, input: &Input) -> Option<StoredSchema> {
+        let name = self.name.as_deref()?;
+        let start = self.start?.declarations().unwrap_or_default();
+        let files = OldNew {
+            old: &**input.files()?,
+            new: &*start,
+        };
+
+        // Without another name, the root is the version's only message, if it has only one.
+        let other_name = protobuf::former_root(files, name);
+        input.topic(other_name.as_deref()).ok()
+    }
+}
+
+/// Returns the root message if the user names none: the only one in the proposed version, or else
+/// the one that the latest registry data names. `None` if there are no Protobuf files to need it.
+fn implied_root(inputs: &[Input]) -> Option<String> {
+    let (proposed, existing) = inputs.split_last()?;
+    let latest_files = inputs.iter().rfind(|input| input.files().is_some())?;
+
+    if has_avro_values(proposed) {
+        // Any message shows that the types differ.
+        return latest_files.roots().into_iter().next();
+    }
+    if let Some(root) = only_root(proposed) {
+        return Some(root);
+    }
+
+    let latest_with_root = existing.iter().rfind(|input| input.names_root())?;
+    if has_avro_values(latest_with_root) {
+        return None;
+    }
+    only_root(latest_with_root)
+}
+
+fn only_root(input: &Input) -> Option<String> {
+    input.roots().into_iter().exactly_one().ok()
+}
+
+/// Whether an input is an Avro schema, or has one as the value of a `KEY_VALUE` schema.
+fn has_avro_values(input: &Input) -> bool {
+    match input.stored() {
+        Some(schema) => schema.value().schema_type().is_avro(),
+        None => input.avro_document().is_some(),
+    }
+}

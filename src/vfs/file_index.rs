@@ -1,0 +1,306 @@
+//! The schema files of a repository, and which of them an import means.
+
+use std::cell::RefCell;
+use std::cmp::Ordering;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::model::is_for_tests;
+
+/// The sources of a repository. All paths start at its top.
+#[derive(Debug)]
+pub struct FileIndex {
+    /// Ordered by their ends, so that files with the same name are next to each other.
+    files: Vec<String>,
+    /// Sorted by their paths.
+    links: Vec<IndexedLink>,
+    /// The files that are only in the git index, because this is a sparse checkout.
+    pub left_out: HashSet<String>,
+    /// The result of [`Self::nearest_files`] for each import that was searched for.
+    nearest: RefCell<HashMap<String, NearestFiles>>,
+}
+
+/// A symbolic link that is named like a source.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexedLink {
+    pub path: String,
+    /// The file that it leads to, unless that is outside of the repository.
+    pub target: Option<String>,
+}
+
+/// A file in a directory.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexedFile<'i> {
+    /// Its path from the directory.
+    pub name: &'i str,
+    /// Where it really is. For a link, that is the target.
+    pub path: &'i str,
+}
+
+/// For each directory, the indices of the two best files in it and below it. The second one is for
+/// a file that imports its own name.
+type NearestFiles = HashMap<String, Vec<usize>>;
+
+impl FileIndex {
+    pub fn new(
+        mut files: Vec<String>,
+        mut links: Vec<IndexedLink>,
+        left_out: HashSet<String>,
+    ) -> Self {
+        files.sort_unstable_by(|one, other| compare_ends(one, other));
+        links.sort_unstable();
+        Self {
+            files,
+            links,
+            left_out,
+            nearest: RefCell::default(),
+        }
+    }
+
+    /// Returns the paths of the regular files, in no useful order.
+    pub fn files(&self) -> &[String] {
+        &self.files
+    }
+
+    pub fn links(&self) -> &[IndexedLink] {
+        &self.links
+    }
+
+    /// Whether a path is a source or a symbolic link to one.
+    pub fn contains(&self, path: &str) -> bool {
+        self.file(path).is_some() || self.link(path).is_some()
+    }
+
+    /// Returns the symlink at `path`, if there is one.
+    pub fn link(&self, path: &str) -> Option<&IndexedLink> {
+        let index = self.links.binary_search_by(|link| (*link.path).cmp(path));
+        Some(&self.links[index.ok()?])
+    }
+
+    /// Returns the files in a directory and below it, sorted by name. A file behind a symbolic link
+    /// is left out if it is in the list already. `None` if there is neither a file nor a link.
+    pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
+        let mut found = Vec::new();
+        for path in &self.files {
+            if let Some(name) = path_from(directory, path) {
+                found.push(IndexedFile { name, path });
+            }
+        }
+
+        let mut has_links = false;
+        let mut targets = HashSet::default();
+        for link in &self.links {
+            let Some(name) = path_from(directory, &link.path) else {
+                continue;
+            };
+            has_links = true;
+
+            let Some(path) = link.target.as_deref() else {
+                continue;
+            };
+            let is_listed = path_from(directory, path).is_some() && self.file(path).is_some();
+            if !is_listed && targets.insert(path) {
+                found.push(IndexedFile { name, path });
+            }
+        }
+
+        if found.is_empty() && !has_links {
+            return None;
+        }
+        found.sort_unstable();
+        Some(found)
+    }
+
+    /// Returns the file that an import in the file `importer` means: one whose path ends with the
+    /// import.
+    ///
+    /// If there are several, it is the one that shares the most directories with the importer, then
+    /// the one in the fewest directories, and then the first by name. A copy for tests is only the
+    /// last resort, unless the importer is in the same directory for tests.
+    pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
+        let mut known = self.nearest.borrow_mut();
+        if !known.contains_key(import) {
+            known.insert(import.to_owned(), self.nearest_files(import));
+        }
+        for directory in directories(importer) {
+            for &index in known[import].get(directory).into_iter().flatten() {
+                if self.files[index] != importer {
+                    return Some(&self.files[index]);
+                }
+            }
+        }
+
+        // The import may start with the names of directories above the repository.
+        let shorter = import
+            .match_indices('/')
+            .map(|(slash, _)| &import[slash + 1..]);
+        shorter
+            .filter_map(|path| self.file(path))
+            .find(|path| *path != importer)
+    }
+
+    /// Returns the indices of the files whose paths end with all parts of an import.
+    fn files_ending_with(&self, import: &str) -> Vec<usize> {
+        // The files are sorted by their ends, so these follow each other.
+        let first = self
+            .files
+            .partition_point(|path| compare_ends(path, import).is_lt());
+
+        let mut indices = Vec::new();
+        for (index, path) in self.files.iter().enumerate().skip(first) {
+            let Some(start) = path.strip_suffix(import) else {
+                break;
+            };
+            if start.is_empty() || start.ends_with('/') {
+                indices.push(index);
+            }
+        }
+        indices
+    }
+
+    /// Finds out for each directory which file an import means there, by the rules of
+    /// [`Self::find`].
+    ///
+    /// Many directories may have a file with the same name, so these are compared once, and not for
+    /// each file that imports them.
+    fn nearest_files(&self, import: &str) -> NearestFiles {
+        let is_fixture = |path: &str| path.strip_suffix(import).is_some_and(is_for_tests);
+        let mut candidates = self.files_ending_with(import);
+        candidates.sort_by_key(|&index| {
+            let path = &self.files[index];
+            (is_fixture(path), directories(path).count(), path)
+        });
+
+        let mut nearest = NearestFiles::default();
+        for index in candidates {
+            let path = &self.files[index];
+            for directory in directories(path) {
+                // Outside of the tests, a copy for them is only found from the top, which is tried
+                // last.
+                if is_fixture(path) && !is_for_tests(directory) && !directory.is_empty() {
+                    continue;
+                }
+                let best = nearest.entry(directory.to_owned()).or_default();
+                if best.len() < 2 {
+                    best.push(index);
+                }
+            }
+        }
+        nearest
+    }
+
+    fn file(&self, path: &str) -> Option<&str> {
+        let index = self
+            .files
+            .binary_search_by(|known| compare_ends(known, path));
+        Some(&self.files[index.ok()?])
+    }
+}
+
+fn compare_ends(one: &str, other: &str) -> Ordering {
+    one.bytes().rev().cmp(other.bytes().rev())
+}
+
+/// Returns the path from a directory to a file, or `None` if the file is not below it.
+fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
+    if directory.is_empty() {
+        return Some(file);
+    }
+    file.strip_prefix(directory)?.strip_prefix('/')
+}
+
+/// Returns the directories around a file, from the innermost to the top.
+pub fn directories(path: &str) -> impl Iterator<Item = &str> {
+    let slashes = path.rmatch_indices('/');
+    slashes.map(|(slash, _)| &path[..slash]).chain([""])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{FileIndex, IndexedLink};
+
+    fn index() -> FileIndex {
+        let paths = [
+            "api/shop/order.proto",
+            "api/common/money.proto",
+            "old/common/money.proto",
+            "old/v1/common/money.proto",
+            "old/v1/shop/order.proto",
+            "uncommon/money.proto",
+            "top.proto",
+        ];
+        let links = [
+            ("api/link.proto", Some("top.proto")),
+            ("api/more.proto", Some("top.proto")),
+            ("api/same.proto", Some("api/shop/order.proto")),
+            ("out/out.proto", None),
+        ];
+        let links = links.map(|(path, target)| IndexedLink {
+            path: path.to_owned(),
+            target: target.map(str::to_owned),
+        });
+        FileIndex::new(
+            paths.map(str::to_owned).to_vec(),
+            links.into(),
+            foldhash::HashSet::default(),
+        )
+    }
+
+    #[test]
+    fn an_import_means_the_nearest_file_that_ends_with_it() {
+        for (import, from, expected) in [
+            (
+                "common/money.proto",
+                "api/shop/order.proto",
+                Some("api/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "old/v1/shop/order.proto",
+                Some("old/v1/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "old/v2/order.proto",
+                Some("old/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "top.proto",
+                Some("api/common/money.proto"),
+            ),
+            ("money.proto", "top.proto", Some("uncommon/money.proto")),
+            (
+                "shop/order.proto",
+                "api/shop/order.proto",
+                Some("old/v1/shop/order.proto"),
+            ),
+            (
+                "example/repository/api/common/money.proto",
+                "top.proto",
+                Some("api/common/money.proto"),
+            ),
+            ("example/money.proto", "top.proto", None),
+            ("google/api/http.proto", "top.proto", None),
+        ] {
+            assert_eq!(index().find(import, from), expected, "{import} in {from}");
+        }
+    }
+
+    #[test]
+    fn files_below_a_directory() {
+        let index = index();
+        let below = |directory| {
+            let files = index.below(directory)?;
+            Some(files.into_iter().map(|file| file.name).collect::<Vec<_>>())
+        };
+        assert_eq!(
+            below("api").expect("files"),
+            ["common/money.proto", "link.proto", "shop/order.proto"]
+        );
+        assert_eq!(below("").expect("files").len(), 7);
+        assert_eq!((below("ap"), below("out")), (None, Some(Vec::new())));
+        assert!(index.contains("top.proto") && index.contains("api/link.proto"));
+        assert!(!index.contains("order.proto"));
+    }
+}

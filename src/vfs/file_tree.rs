@@ -1,0 +1,171 @@
+//! Gives the disk, the memory, a commit and the git index one interface, so that all formats can
+//! be read from all of them.
+
+use std::path::{Path, PathBuf};
+
+use super::git::{Repositories, Snapshot, SnapshotId};
+use super::max_size::MaxSize;
+use super::memory::MemoryFiles;
+use super::paths::{Child, FileFilter};
+use super::{confinement, disk};
+use crate::model::{Origin, Result};
+
+/// Where files are read from.
+#[derive(Clone, Debug)]
+pub enum FileTree {
+    /// Paths are absolute, or start at the working directory.
+    Disk,
+    /// Paths are those that the files were given.
+    Memory(MemoryFiles),
+    /// A commit or the index. Paths start at the top of the repository.
+    Git(Snapshot),
+}
+
+/// Names a [`FileTree`] without keeping git running, so that it can pass between threads.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum FileTreeId {
+    Disk,
+    Memory(MemoryFiles),
+    Git(SnapshotId),
+}
+
+/// A file or directory, and the tree that has it.
+#[derive(Clone, Debug)]
+pub struct TreePath {
+    pub tree: FileTree,
+    pub path: PathBuf,
+}
+
+impl FileTree {
+    /// Returns the files of a snapshot, or else those on disk.
+    pub fn of_snapshot(snapshot: Option<&Snapshot>) -> Self {
+        match snapshot {
+            Some(snapshot) => Self::Git(snapshot.clone()),
+            None => Self::Disk,
+        }
+    }
+
+    /// Returns the commit or the index, if the files are in git.
+    pub fn snapshot(&self) -> Option<&Snapshot> {
+        match self {
+            Self::Git(snapshot) => Some(snapshot),
+            Self::Disk | Self::Memory(_) => None,
+        }
+    }
+
+    pub fn is_disk(&self) -> bool {
+        matches!(self, Self::Disk)
+    }
+
+    /// Returns what is needed to open it again.
+    pub fn id(&self) -> FileTreeId {
+        match self {
+            Self::Disk => FileTreeId::Disk,
+            Self::Memory(files) => FileTreeId::Memory(files.clone()),
+            Self::Git(snapshot) => FileTreeId::Git(snapshot.id()),
+        }
+    }
+
+    /// Returns a path without symbolic links. `None` if it is known to lead nowhere.
+    pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        match self {
+            Self::Disk => disk::real(path),
+            Self::Memory(_) => Ok(Some(path.to_owned())),
+            Self::Git(snapshot) => snapshot.real_path(path),
+        }
+    }
+
+    /// Whether a path leads to a directory.
+    pub fn is_dir(&self, path: &Path) -> Result<bool> {
+        match self {
+            Self::Disk => disk::is_dir(path),
+            Self::Memory(files) => Ok(files.is_dir(path)),
+            Self::Git(snapshot) => snapshot.is_dir(path),
+        }
+    }
+
+    /// Whether the last part of a path is a symbolic link.
+    pub fn is_link(&self, path: &Path) -> Result<bool> {
+        match self {
+            Self::Disk => Ok(disk::file_type(path)?.is_some_and(|found| found.is_symlink())),
+            Self::Memory(_) => Ok(false),
+            Self::Git(snapshot) => snapshot.is_link(path),
+        }
+    }
+
+    /// Returns what a directory contains, sorted by name.
+    pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
+        let mut children = match self {
+            Self::Disk => disk::list(directory)?,
+            Self::Memory(files) => files.list(directory),
+            Self::Git(snapshot) => snapshot.list(directory)?,
+        };
+        children.sort_unstable();
+        Ok(children)
+    }
+
+    /// Reads a regular file. Fails if it is too large.
+    pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
+        match self {
+            Self::Disk => disk::read(path, max_size),
+            Self::Memory(files) => files.read(path, max_size),
+            Self::Git(snapshot) => snapshot.read(path, max_size),
+        }
+    }
+
+    /// Fails if a path passes a link that must not be followed. In a snapshot, no link leads out.
+    pub fn refuse_escaping_links(&self, path: &Path) -> Result<()> {
+        match self {
+            Self::Disk => confinement::refuse_escaping_links(path),
+            Self::Memory(_) | Self::Git(_) => Ok(()),
+        }
+    }
+
+    /// Does the same, and also fails if such a link leads to a file that git does not track.
+    pub fn refuse_links_to_secrets(&self, path: &Path) -> Result<()> {
+        self.refuse_escaping_links(path)?;
+        match self {
+            Self::Disk => confinement::refuse_links_to_secrets(path),
+            Self::Memory(_) | Self::Git(_) => Ok(()),
+        }
+    }
+
+    /// Whether errors must not show the text of a file. All files of a snapshot are tracked.
+    pub fn is_confidential(&self, path: &Path, is_schema: FileFilter) -> Result<bool> {
+        match self {
+            Self::Disk => confinement::is_confidential(path, is_schema),
+            Self::Memory(_) | Self::Git(_) => Ok(false),
+        }
+    }
+
+    /// Returns a file as reports name it.
+    pub fn origin(&self, path: &Path) -> Origin {
+        match self {
+            Self::Disk | Self::Memory(_) => Origin::from(path),
+            Self::Git(snapshot) => snapshot.origin(path),
+        }
+    }
+
+    /// Returns the file that positions point to. For a staged file, this is the one in the work
+    /// tree, which users can edit.
+    pub fn editable(&self, path: &Path) -> Origin {
+        if let Some(snapshot) = self.snapshot()
+            && snapshot.is_index()
+            && let Some(in_work_tree) = snapshot.repository.display_path(path)
+        {
+            return Origin::from(&*in_work_tree);
+        }
+        self.origin(path)
+    }
+}
+
+impl FileTreeId {
+    /// Opens the tree again.
+    pub fn open(&self, repositories: &Repositories) -> Result<FileTree> {
+        Ok(match self {
+            Self::Disk => FileTree::Disk,
+            Self::Memory(files) => FileTree::Memory(files.clone()),
+            Self::Git(snapshot) => FileTree::Git(snapshot.open(repositories)?),
+        })
+    }
+}

@@ -1,0 +1,166 @@
+//! Asks git how an old snapshot differs from the proposed files.
+
+use std::path::PathBuf;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::objects::EntryKind;
+use super::snapshot::Snapshot;
+use crate::model::{OldNew, Result};
+
+/// The mode that git prints for a path that does not exist on one side.
+const ABSENT_MODE: &str = "000000";
+
+/// A path that git lists as changed. A file in the work tree may still have its old content,
+/// because git also lists files whose time of modification has changed.
+pub struct ChangedPath {
+    pub path: String,
+    /// What is at the path, or `None` if nothing is.
+    pub kinds: OldNew<Option<EntryKind>>,
+    /// The ids of the objects or, for a submodule, of its commits. In the work tree, the new one
+    /// may be all zeros.
+    pub ids: OldNew<String>,
+}
+
+impl ChangedPath {
+    /// Decodes the two fields that git prints for a path with `--raw --no-renames -z`. Returns
+    /// `None` if `details` has another form.
+    pub(super) fn parse(details: &str, path: &str) -> Option<Self> {
+        // `:100644 100644 8ab686e… 5716ca5… M`. In a log, a newline may come first.
+        let details = details.trim_start().strip_prefix(':')?;
+        let [old_mode, new_mode, old_id, new_id, _status] = details.split(' ').collect_array()?;
+
+        Some(Self {
+            path: path.to_owned(),
+            kinds: OldNew {
+                old: kind_if_present(old_mode),
+                new: kind_if_present(new_mode),
+            },
+            ids: OldNew {
+                old: old_id.to_owned(),
+                new: new_id.to_owned(),
+            },
+        })
+    }
+
+    /// Whether the path was a submodule.
+    pub fn was_submodule(&self) -> bool {
+        self.kinds.old == Some(EntryKind::Submodule)
+    }
+
+    /// Whether the path is a symbolic link or a submodule, or was one.
+    pub fn involves_link_or_submodule(&self) -> bool {
+        let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));
+        is_special(self.kinds.old) || is_special(self.kinds.new)
+    }
+}
+
+fn kind_if_present(mode: &str) -> Option<EntryKind> {
+    if mode == ABSENT_MODE {
+        return None;
+    }
+    Some(EntryKind::from_mode(mode.as_bytes()))
+}
+
+/// A file that was moved. Both paths start at the top of the repository.
+pub struct RenamedFile {
+    pub from: PathBuf,
+    pub to: PathBuf,
+}
+
+impl Snapshot {
+    /// Returns the files that may differ between this snapshot and `new`, where `None` stands for
+    /// the work tree. Unlike [`Self::diff`], this includes files on disk that `git diff` does not
+    /// look at, such as untracked ones.
+    pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
+        let diff = self.diff(new)?;
+        let mut paths: HashSet<String> = diff.into_iter().map(|changed| changed.path).collect();
+
+        if new.is_none() {
+            let work_tree = self.repository.work_tree_files()?;
+            let left_out = self.repository.left_out_files()?;
+            for path in work_tree.hidden_from_diff() {
+                // Outside a sparse checkout, `git diff` has already compared the staged file.
+                let is_only_staged =
+                    left_out.contains(path) && self.repository.work_tree_lacks(path.as_ref())?;
+                if !is_only_staged {
+                    paths.insert(path.to_owned());
+                }
+            }
+        }
+        Ok(paths)
+    }
+
+    /// Returns the paths that `git diff` lists between this snapshot and `new`, where `None` stands
+    /// for the work tree.
+    pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
+        // A hostile tree can contain billions of files, and `git diff` prints nothing until it has
+        // compared them all. Listing the files first fails early, because git's output is limited.
+        self.all_files()?;
+        if let Some(new) = new {
+            new.all_files()?;
+        }
+
+        let mut args = vec![
+            "diff",
+            // Print modes and whole ids instead of a patch.
+            "--raw",
+            "--no-abbrev",
+            // A moved file is a deleted and an added one, so that each record has one path.
+            "--no-renames",
+            // Untracked files alone do not make a submodule count as changed.
+            "--ignore-submodules=untracked",
+            "-z",
+        ];
+        args.extend(self.tree_id());
+        if let Some(new) = new {
+            args.extend(new.tree_id());
+            // The index has no tree id. `--cached` makes it one side of the comparison.
+            if self.is_index() || new.is_index() {
+                args.push("--cached");
+            }
+        }
+        args.push("--");
+        let output = self.repository.output(&args)?;
+
+        // `:100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0`
+        let records = output.split('\0').tuples();
+        Ok(records
+            .filter_map(|(details, path)| ChangedPath::parse(details, path))
+            .collect())
+    }
+
+    /// Returns the files that were moved between this snapshot and `new`.
+    ///
+    /// If `new` is `None`, which stands for the work tree, only staged renames are found. If this
+    /// snapshot is the index, the result is empty.
+    pub fn renames(&self, new: Option<&Self>) -> Result<Vec<RenamedFile>> {
+        let Some(old_tree) = self.tree_id() else {
+            return Ok(Vec::new());
+        };
+        let new_tree_or_index = new.and_then(Self::tree_id).unwrap_or("--cached");
+
+        let output = self.repository.output(&[
+            "diff",
+            "--find-renames",
+            // Only list renames, so that each record has two paths.
+            "--diff-filter=R",
+            "--name-status",
+            "-z",
+            old_tree,
+            new_tree_or_index,
+            "--",
+        ])?;
+
+        // `R097\0old/order.proto\0new/order.proto\0`, where 97 is the similarity in percent.
+        let mut renames = Vec::new();
+        for (_status, from, to) in output.split('\0').tuples() {
+            renames.push(RenamedFile {
+                from: from.into(),
+                to: to.into(),
+            });
+        }
+        Ok(renames)
+    }
+}

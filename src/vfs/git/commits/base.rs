@@ -1,0 +1,566 @@
+//! Finds the commit to compare with if the user names none.
+//!
+//! That commit is called the base. Usually, it is where the checked branch left its target branch,
+//! which is the target of a pull request or else the default branch. If CI builds a push to the
+//! target branch itself, the base is the commit before the push. The base of a tag is the previous
+//! release.
+//!
+//! Whatever the base is, the target branch and the default branch may have moved on since. They are
+//! found here, too.
+
+use itertools::Itertools;
+
+use super::ci::CiBuild;
+use super::release::Release;
+use super::tags::{CheckedTag, NAME_FORMAT};
+use crate::model::{InputError, Result, Unseen, UnseenCause, UnseenPart};
+use crate::vfs::disk;
+use crate::vfs::git::command::shell_quote;
+use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
+use crate::vfs::git::objects::short_id;
+use crate::vfs::git::repository::Repository;
+
+/// What the proposed schemas are compared with.
+#[derive(Debug)]
+pub struct ComparisonBase {
+    /// The name of a tag, or the abbreviated id of a commit. `None` if there is no earlier commit,
+    /// so that all schemas are new.
+    pub commit: Option<String>,
+    /// The commit and why it was chosen: `71aa48a, where this branch left origin/main`.
+    pub description: String,
+}
+
+/// Where the proposed schemas are.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum CheckedRevision<'a> {
+    /// In the work tree or the index, on top of `HEAD`.
+    WorkTree,
+    /// In a commit that the user named.
+    Named(&'a str),
+    /// In the commit that is about to be pushed, according to pre-commit.
+    Pushed(&'a str),
+}
+
+impl<'a> CheckedRevision<'a> {
+    /// The name by which git knows the last commit that is checked.
+    pub(super) fn name(self) -> &'a str {
+        match self {
+            Self::WorkTree => "HEAD",
+            Self::Named(name) | Self::Pushed(name) => name,
+        }
+    }
+}
+
+impl ComparisonBase {
+    /// Finds what the checked revision should be compared with. If that is unclear, or the clone
+    /// lacks it, this fails with help on how to name or fetch it.
+    pub fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
+        // Git can list the files of the work tree while the base is chosen.
+        repository.prefetch_work_tree_files();
+
+        if checked == CheckedRevision::WorkTree
+            && repository.commit_id("HEAD")?.is_none()
+            && repository.is_unborn()?
+        {
+            return Ok(Self::nothing("the repository has no commit yet"));
+        }
+
+        let head = repository.require_commit(checked.name(), FetchDepth::OneCommit)?;
+
+        // Some workflows check out the target of a pull request. Its changes would then go unseen.
+        let build = CiBuild::new(&repository.environment);
+        if build.is_target_instead_of_pull_request(&head) {
+            let message = "this is the target branch, not the pull request";
+            let help =
+                "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
+            return Err(repository.revision_error(message).help(help));
+        }
+
+        if let Some(tag) = CheckedTag::find(repository, checked.name())? {
+            return base_of_tag(repository, &tag.name, &head);
+        }
+
+        let branch = CheckedBranch {
+            repository,
+            remote: remote_with_commits(repository)?,
+            build,
+            revision: checked,
+            head,
+        };
+        branch.base()
+    }
+
+    /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
+    /// the base. Returns `None` unless the clone lacks the target branch or its history.
+    pub fn unseen(repository: &Repository, what: UnseenPart) -> Result<Option<Unseen>> {
+        let branch = CheckedBranch {
+            repository,
+            remote: remote_with_commits(repository)?,
+            build: CiBuild::new(&repository.environment),
+            revision: CheckedRevision::WorkTree,
+            head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
+        };
+        match branch.unseen_without_target(what.clone())? {
+            Some(unseen) => Ok(Some(unseen)),
+            None => repository.unseen_if_shallow(what),
+        }
+    }
+
+    fn at_commit(commit: &str, reason: &str) -> Self {
+        Self {
+            commit: Some(commit.to_owned()),
+            description: format!("{commit}, {reason}"),
+        }
+    }
+
+    fn nothing(reason: &str) -> Self {
+        Self {
+            commit: None,
+            description: format!("nothing, because {reason}"),
+        }
+    }
+}
+
+/// The branches that a change is going to meet, and that have changed in the meantime.
+pub struct OtherBranches {
+    /// The id of the commit that the change is compared with.
+    pub base: String,
+    /// The target branch and the default branch, if the clone has them and they have diverged.
+    pub tips: Vec<BranchTip>,
+    /// That the clone lacks the target branch, if it does.
+    pub unseen: Option<Unseen>,
+}
+
+impl OtherBranches {
+    /// Finds the tips of the target branch and the default branch, for a `checked` revision that is
+    /// compared with the one called `base`.
+    pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
+        let mut found = Self {
+            base: repository.require_commit(base, FetchDepth::OneCommit)?,
+            tips: Vec::new(),
+            unseen: None,
+        };
+
+        // The proposed schemas may be from another repository.
+        let Some(head) = repository.commit_id(checked.name())? else {
+            return Ok(found);
+        };
+        let branch = CheckedBranch {
+            repository,
+            remote: remote_with_commits(repository)?,
+            build: CiBuild::new(&repository.environment),
+            revision: checked,
+            head,
+        };
+
+        let target = branch.build.target_branch.clone();
+        for name in target.into_iter().chain(branch.default_branch()?) {
+            if let Some(tip) = branch.find_tip(&branch.with_remote(&name))? {
+                found.add(tip, &branch)?;
+            }
+        }
+        found.unseen = branch.unseen_without_target(UnseenPart::EarlierVersions)?;
+        Ok(found)
+    }
+
+    /// Adds a tip, unless it is known or has nothing new for the checked `branch`.
+    fn add(&mut self, tip: BranchTip, branch: &CheckedBranch<'_>) -> Result<()> {
+        let is_known = self.tips.iter().any(|known| known.id == tip.id);
+        if !is_known && branch.has_diverged_from(&tip, &self.base)? {
+            self.tips.push(tip);
+        }
+        Ok(())
+    }
+}
+
+/// Finds the base of a tag, whose commit has the id `head`.
+///
+/// A tag is usually a release, so its base is the previous release. The version numbers decide
+/// which one that is, because it may be on another branch.
+fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
+    // A commit without a parent is not always the first one: some projects publish each release as
+    // such a commit. The tags of their other releases give them away.
+    if repository.is_root_commit(head)? {
+        let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
+        if unrelated_tags.is_empty() {
+            return Ok(ComparisonBase::nothing("this is the first commit"));
+        }
+    }
+
+    let Some(release) = Release::parse(tag) else {
+        let message =
+            format!("the tag `{tag}` has no version number, so the previous release is unknown");
+        let help = "name it: `--against git:TAG`";
+        return Err(repository.revision_error(message).help(help));
+    };
+
+    if let Some(previous) = previous_release(repository, &release, head)? {
+        return Ok(ComparisonBase::at_commit(&previous, "the previous release"));
+    }
+
+    let message = format!("cannot find the release before `{tag}`");
+    let help = format!(
+        "{}, or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`",
+        repository.missing_tag_help()?
+    );
+    Err(repository.revision_error(message).help(help))
+}
+
+/// Returns the tag of the release before `release`, if the clone has one.
+///
+/// A clone in CI may lack the tag of `release` itself. Then `head` counts as its commit.
+fn previous_release(
+    repository: &Repository,
+    release: &Release<'_>,
+    head: &str,
+) -> Result<Option<String>> {
+    let all_tags = repository.output(&["for-each-ref", NAME_FORMAT, "refs/tags"])?;
+
+    let tagged_commit = repository.commit_id(&format!("refs/tags/{}", release.tag))?;
+    let commit = tagged_commit.as_deref().unwrap_or(head);
+    let containing_tags = repository.output(&["tag", NAME_FORMAT, "--contains", commit])?;
+
+    // Some projects also tag v2.1.0 as `v2` and `v2.1`, which only look like earlier releases.
+    let mut aliases: Vec<&str> = containing_tags.lines().collect();
+    aliases.retain(|tag| release.tag.starts_with(tag));
+    let candidates = all_tags.lines().filter(|tag| !aliases.contains(tag));
+
+    let previous = release.previous(candidates);
+    Ok(previous.map(|previous| previous.tag.to_owned()))
+}
+
+/// Returns the main remote, unless nothing was ever pushed to it or fetched from it.
+fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
+    if !may_have_used_remote(repository)? {
+        return Ok(None);
+    }
+    repository.main_remote()
+}
+
+/// Whether anything suggests that this repository has exchanged commits with a remote.
+fn may_have_used_remote(repository: &Repository) -> Result<bool> {
+    let fetch_head = repository.git_dir.join("FETCH_HEAD");
+    let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
+    if has_fetched || repository.environment.is_ci() {
+        return Ok(true);
+    }
+
+    let remote_branch = repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?;
+    Ok(!remote_branch.is_empty() || repository.is_shallow()?)
+}
+
+/// Returns the command line that fetches all branches, and records which is the default one.
+fn find_default_branch_command(remote: &str) -> String {
+    let fetch = fetch_branch_command(remote, "*");
+    format!(
+        "{fetch} && git remote set-head {} --auto",
+        shell_quote(remote)
+    )
+}
+
+/// The branch that is checked.
+struct CheckedBranch<'r> {
+    repository: &'r Repository,
+    /// The remote that has the target branch. If this is `None`, the target is a local branch.
+    remote: Option<String>,
+    build: CiBuild,
+    revision: CheckedRevision<'r>,
+    /// The id of the last commit of the checked branch.
+    head: String,
+}
+
+/// The last commit of a branch, such as the one that the checked branch will be merged with.
+pub struct BranchTip {
+    /// What messages call it, such as `origin/main`.
+    pub name: String,
+    pub id: String,
+}
+
+impl CheckedBranch<'_> {
+    /// Finds the commit to compare this branch with. Usually, that is where it left the branch that
+    /// it will be merged into.
+    fn base(&self) -> Result<ComparisonBase> {
+        let target_branch = self.target_branch()?;
+        let tip = self.target_tip(target_branch.as_deref())?;
+
+        let Some(fork_point) = self.fork_point(&tip)? else {
+            let message = format!("cannot find where this branch left `{}`", tip.name);
+            return Err(self.repository.missing_history_error(message)?);
+        };
+        if fork_point != self.head {
+            return self.base_at(&fork_point, &format!("where this branch left {}", tip.name));
+        }
+
+        // The target branch already contains the checked commit. If the user named that commit,
+        // comparing it with itself would be pointless.
+        if let CheckedRevision::Named(name) = self.revision
+            && !self.is_built_by_ci()?
+        {
+            let message = format!("`{}` already contains `{name}`", tip.name);
+            let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
+            return Err(self.repository.revision_error(message).help(help));
+        }
+        self.base_without_own_commits(target_branch.as_deref())
+    }
+
+    /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
+    /// if there is none, or if a shallow clone cannot be sure of it.
+    fn fork_point(&self, tip: &BranchTip) -> Result<Option<String>> {
+        let repository = self.repository;
+
+        let mut args = vec!["merge-base", "--end-of-options", &tip.id, &self.head];
+        // During a merge, the files already contain the changes of the other branch.
+        if self.revision == CheckedRevision::WorkTree
+            && disk::exists(&repository.git_dir.join("MERGE_HEAD"))?
+        {
+            args.push("MERGE_HEAD");
+        }
+
+        let is_shallow = repository.is_shallow()?;
+        let Some(commit) = repository.query(&args)? else {
+            return Ok(None);
+        };
+
+        // The branches may have a newer commit in common, which a shallow clone cannot see. That is
+        // only ruled out if git found the last commit of one of them.
+        let is_last_of_a_branch = commit == self.head || commit == tip.id;
+        if is_shallow && !is_last_of_a_branch {
+            return Ok(None);
+        }
+        Ok(Some(commit))
+    }
+
+    /// Whether a branch has commits that neither the checked one nor the commit `base` has, and
+    /// lacks the checked changes.
+    fn has_diverged_from(&self, tip: &BranchTip, base: &str) -> Result<bool> {
+        if tip.id == base || tip.id == self.head {
+            return Ok(false);
+        }
+
+        let args = ["merge-base", "--end-of-options", &tip.id, &self.head];
+        let Some(common) = self.repository.query(&args)? else {
+            // A shallow clone lacks the commits that connect them.
+            return self.repository.is_shallow();
+        };
+        if common == self.head {
+            // The branch contains the checked commit, but not what is yet to be committed.
+            return Ok(self.revision == CheckedRevision::WorkTree && base == self.head);
+        }
+        Ok(common != tip.id)
+    }
+
+    /// Whether the checked commit is the one that a CI system has checked out.
+    fn is_built_by_ci(&self) -> Result<bool> {
+        if !self.repository.environment.is_ci() {
+            return Ok(false);
+        }
+        let checked_out = self.repository.commit_id("HEAD")?;
+        Ok(checked_out.as_ref() == Some(&self.head))
+    }
+
+    /// Finds the base of a branch whose commits are all on `target_branch` already.
+    fn base_without_own_commits(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
+        if !self.repository.environment.is_ci() {
+            return self.base_at(&self.head, "the last commit");
+        }
+        if let Some(pushed) = self.build.pushed_branch.as_deref()
+            && Some(pushed) != target_branch
+        {
+            return self.base_at(&self.head, "because this branch has no commit of its own");
+        }
+
+        // CI builds a push to the target branch itself, so the pushed commits are what is new.
+        self.base_before_push(target_branch)
+    }
+
+    /// Finds the commit that the target branch had before the push that CI builds. Fails if the CI
+    /// system does not name it, or if the clone lacks it.
+    fn base_before_push(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
+        let repository = self.repository;
+
+        let Some(before) = &self.build.commit_before else {
+            if repository.is_root_commit(&self.head)? {
+                return Ok(ComparisonBase::nothing("this is the first commit"));
+            }
+            let message = "cannot tell which commits are new in this build";
+            let help = "if each push is one commit, use `--against git:HEAD~1`; \
+                        for a release, name the previous tag";
+            return Err(repository.revision_error(message).help(help));
+        };
+
+        if repository.commit_id(before)?.is_none() {
+            let id = short_id(before);
+            let message = format!("this clone lacks {id}, the commit before this push");
+            let command = repository.fetch_command(&shell_quote(before), FetchDepth::OneCommit)?;
+            let help = format!("fetch it with `{command}`");
+            return Err(repository.revision_error(message).help(help));
+        }
+
+        let branch = target_branch.unwrap_or("the branch");
+        self.base_at(before, &format!("{branch} before this push"))
+    }
+
+    /// Makes a commit the base, under its abbreviated id.
+    fn base_at(&self, commit: &str, reason: &str) -> Result<ComparisonBase> {
+        let abbreviated = self.repository.abbreviate(commit)?;
+        Ok(ComparisonBase::at_commit(&abbreviated, reason))
+    }
+
+    /// Returns the branch that changes are merged into, without the name of the remote: the target
+    /// of a pull request, or else the default branch. Returns `None` if neither is known.
+    fn target_branch(&self) -> Result<Option<String>> {
+        if let Some(branch) = &self.build.target_branch {
+            return Ok(Some(branch.clone()));
+        }
+        self.default_branch()
+    }
+
+    /// If the clone has not fetched the target branch, says that `what` cannot be seen without it.
+    fn unseen_without_target(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+        let Some(remote) = &self.remote else {
+            return Ok(None);
+        };
+
+        // In a clone of a single branch, `--unshallow` alone does not get the target branch.
+        let command = match self.target_branch()? {
+            Some(target) if self.find_tip(&self.with_remote(&target))?.is_some() => {
+                return Ok(None);
+            }
+            Some(target) => fetch_branch_command(remote, &target),
+            None => find_default_branch_command(remote),
+        };
+        let why = if self.repository.is_shallow()? {
+            UnseenCause::ShallowClone(command)
+        } else {
+            UnseenCause::MissingBranch(command)
+        };
+        Ok(Some(Unseen { what, why }))
+    }
+
+    /// Returns the default branch without the name of the remote, if it is known.
+    fn default_branch(&self) -> Result<Option<String>> {
+        if let Some(branch) = self.default_branch_of_remote()? {
+            return Ok(Some(branch));
+        }
+        if let Some(branch) = &self.build.default_branch {
+            return Ok(Some(branch.clone()));
+        }
+
+        // Nothing names the default branch, so try the usual names.
+        for branch in ["main", "master"] {
+            let name = self.with_remote(branch);
+            if self.repository.commit_id(&name)?.is_some() {
+                return Ok(Some(branch.to_owned()));
+            }
+        }
+
+        // If there is no remote and only one branch, that is the default one, whatever its name is.
+        if self.remote.is_some() {
+            return Ok(None);
+        }
+        let args = ["for-each-ref", "--format=%(refname:short)", "refs/heads"];
+        let branches = self.repository.output(&args)?;
+        Ok(branches.lines().exactly_one().ok().map(str::to_owned))
+    }
+
+    /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.
+    fn default_branch_of_remote(&self) -> Result<Option<String>> {
+        let Some(remote) = &self.remote else {
+            return Ok(None);
+        };
+        let prefix = format!("refs/remotes/{remote}/");
+
+        // For `refs/remotes/origin/HEAD`, git prints `refs/remotes/origin/main`.
+        let full_name = self.repository.query(&[
+            "rev-parse",
+            "--verify",
+            "--quiet",
+            "--symbolic-full-name",
+            &format!("{prefix}HEAD"),
+        ])?;
+
+        match full_name.unwrap_or_default().strip_prefix(&prefix) {
+            // A `HEAD` that points straight at a commit names no branch.
+            Some("HEAD") | None => Ok(None),
+            Some(branch) => Ok(Some(branch.to_owned())),
+        }
+    }
+
+    /// Finds the commit that this branch will be merged with: the last one of `target_branch`, or
+    /// `REF` during `pre-commit run --from-ref REF`. Fails if it is unknown, or not in this clone.
+    fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
+        if let Some(start) = self.start_of_pre_commit_range() {
+            return self
+                .find_tip(start)?
+                .ok_or_else(|| self.missing_tip_error(start));
+        }
+
+        let Some(branch) = target_branch else {
+            return Err(self.no_default_branch_error());
+        };
+        let name = self.with_remote(branch);
+        if let Some(tip) = self.find_tip(&name)? {
+            return Ok(tip);
+        }
+
+        let error = self.missing_tip_error(&name);
+        let Some(remote) = &self.remote else {
+            return Err(error);
+        };
+        let command = fetch_branch_command(remote, branch);
+        Err(error.help(format!("fetch it with `{command}`")))
+    }
+
+    /// Returns `REF` during `pre-commit run --from-ref REF`.
+    fn start_of_pre_commit_range(&self) -> Option<&str> {
+        let environment = &self.repository.environment;
+
+        // During `git push`, pre-commit sets a range that the user did not ask for. Only then does
+        // it also name the remote branch.
+        if environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some() {
+            return None;
+        }
+        environment.get("PRE_COMMIT_FROM_REF")
+    }
+
+    /// Looks up a commit by its name. Returns `None` if the clone lacks it.
+    fn find_tip(&self, name: &str) -> Result<Option<BranchTip>> {
+        // A tag may have the same name as a branch, so try the full name of the branch first.
+        let as_branch = if self.remote.is_some() {
+            format!("refs/remotes/{name}")
+        } else {
+            format!("refs/heads/{name}")
+        };
+
+        for candidate in [as_branch.as_str(), name] {
+            if let Some(id) = self.repository.commit_id(candidate)? {
+                let name = name.to_owned();
+                return Ok(Some(BranchTip { name, id }));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Turns `main` into `origin/main`, if there is a remote.
+    fn with_remote(&self, branch: &str) -> String {
+        match &self.remote {
+            Some(remote) => format!("{remote}/{branch}"),
+            None => branch.to_owned(),
+        }
+    }
+
+    fn missing_tip_error(&self, name: &str) -> InputError {
+        let message = format!("this clone has no `{name}` to compare with");
+        let help = "fetch it, or name another commit with `--against git:REF`";
+        self.repository.revision_error(message).help(help)
+    }
+
+    fn no_default_branch_error(&self) -> InputError {
+        let help = match &self.remote {
+            Some(remote) => format!("find it with `{}`", find_default_branch_command(remote)),
+            None => "name the branch to compare with: `--against git:BRANCH...`".to_owned(),
+        };
+        let message = "cannot find the default branch";
+        self.repository.revision_error(message).help(help)
+    }
+}

@@ -1,0 +1,58 @@
+//! Finds where the checked branch left a commit that is not its ancestor.
+
+use std::rc::Rc;
+
+use super::base::CheckedRevision;
+use crate::model::Result;
+use crate::vfs::disk;
+use crate::vfs::git::objects::short_id;
+use crate::vfs::git::repository::Repository;
+use crate::vfs::git::snapshot::Snapshot;
+
+impl Repository {
+    /// Returns the commit at which the `checked` revision and the branch `other` separated.
+    ///
+    /// Returns `None` unless `other` has work that a merge could still bring in.
+    pub fn fork_from(
+        self: &Rc<Self>,
+        other: &str,
+        checked: CheckedRevision<'_>,
+    ) -> Result<Option<Snapshot>> {
+        let ids = (self.commit_id(checked.name())?, self.commit_id(other)?);
+        let (Some(checked_id), Some(other_id)) = ids else {
+            return Ok(None);
+        };
+
+        let fork_id = match self.common_ancestor(&other_id, &checked_id, checked)? {
+            // The checked revision already contains all of the other branch.
+            Some(ancestor) if ancestor == other_id => return Ok(None),
+            Some(ancestor) => ancestor,
+            // The clone may hide the ancestor. The checked commit is the best substitute, because
+            // the branch certainly had what is in there.
+            None if self.is_shallow()? => checked_id,
+            // The histories are unrelated.
+            None => return Ok(None),
+        };
+        self.snapshot_named(&short_id(&fork_id), &fork_id).map(Some)
+    }
+
+    /// Returns the id of the last commit that another one has in common with the `checked`
+    /// revision, if the clone has such a commit.
+    fn common_ancestor(
+        &self,
+        other_id: &str,
+        checked_id: &str,
+        checked: CheckedRevision<'_>,
+    ) -> Result<Option<String>> {
+        if other_id == checked_id {
+            return Ok(Some(other_id.to_owned()));
+        }
+
+        let mut args = vec!["merge-base", "--end-of-options", other_id, checked_id];
+        // During a merge, the files already contain the changes of the branch that is merged.
+        if checked == CheckedRevision::WorkTree && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
+            args.push("MERGE_HEAD");
+        }
+        self.query(&args)
+    }
+}

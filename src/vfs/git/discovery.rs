@@ -1,0 +1,219 @@
+//! Finds the repository that contains a path.
+//!
+//! The schemas of one check can be in many directories, and even in several repositories. All
+//! directories of one repository share a [`Repository`], with its processes and caches.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::command::{failure_reason, git_command, shell_quote};
+use super::repository::{Repository, canonical};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
+use crate::vfs::cache::{Cache, cached};
+use crate::vfs::commands::{Commands, Reply};
+use crate::vfs::disk;
+use crate::vfs::environment::Environment;
+use crate::vfs::paths::{absolute_path, is_in_git_directory, relative_to_here, repository_top};
+use crate::vfs::revision::GitPath;
+
+/// The repositories that are open.
+#[derive(Debug)]
+pub struct Repositories {
+    environment: Environment,
+    commands: Arc<Commands>,
+    /// The repository that contains each directory that was looked up.
+    by_directory: Cache<PathBuf, Rc<Repository>>,
+}
+
+/// A path, and the repository that contains it.
+pub struct LocatedPath {
+    pub repository: Rc<Repository>,
+    /// The path from the top of the repository.
+    pub path: PathBuf,
+}
+
+impl Repositories {
+    pub fn new(environment: &Environment) -> Self {
+        Self {
+            environment: environment.clone(),
+            commands: environment.commands(),
+            by_directory: Cache::default(),
+        }
+    }
+
+    /// Whether the environment names a work tree, which then need not contain `.git`.
+    pub fn has_explicit_work_tree(&self) -> bool {
+        self.environment.get_os("GIT_WORK_TREE").is_some()
+    }
+
+    /// Opens the repository that contains a directory. Fails if there is none.
+    pub fn open(&self, directory: &Path) -> Result<Rc<Repository>> {
+        cached(&self.by_directory, directory, || {
+            let repository = self.discover(directory)?;
+
+            // It may be open already, because it was found from another of its directories.
+            for known in self.by_directory.borrow().values() {
+                if known.git_dir == repository.git_dir && known.top == repository.top {
+                    return Ok(Rc::clone(known));
+                }
+            }
+            Ok(Rc::new(repository))
+        })
+    }
+
+    /// Opens the repository whose work tree starts exactly at `top`, if there is one.
+    pub fn open_at_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
+        if !disk::exists(&top.join(".git"))? {
+            return Ok(None);
+        }
+        match self.try_locate(top)? {
+            Some(located) if located.path.as_os_str().is_empty() => Ok(Some(located.repository)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Opens the repository that contains a path. The path does not have to exist.
+    pub fn locate(&self, path: &GitPath) -> Result<LocatedPath> {
+        match path {
+            GitPath::FromTop(path) => Ok(LocatedPath {
+                repository: self.open(Path::new("."))?,
+                path: path.clone(),
+            }),
+            GitPath::OnDisk(path) => self.locate_on_disk(path),
+        }
+    }
+
+    /// Like [`Self::locate`], for a path on disk that can also be read without git. Returns `None`
+    /// if it is in no repository.
+    pub fn try_locate(&self, path: &Path) -> Result<Option<LocatedPath>> {
+        match self.locate_on_disk(path) {
+            Ok(located) => Ok(Some(located)),
+            Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Opens the repository around a path on disk. Fails unless the path is in its work tree.
+    fn locate_on_disk(&self, path: &Path) -> Result<LocatedPath> {
+        let absolute = absolute_path(path).unwrap_or_else(|| path.to_owned());
+
+        // Git has to run in a directory that exists, but the path may have been deleted.
+        let nearest_directory = absolute.ancestors().find(|ancestor| ancestor.is_dir());
+        let repository = self.open(nearest_directory.unwrap_or(Path::new(".")))?;
+
+        let Some(from_top) = repository.path_from_top(&absolute) else {
+            let message = "is not in a working tree";
+            let error = InputError::new(ErrorKind::NoRepository, &Origin::from(path), message);
+            return Err(error.help("name the path from the top of the repository: `git:REF:PATH`"));
+        };
+        Ok(LocatedPath {
+            repository,
+            path: from_top,
+        })
+    }
+
+    /// Asks git which repository contains a directory.
+    fn discover(&self, directory: &Path) -> Result<Repository> {
+        let directory = self.skip_embedded_repositories(canonical(directory))?;
+        let reply = self.commands.run(self.discovery_command(&directory))?;
+
+        // A bare repository has no top: git fails, but only after it has printed the first line.
+        let is_bare = reply.stderr.contains("must be run in a work tree");
+        if !reply.status.success() && !is_bare {
+            return Err(discovery_error(&directory, &reply));
+        }
+
+        // Git prints the git directory, and then the top of the work tree:
+        //
+        //     /home/ada/shop/.git
+        //     /home/ada/shop
+        let mut paths = reply.stdout.lines().map(|line| canonical(Path::new(line)));
+        let Some(git_dir) = paths.next() else {
+            return Err(discovery_error(&directory, &reply));
+        };
+        let top = paths.next();
+
+        // Without an enclosing repository, as in an unpacked archive, nothing shows whether this one
+        // is embedded. Its configuration could run filters on a work tree, so it must be bare.
+        if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
+            let origin = Origin::from(&*relative_to_here(&git_dir));
+            let message = "this git directory is not trusted: it is neither bare nor named `.git`";
+            let error = InputError::new(ErrorKind::NoRepository, &origin, message);
+            return Err(error.help("run protoward in a clone of the repository"));
+        }
+
+        let commands = Arc::clone(&self.commands);
+        Ok(Repository::new(top, git_dir, &self.environment, commands))
+    }
+
+    /// Returns the directory in which git can safely start its search: `directory` itself, or the
+    /// top of its work tree.
+    ///
+    /// Git treats any directory with `HEAD`, `objects/` and `refs/` as a repository, even if a pull
+    /// request added those files. It never tracks `.git`, so that name can be trusted.
+    /// `safe.bareRepository=explicit` would need git 2.38, and reject real bare repositories.
+    fn skip_embedded_repositories(&self, directory: PathBuf) -> Result<PathBuf> {
+        let Some(top) = repository_top(&directory) else {
+            return Ok(directory);
+        };
+
+        let from_top = directory.strip_prefix(&top).unwrap_or(Path::new(""));
+        for candidate in from_top.ancestors() {
+            let is_top = candidate.as_os_str().is_empty();
+            if !is_top
+                && disk::file_type(&top.join(candidate).join("HEAD"))?.is_some()
+                && self.open(&top)?.is_tracked(candidate)?
+            {
+                return Ok(top);
+            }
+        }
+        Ok(directory)
+    }
+
+    /// Builds the command that prints the git directory and the top of the work tree around
+    /// `directory`, which must be canonical.
+    fn discovery_command(&self, directory: &Path) -> Command {
+        let args = ["rev-parse", "--absolute-git-dir", "--show-toplevel"];
+        let mut command = git_command(directory, &args);
+
+        // A git hook inherits `GIT_DIR`. With only that variable, git would take `directory` for
+        // the top of the work tree, wherever it is. So `GIT_DIR` is only passed on together with a
+        // `GIT_WORK_TREE` that contains `directory`.
+        if let Some(top) = self.environment.get_os("GIT_WORK_TREE")
+            && let Some(git_dir) = self.environment.get_os("GIT_DIR")
+        {
+            let top = canonical(Path::new(top));
+            if directory.starts_with(&top) {
+                command.env("GIT_DIR", canonical(Path::new(git_dir)));
+                command.env("GIT_WORK_TREE", top);
+            }
+        }
+        command
+    }
+}
+
+/// Builds the error for a directory in which git found no repository, or failed in another way.
+fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
+    let reason = failure_reason(reply);
+
+    // Git refuses the repositories of other users, but their files can still be read from disk.
+    let belongs_to_other_user = reply.stderr.contains("safe.directory");
+    let kind = if reason.starts_with("not a git repository") || belongs_to_other_user {
+        ErrorKind::NoRepository
+    } else {
+        ErrorKind::Git
+    };
+
+    let origin = Origin::from(&*relative_to_here(directory));
+    let help = if belongs_to_other_user {
+        let top = repository_top(directory).unwrap_or_else(|| directory.to_owned());
+        let top = shell_quote(&with_slashes(&top));
+        format!("if you trust it, run `git config --global --add safe.directory {top}`")
+    } else {
+        "run protoward inside the repository, or name the older version: `--against OLD.proto`"
+            .to_owned()
+    };
+    InputError::new(kind, &origin, format!("git failed: {reason}")).help(help)
+}

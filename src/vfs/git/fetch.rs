@@ -1,0 +1,234 @@
+//! Explains that a clone lacks a commit, and suggests the `git fetch` command that gets it.
+//!
+//! Clones in CI often have a single branch, no tags and little history. The commands in this file
+//! are only shown to the user, never run.
+
+use std::rc::Rc;
+
+use super::command::shell_quote;
+use super::repository::{REFETCH_HELP, Repository};
+use super::snapshot::Snapshot;
+use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenCause, UnseenPart};
+use crate::wording;
+
+/// The options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone.
+/// Without the tags, a clone would look complete, but lack the releases on other branches.
+const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
+
+/// A name needs at least this many hex digits to count as the id of a commit.
+const MIN_ID_LENGTH: usize = 7;
+
+/// The number of hex digits in an id that is not abbreviated.
+const FULL_ID_LENGTH: usize = 40;
+
+/// The characters that select an ancestor of a commit, as in `main~2` and `main^`.
+const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
+
+/// How much a shallow clone has to fetch if it lacks a commit.
+#[derive(Clone, Copy)]
+pub(super) enum FetchDepth {
+    OneCommit,
+    /// The ancestors of the commit are needed, too.
+    WholeHistory,
+}
+
+impl Repository {
+    /// Returns the files of a commit. If the clone lacks them, the error says how to fetch them.
+    pub fn snapshot(self: &Rc<Self>, commit: &str) -> Result<Snapshot> {
+        self.snapshot_named(commit, commit)
+    }
+
+    /// Like [`Self::snapshot`], but messages call the commit `name`.
+    pub(super) fn snapshot_named(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
+        if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
+            return Ok(Snapshot::of_tree(self, name, &tree));
+        }
+
+        // An unknown commit has an error of its own.
+        self.require_commit(commit, FetchDepth::OneCommit)?;
+
+        // The commit exists, so this is a partial clone that has not fetched its tree.
+        let message = format!("this clone lacks the files of `{name}`");
+        Err(self.revision_error(message).help(REFETCH_HELP))
+    }
+
+    /// Returns the id of a commit that the user named. If there is no such commit, the error
+    /// suggests fetching it to the given depth.
+    pub(super) fn require_commit(&self, revision: &str, depth: FetchDepth) -> Result<String> {
+        match self.commit_id(revision)? {
+            Some(id) => Ok(id),
+            None => Err(self.unknown_revision_error(revision, depth)?),
+        }
+    }
+
+    /// Builds the error for a commit that cannot be found.
+    pub(super) fn revision_error(&self, message: impl Into<String>) -> InputError {
+        InputError::new(ErrorKind::NoRevision, &self.origin(), message)
+    }
+
+    /// Like [`Self::revision_error`], for a commit that a shallow clone may have cut off.
+    pub(super) fn missing_history_error(&self, message: String) -> Result<InputError> {
+        let remote = self.quoted_remote()?;
+        let mut error = self.revision_error(message);
+        if self.is_shallow()? {
+            error.help = Some(format!(
+                "this clone is shallow: fetch the history with \
+                 `git fetch --unshallow --tags {remote}`"
+            ));
+        }
+        Ok(error)
+    }
+
+    /// Says that something may be missing, if this is a shallow clone.
+    pub fn unseen_if_shallow(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+        if !self.is_shallow()? {
+            return Ok(None);
+        }
+        let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
+        let why = UnseenCause::ShallowClone(command);
+        Ok(Some(Unseen { what, why }))
+    }
+
+    /// Says that something is missing, if this is a partial clone. In any other, that is an error.
+    pub fn unseen_if_partial(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+        if !self.is_partial()? {
+            return Ok(None);
+        }
+        Ok(Some(Unseen::in_partial_clone(what)))
+    }
+
+    /// Builds the error for a revision that git does not know, with help on how to get it.
+    fn unknown_revision_error(&self, revision: &str, depth: FetchDepth) -> Result<InputError> {
+        let message = format!("unknown revision `{}`", wording::cut(revision));
+        let Some(remote) = self.main_remote()? else {
+            return Ok(self.revision_error(message));
+        };
+        // No command is suggested for such a name, because git would read it as an option.
+        if revision.starts_with('-') {
+            return Ok(self.revision_error(message));
+        }
+
+        let name = starting_name(revision);
+        let lacks_history = if is_commit_id(name) {
+            // An abbreviated id cannot be fetched, but its commit may be in the missing history.
+            name.len() < FULL_ID_LENGTH
+        } else {
+            // If `HEAD~99` is unknown but `HEAD` exists, then the ancestor is what is missing.
+            self.object_id(name)?.is_some()
+        };
+        if lacks_history {
+            return self.missing_history_error(message);
+        }
+
+        let depth = if revision.contains(ANCESTOR_OPERATORS) {
+            FetchDepth::WholeHistory
+        } else {
+            depth
+        };
+        let help = self.missing_name_help(name, &remote, depth)?;
+        Ok(self.revision_error(message).help(help))
+    }
+
+    /// Says how to get a branch, tag or commit that this clone lacks from `remote`.
+    fn missing_name_help(&self, name: &str, remote: &str, depth: FetchDepth) -> Result<String> {
+        if self.object_id(&format!("{remote}/{name}"))?.is_some() {
+            return Ok(format!("did you mean `{remote}/{name}`?"));
+        }
+
+        if is_commit_id(name) {
+            let command = self.fetch_command(name, depth)?;
+            return Ok(format!("fetch it with `{command}`"));
+        }
+
+        // The commands below name the ref to create. In a clone of a single branch, a plain
+        // `git fetch origin main` would set nothing but `FETCH_HEAD`.
+        if let Some(branch) = name.strip_prefix(&format!("{remote}/")) {
+            let refspec = shell_quote(&format!("{branch}:refs/remotes/{name}"));
+            let command = self.fetch_command(&refspec, depth)?;
+            return Ok(format!("fetch it with `{command}`"));
+        }
+
+        let fetch_branch = self.fetch_command(&shell_quote(&format!("{name}:{name}")), depth)?;
+        let fetch_tag = self.fetch_command(&format!("tag {}", shell_quote(name)), depth)?;
+        Ok(format!(
+            "fetch the branch with `{fetch_branch}`, or the tag with `{fetch_tag}`"
+        ))
+    }
+
+    /// Says what to do about a tag that cannot be found.
+    pub(super) fn missing_tag_help(&self) -> Result<String> {
+        let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
+        if self.main_remote()?.is_none() {
+            return Ok("list the tags with `git tag`".to_owned());
+        }
+        Ok(format!("fetch all tags with `{command}`"))
+    }
+
+    /// Returns the command line that fetches `refs`, which must be quoted for a shell already. The
+    /// depth only matters in a shallow clone.
+    pub(super) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
+        let is_shallow = self.is_shallow()?;
+        let remote = self.quoted_remote()?;
+        if !is_shallow {
+            return Ok(format!("git fetch {remote} {refs}"));
+        }
+
+        let option = match depth {
+            FetchDepth::OneCommit => "--depth=1",
+            FetchDepth::WholeHistory => "--unshallow",
+        };
+        Ok(format!("git fetch {option} {remote} {refs}"))
+    }
+
+    /// Returns `origin` if there is such a remote, and otherwise the first one, if any.
+    pub(super) fn main_remote(&self) -> Result<Option<String>> {
+        let remotes = self.output(&["remote"])?;
+        if remotes.lines().any(|remote| remote == "origin") {
+            return Ok(Some("origin".to_owned()));
+        }
+        Ok(remotes.lines().next().map(str::to_owned))
+    }
+
+    /// Returns the remote to name in a suggested command.
+    fn quoted_remote(&self) -> Result<String> {
+        let remote = self.main_remote()?;
+        Ok(shell_quote(remote.as_deref().unwrap_or("origin")))
+    }
+}
+
+/// Returns the command line that fetches a branch with its history. The branch `*` means all.
+pub(super) fn fetch_branch_command(remote: &str, branch: &str) -> String {
+    let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
+    format!(
+        "git fetch {WHOLE_HISTORY_OPTIONS} {} {}",
+        shell_quote(remote),
+        shell_quote(&refspec)
+    )
+}
+
+/// Returns the name that a revision starts from: `origin/main` for `refs/remotes/origin/main~2`.
+fn starting_name(revision: &str) -> &str {
+    let name = match revision.split_once(ANCESTOR_OPERATORS) {
+        Some((name, _)) => name,
+        None => revision,
+    };
+    name.strip_prefix("refs/remotes/").unwrap_or(name)
+}
+
+/// Whether a name looks like the id of a commit, or like its abbreviation.
+pub fn is_commit_id(name: &str) -> bool {
+    name.len() >= MIN_ID_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shell_arguments() {
+        let plain = "main:refs/remotes/origin/main";
+        assert_eq!(shell_quote(plain), plain);
+        assert_eq!(shell_quote("refs/tags/*"), "'refs/tags/*'");
+        assert_eq!(shell_quote("a'b;c"), r"'a'\''b;c'");
+    }
+}

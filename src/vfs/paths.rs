@@ -1,0 +1,246 @@
+//! Converts paths between the working directory and the repository around it.
+
+use std::env;
+use std::path::{Component, Path, PathBuf};
+
+use super::environment::Environment;
+use crate::model::{Origin, with_slashes};
+
+/// The maximum number of symbolic links in a path, as on Linux.
+pub const MAX_LINKS: usize = 40;
+
+/// A file or directory in a listing.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Child {
+    /// Differs from the end of `path` if that is not UTF-8.
+    pub name: String,
+    pub path: PathBuf,
+    /// Whether it is a directory, or a link to one.
+    pub is_dir: bool,
+}
+
+impl Child {
+    /// Returns the [`Self::name`] for a path.
+    pub fn name_of(path: &Path) -> String {
+        let name = path.file_name().unwrap_or_default();
+        name.to_string_lossy().into_owned()
+    }
+}
+
+/// The top of the repository or submodule that contains a directory on disk.
+pub fn repository_top(directory: &Path) -> Option<PathBuf> {
+    let directory = absolute_path(directory)?;
+    directory
+        .ancestors()
+        .find(|above| above.join(".git").exists())
+        .map(Path::to_owned)
+}
+
+/// Turns paths relative to the working directory into paths relative to the top of its repository.
+#[derive(Clone, Debug, Default)]
+pub struct RepoPaths {
+    /// `None` outside of a repository.
+    pub top: Option<PathBuf>,
+    /// In CI, the address under which the code host shows the files of the commit. It ends with
+    /// `/`.
+    pub address: Option<String>,
+}
+
+impl RepoPaths {
+    /// Finds the repository around the working directory. This does not run git, which refuses the
+    /// repositories of other users.
+    pub fn here(environment: &Environment) -> Self {
+        Self {
+            top: repository_top(Path::new("")),
+            address: github_address(environment).or_else(|| gitlab_address(environment)),
+        }
+    }
+
+    /// Returns the path from the top of the repository, with `/` as the separator. A path outside
+    /// of the repository stays the same. `None` for standard input.
+    pub fn path(&self, origin: &Origin) -> Option<String> {
+        if origin.is_in_git() {
+            return Some(origin.path().to_owned());
+        }
+        let Origin::Path(path) = origin else {
+            return None;
+        };
+
+        let path = Path::new(path);
+        if let Some(top) = &self.top
+            && let Some(absolute) = absolute_path(path)
+            && let Ok(inside) = absolute.strip_prefix(top)
+        {
+            return Some(with_slashes(inside));
+        }
+        Some(with_slashes(path).trim_start_matches("./").to_owned())
+    }
+}
+
+fn github_address(environment: &Environment) -> Option<String> {
+    let server = environment.get("GITHUB_SERVER_URL")?;
+    let repository = environment.get("GITHUB_REPOSITORY")?;
+    let commit = environment.get("GITHUB_SHA")?;
+    Some(format!("{server}/{repository}/blob/{commit}/"))
+}
+
+fn gitlab_address(environment: &Environment) -> Option<String> {
+    let project = environment.get("CI_PROJECT_URL")?;
+    let commit = environment.get("CI_COMMIT_SHA")?;
+    Some(format!("{project}/-/blob/{commit}/"))
+}
+
+/// Selects files by their paths.
+pub type FileFilter = fn(&Path) -> bool;
+
+/// Whether a path ends with a suffix, ignoring ASCII case. This runs for every file of a repository,
+/// and is much faster than [`Path::extension`].
+pub fn has_suffix(path: &Path, suffix: &str) -> bool {
+    let bytes = path.as_os_str().as_encoded_bytes();
+    bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
+}
+
+/// Whether a path is in the directory of a git repository, whose settings may contain passwords.
+pub fn is_in_git_directory(path: &Path) -> bool {
+    // Some file systems ignore case.
+    path.iter().any(|part| part.eq_ignore_ascii_case(".git"))
+}
+
+/// Returns the canonical working directory, so that it can be compared with paths from git.
+pub fn working_directory() -> Option<PathBuf> {
+    // Windows reports the directory as it was typed: in any case, or as `RUNNER~1`.
+    if cfg!(windows) {
+        return dunce::canonicalize(".").ok();
+    }
+    env::current_dir().ok()
+}
+
+/// An absolute path without `.` and `..`. Symbolic links are not resolved.
+pub fn absolute_path(path: &Path) -> Option<PathBuf> {
+    let with_dots = if path.is_absolute() {
+        path.to_owned()
+    } else {
+        std::path::absolute(working_directory()?.join(path)).ok()?
+    };
+
+    let mut absolute = PathBuf::new();
+    for part in with_dots.components() {
+        match part {
+            Component::ParentDir => {
+                absolute.pop();
+            }
+            Component::CurDir => {}
+            part => absolute.push(part),
+        }
+    }
+    Some(absolute)
+}
+
+/// An absolute path relative to the working directory.
+pub fn relative_to_here(path: &Path) -> PathBuf {
+    let Some(working) = working_directory() else {
+        return path.to_owned();
+    };
+    absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
+}
+
+/// A path relative to the working directory. Both are absolute.
+pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
+    let shared = working
+        .components()
+        .zip(path.components())
+        .take_while(|(one, other)| one == other)
+        .count();
+    // If only the root is shared, the absolute path is shorter.
+    if shared <= 1 {
+        return path.to_owned();
+    }
+    let up = working
+        .components()
+        .skip(shared)
+        .map(|_| Component::ParentDir);
+    let relative: PathBuf = up.chain(path.components().skip(shared)).collect();
+    if relative.as_os_str().is_empty() {
+        PathBuf::from(".")
+    } else {
+        relative
+    }
+}
+
+/// Returns the path from a directory on disk to a file that is below it, or would be checked out
+/// there. It has `/` as its separator.
+pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
+    let directory = absolute_path(&Path::new(".").join(directory))?;
+    let file = match file {
+        Origin::Path(path) => PathBuf::from(path),
+        Origin::Staged(path) | Origin::Commit { path, .. } => {
+            repository_top(&directory)?.join(path)
+        }
+        Origin::Stdin | Origin::Registry(_) => return None,
+    };
+    Some(with_slashes(&path_below(&directory, &file)?))
+}
+
+/// The path of a file or directory relative to one above it. Symbolic links may lead there.
+pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
+    let path = absolute_path(path)?;
+    if let Ok(inside) = path.strip_prefix(top) {
+        return Some(inside.to_owned());
+    }
+    // Only the existing part of the path can be resolved.
+    let (existing, real) = path
+        .ancestors()
+        .find_map(|part| Some((part, dunce::canonicalize(part).ok()?)))?;
+    let real = real.join(path.strip_prefix(existing).ok()?);
+    real.strip_prefix(dunce::canonicalize(top).ok()?)
+        .map(Path::to_owned)
+        .ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_from_the_working_directory() {
+        for (path, expected) in [
+            ("/w/repo/sub/a.proto", "a.proto"),
+            ("/w/repo/sub", "."),
+            ("/w/repo/proto/a.proto", "../proto/a.proto"),
+            ("/w/repo", ".."),
+            ("/srv/a.proto", "/srv/a.proto"),
+        ] {
+            assert_eq!(
+                relative_to(Path::new("/w/repo/sub"), Path::new(path)),
+                Path::new(expected),
+                "{path}"
+            );
+        }
+    }
+
+    #[test]
+    fn paths_from_the_top() {
+        let here = env::current_dir().expect("a working directory");
+        let name = here.file_name().expect("a name").display();
+        let paths = RepoPaths {
+            top: here.parent().map(Path::to_owned),
+            address: None,
+        };
+        let from_top = |paths: &RepoPaths, path: &str| paths.path(&Origin::Path(path.to_owned()));
+        for (path, expected) in [
+            ("a.proto", &*format!("{name}/a.proto")),
+            ("./x/../a.proto", &format!("{name}/a.proto")),
+            (
+                &here.join("a.proto").to_string_lossy(),
+                &format!("{name}/a.proto"),
+            ),
+            ("../a.proto", "a.proto"),
+        ] {
+            assert_eq!(from_top(&paths, path).as_deref(), Some(expected), "{path}");
+        }
+        assert_eq!(
+            from_top(&RepoPaths::default(), "./x/a.proto").as_deref(),
+            Some("x/a.proto")
+        );
+    }
+}

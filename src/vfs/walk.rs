@@ -1,0 +1,77 @@
+//! Lists a directory recursively, without git.
+
+use std::path::{Path, PathBuf};
+
+use super::disk;
+use super::file_tree::FileTree;
+use super::paths::{Child, FileFilter};
+use crate::model::{ErrorKind, InputError, Result};
+
+/// How deeply the directories of one schema can be nested.
+const MAX_DEPTH: usize = 64;
+
+/// How many files and directories are looked at to find the files of one schema.
+const MAX_NAMES: usize = 1_000_000;
+
+/// A directory that [`walk_files`] has yet to list.
+struct PendingDirectory {
+    path: PathBuf,
+    /// Its path from the start, with a `/` at its end. Empty for the start itself.
+    prefix: String,
+    depth: usize,
+}
+
+/// Returns the sorted paths from a directory to the matching files below it. This skips
+/// hidden files, and links to directories, which could form a cycle.
+pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
+    let mut found = Vec::new();
+    let mut name_count = 0;
+    let mut pending = vec![PendingDirectory {
+        path: start.to_owned(),
+        prefix: String::new(),
+        depth: 0,
+    }];
+
+    while let Some(directory) = pending.pop() {
+        let children = tree.list(&directory.path)?;
+        name_count += children.len();
+        if directory.depth > MAX_DEPTH || name_count > MAX_NAMES {
+            let message = format!(
+                "contains more than {MAX_NAMES} names, or more than {MAX_DEPTH} nested directories"
+            );
+            return Err(InputError::new(
+                ErrorKind::TooLarge,
+                &tree.origin(start),
+                message,
+            ));
+        }
+
+        for Child { name, path, is_dir } in children {
+            if name.starts_with('.') || (is_dir && tree.is_link(&path)?) {
+                continue;
+            }
+            let relative = format!("{}{name}", directory.prefix);
+            if is_dir {
+                let prefix = relative + "/";
+                let depth = directory.depth + 1;
+                pending.push(PendingDirectory {
+                    path,
+                    prefix,
+                    depth,
+                });
+                continue;
+            }
+
+            if !filter(&path) {
+                continue;
+            }
+            // A name that is not UTF-8 was altered on its way into `relative`.
+            if !path.ends_with(&relative) {
+                return Err(disk::not_utf8(&tree.origin(&path)));
+            }
+            found.push(relative);
+        }
+    }
+    found.sort();
+    Ok(found)
+}
