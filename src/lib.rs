@@ -35,8 +35,8 @@
 //! Avro schemas work in the same way: [`Source::text`] and [`Source::directory`] tell the language
 //! from the names and contents of the files.
 //!
-//! Always look at the [verdict](CheckReport::verdict). An input that cannot be read has no findings,
-//! but an [error](CheckReport::all_errors).
+//! Always look at the [verdict](CheckReport::verdict). An input that cannot be read has no
+//! findings, but an [error](CheckReport::all_errors).
 //!
 //! # What it touches
 //!
@@ -94,13 +94,13 @@ pub use check::{Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Acceptance, Admission, AuditReport, AuditResult, Broker, BrokerFacts, Calls, Cell, Change,
+    Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Calls, Cell, Change,
     CheckReport, CheckResult, Checker, Comparison, Component, Description, Diagnostic, Diagnostics,
-    Direction, ElementKind, ErrorKind, Example, Exception, Finding, Fingerprint, Fix, Impact,
-    InnerProperty, InputError, InputLog, InvalidValue, Level, Levels, Location, Matrix, Obstacle,
-    Occurrence, OldNew, Operation, Origin, Profile, Property, Rejection, Role, Rule, SchemaSize,
-    Side, Status, Strategy, SubjectResult, Summary, UnknownName, Unseen, UnseenCause, UnseenPart,
-    UsedBy, Verdict, Version, Work, WriterReader,
+    Direction, ElementKind, ErrorKind, Example, Finding, Fingerprint, Fix, Impact, Incompatibility,
+    Incomplete, IncompleteCause, InnerProperty, InputError, InputLog, InvalidValue, Level, Levels,
+    Location, Matrix, MissingData, Occurrence, OldNew, Operation, Origin, Profile, Property,
+    RejectedClients, Rejection, Role, Rule, SchemaSize, Side, Status, Strategy, SubjectResult,
+    Summary, UnknownName, UsedBy, Verdict, Version, Work, WriterReader,
 };
 pub use output::{Format, Style, Verbosity};
 #[cfg(feature = "registries")]

@@ -5,63 +5,63 @@
 
 use std::sync::Arc;
 
-use super::timeline::Timeline;
+use super::context::CheckContext;
 use crate::lang::{InvalidFile, Mode, Pair};
 use crate::model::rules::{file_skipped, name_reused, number_reused, settings_changed};
 use crate::model::{
-    Diagnostic, Diagnostics, ErrorKind, InputError, Level, LevelPolicy, Origin, Rule, StatedClaim,
-    UnseenPart, Version,
+    Diagnostic, Diagnostics, ErrorKind, FileViolation, InputError, Level, LevelPolicy, MissingData,
+    Origin, Rule, Version,
 };
-use crate::registry::Question;
+use crate::registry::CheckRequest;
 use crate::source::Baseline;
 
 /// How many errors of the files of one audited version are reported.
 const MAX_AUDIT_ERRORS: usize = 100;
 
 /// Returns the diagnostics from loading. Versions before `first_compared` need not have the root.
-pub fn of_history(timeline: &Timeline<'_>, first_compared: usize) -> Diagnostics {
+pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnostics {
     // If no version has the root, that is only one error.
-    let has_readable = (0..timeline.version_count()).any(|index| timeline.is_readable(index));
+    let has_readable = (0..context.version_count()).any(|index| context.is_readable(index));
     let first_needed = if has_readable {
         first_compared
     } else {
-        timeline.last()
+        context.last()
     };
 
     let mut diagnostics = Diagnostics::default();
-    for (index, input) in timeline.history.versions.iter().enumerate() {
+    for (index, input) in context.history.versions.iter().enumerate() {
         let errors = if index >= first_needed {
-            &timeline.resolved.errors[index]
+            &context.resolved.errors[index]
         } else {
             input.errors()
         };
         diagnostics.extend(errors.iter().cloned());
     }
-    diagnostics.extend(timeline.history.diagnostics.clone());
-    if let Some(topic) = timeline.scope().topic() {
+    diagnostics.extend(context.history.diagnostics.clone());
+    if let Some(topic) = context.scope().topic() {
         diagnostics.extend(topic.notes().into_iter().map(Diagnostic::Note));
     }
 
-    if timeline.roots.is_redundant(timeline.history) {
+    if context.roots.is_redundant(context.history) {
         let error = error(
-            timeline,
+            context,
             ErrorKind::Usage,
             "every input specifies its own root message",
         );
         diagnostics.push(error.help("leave out `--root`, or `root` in the settings"));
     }
-    diagnostics.extend(all_excluded(timeline));
+    diagnostics.extend(all_excluded(context));
     diagnostics
 }
 
 /// Returns the diagnostics that a check has before it compares anything.
-pub fn of_check(timeline: &Timeline<'_>, question: &Question) -> Diagnostics {
-    let mut diagnostics = of_history(timeline, question.compared().start);
-    match timeline.history.baseline() {
+pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnostics {
+    let mut diagnostics = of_history(context, request.compared().start);
+    match context.history.baseline() {
         // A registry has an answer for a first version, too.
-        Baseline::Missing if question.broker.operation.is_none() && !diagnostics.has_errors() => {
+        Baseline::Missing if request.broker.operation.is_none() && !diagnostics.has_errors() => {
             let error = error(
-                timeline,
+                context,
                 ErrorKind::NothingToCompare,
                 "there is no version to compare with",
             );
@@ -70,7 +70,7 @@ pub fn of_check(timeline: &Timeline<'_>, question: &Question) -> Diagnostics {
             diagnostics.push(error.help(help));
         }
         Baseline::Versions([only])
-            if question.strategy.is_transitive() && timeline.history.compared_with.is_some() =>
+            if request.strategy.is_transitive() && context.history.compared_with.is_some() =>
         {
             let name = only.version.name();
             diagnostics.note(format!(
@@ -85,10 +85,10 @@ pub fn of_check(timeline: &Timeline<'_>, question: &Question) -> Diagnostics {
 
 /// Returns the diagnostics that an audit has before it compares anything. Each version counts as
 /// proposed, so the errors of all files are reported.
-pub fn of_audit(timeline: &Timeline<'_>) -> Diagnostics {
-    let mut diagnostics = of_history(timeline, 0);
-    for index in 0..timeline.version_count() {
-        for engine in timeline.scope().engines().all() {
+pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
+    let mut diagnostics = of_history(context, 0);
+    for index in 0..context.version_count() {
+        for engine in context.scope().engines().all() {
             let files = engine.validate(0..0, index).invalid_files.into_iter();
             let errors = files
                 .filter(|file| !file.is_test_only)
@@ -101,14 +101,14 @@ pub fn of_audit(timeline: &Timeline<'_>) -> Diagnostics {
 
 /// Returns the file-level violations of a proposed version, and adds the errors of its files.
 pub fn validate(
-    timeline: &Timeline<'_>,
-    question: &Question,
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
     diagnostics: &mut Diagnostics,
 ) -> Vec<Pair> {
-    let proposed = question.proposed;
-    let mut pairs = changes_around_schemas(timeline, question);
-    for engine in timeline.scope().engines().all() {
-        let validation = engine.validate(question.compared(), proposed);
+    let proposed = request.proposed;
+    let mut pairs = changes_around_schemas(context, request);
+    for engine in context.scope().engines().all() {
+        let validation = engine.validate(request.compared(), proposed);
         pairs.extend(validation.pairs);
         diagnostics.extend(validation.diagnostics);
 
@@ -121,14 +121,14 @@ pub fn validate(
         {
             if version != proposed {
                 // If this were an error too, the correction could never be merged.
-                pairs.push(Pair::stated(
+                pairs.push(Pair::file_level(
                     Some(version),
                     proposed,
                     file_skipped::had_errors(&name, &errors[0]),
                 ));
             } else if is_test_only {
                 // Tests often need invalid files, and vendored ones cannot be corrected.
-                pairs.push(Pair::stated(
+                pairs.push(Pair::file_level(
                     None,
                     proposed,
                     file_skipped::has_errors(&name, &errors[0]),
@@ -141,24 +141,25 @@ pub fn validate(
     pairs
 }
 
-/// Turns an incomplete check into an error if the user has denied a rule that needs the missing data.
+/// Turns an incomplete check into an error if the user has denied a rule that needs the missing
+/// data.
 pub fn enforce_denied_rules(
     diagnostics: Diagnostics,
     levels: &LevelPolicy,
     origin: &Origin,
 ) -> Diagnostics {
     let enforce = |diagnostic| {
-        let Diagnostic::Incomplete(unseen) = &diagnostic else {
+        let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
-        let mut rules = rules_that_need(&unseen.what).into_iter();
+        let mut rules = rules_that_need(&incomplete.what).into_iter();
         let Some(denied) = rules.find(|rule| levels.level_of(rule) == Some(Level::Error)) else {
             return diagnostic;
         };
 
-        let message = format!("{} is denied, but {}", denied.id, unseen.message());
+        let message = format!("{} is denied, but {}", denied.id, incomplete.message());
         InputError::new(ErrorKind::NoRevision, origin, message)
-            .help(unseen.help())
+            .help(incomplete.help())
             .into()
     };
     diagnostics
@@ -169,34 +170,31 @@ pub fn enforce_denied_rules(
 }
 
 /// Creates an error about the proposed schema.
-pub fn error(timeline: &Timeline<'_>, kind: ErrorKind, message: &str) -> InputError {
-    InputError::new(kind, &timeline.version(timeline.last()).origin, message)
+pub fn error(context: &CheckContext<'_>, kind: ErrorKind, message: &str) -> InputError {
+    InputError::new(kind, &context.version(context.last()).origin, message)
 }
 
 /// Reports that the exclusions leave no file in any version. That is normal in a check of a project
 /// whose packages are all unstable, but an audit would have no result.
-fn all_excluded(timeline: &Timeline<'_>) -> Option<Diagnostic> {
-    if timeline.subject.inputs.exclude.is_empty() {
+fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
+    if context.subject.inputs.exclude.is_empty() {
         return None;
     }
     let mut excluded = 0;
-    for index in 0..timeline.version_count() {
-        excluded += timeline
-            .size(index)
-            .filter(|size| size.files == 0)?
-            .excluded;
+    for index in 0..context.version_count() {
+        excluded += context.size(index).filter(|size| size.files == 0)?.excluded;
     }
     if excluded == 0 {
         return None;
     }
 
-    let proposed = &timeline.version(timeline.last()).origin;
-    Some(match timeline.options.mode {
+    let proposed = &context.version(context.last()).origin;
+    Some(match context.options.mode {
         Mode::Check => Diagnostic::Note(format!(
             "all files are excluded, so nothing in `{proposed}` is checked"
         )),
         Mode::Audit => error(
-            timeline,
+            context,
             ErrorKind::NothingToCompare,
             "all files are excluded",
         )
@@ -206,57 +204,61 @@ fn all_excluded(timeline: &Timeline<'_>) -> Option<Diagnostic> {
 }
 
 /// Returns the rules that can find nothing without some part of a repository.
-fn rules_that_need(part: &UnseenPart) -> Vec<&'static Rule> {
+fn rules_that_need(part: &MissingData) -> Vec<&'static Rule> {
     match part {
-        UnseenPart::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
-        UnseenPart::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
+        MissingData::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
+        MissingData::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
         // All rules still look at the rest.
-        UnseenPart::Commits(_)
-        | UnseenPart::Tags
-        | UnseenPart::Decisions
-        | UnseenPart::Files(_) => Vec::new(),
+        MissingData::Commits(_)
+        | MissingData::Tags
+        | MissingData::AcceptedBreaks
+        | MissingData::Files(_) => Vec::new(),
     }
 }
 
-/// Returns a pair for each claim that was made while the versions were read, such as one about a
-/// submodule, if it concerns the proposed version.
-fn changes_around_schemas(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
+/// Returns a pair for each violation that was made while the versions were read, such as one about
+/// a submodule, if it concerns the proposed version.
+fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<Pair> {
     let mut pairs = Vec::new();
-    for claim in &timeline.history.claims {
-        let named_version = claim.site.existing.as_ref();
-        let existing = named_version.and_then(|version| existing_index(timeline, version));
+    for violation in &context.history.violations {
+        let named_version = violation.node.existing.as_ref();
+        let existing = named_version.and_then(|version| existing_index(context, version));
 
-        let counts = match (existing, timeline.options.mode) {
-            (Some(index), Mode::Check) => question.compared().contains(&index),
+        let counts = match (existing, context.options.mode) {
+            (Some(index), Mode::Check) => request.compared().contains(&index),
             // Each change belongs to the version that made it.
-            (Some(index), Mode::Audit) => index + 1 == question.proposed,
-            (None, _) => counts_without_existing(timeline, question, claim),
+            (Some(index), Mode::Audit) => index + 1 == request.proposed,
+            (None, _) => counts_without_existing(context, request, violation),
         };
         if counts {
-            pairs.push(Pair::stated(existing, question.proposed, claim.clone()));
+            pairs.push(Pair::file_level(
+                existing,
+                request.proposed,
+                violation.clone(),
+            ));
         }
     }
     pairs
 }
 
 /// Finds a version among those before the last one.
-fn existing_index(timeline: &Timeline<'_>, version: &Arc<Version>) -> Option<usize> {
-    (0..timeline.last()).find(|&index| timeline.version(index) == version)
+fn existing_index(context: &CheckContext<'_>, version: &Arc<Version>) -> Option<usize> {
+    (0..context.last()).find(|&index| context.version(index) == version)
 }
 
-/// Whether a claim that is about none of the existing versions concerns the proposed one.
+/// Whether a violation that is about none of the existing versions concerns the proposed one.
 fn counts_without_existing(
-    timeline: &Timeline<'_>,
-    question: &Question,
-    claim: &StatedClaim,
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+    violation: &FileViolation,
 ) -> bool {
-    if question.proposed != timeline.last() {
+    if request.proposed != context.last() {
         return false;
     }
-    match &claim.site.existing {
+    match &violation.node.existing {
         // This version was left out of the history, which never happens to the latest one.
-        Some(version) if version != timeline.version(question.proposed) => {
-            timeline.options.mode == Mode::Audit || question.strategy.is_transitive()
+        Some(version) if version != context.version(request.proposed) => {
+            context.options.mode == Mode::Audit || request.strategy.is_transitive()
         }
         _ => true,
     }

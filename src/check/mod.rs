@@ -2,7 +2,7 @@
 //!
 //! | stage | module | job |
 //! |---|---|---|
-//! | load | [`source`](crate::source), `timeline` | reads the versions, and resolves their roots |
+//! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | validate | `coverage` | reports the parts that could not be compared |
@@ -12,7 +12,7 @@
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
 
 mod subject;
-mod timeline;
+mod context;
 mod compare;
 mod merge;
 mod describe;

@@ -9,19 +9,19 @@ use std::sync::Arc;
 
 use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
-use super::describe::{Acceptor, Describer, run_level_finding};
+use super::context::CheckContext;
+use super::describe::{Describer, Suppressor, run_level_finding};
 use super::merge::merge;
 use super::subject::Subject;
-use super::timeline::Timeline;
 use super::{coverage, summary};
-use crate::lang::{AnyClaim, Mode, Pair};
+use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
-    ASSUMES_PIP_246, Admission, AuditReport, AuditResult, CheckReport, CheckResult, Comparison,
-    Diagnostics, ErrorKind, Finding, InputLog, Level, Matrix, Profile, Rule, StatedClaim,
-    SubjectResult, Unseen, Verdict,
+    ASSUMES_PIP_246, AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics,
+    ErrorKind, FileViolation, Finding, Incomplete, InputLog, Level, Matrix, Profile,
+    RejectedClients, Rule, SubjectResult, Verdict,
 };
-use crate::registry::{Comparisons, Question, RegistryVerdict};
-use crate::source::{Loaded, load_decisions};
+use crate::registry::{CheckRequest, Comparisons, RegistryVerdict};
+use crate::source::{Loaded, load_accept_files};
 use crate::vfs::SnapshotId;
 use crate::{parallel, source};
 
@@ -34,7 +34,7 @@ const MAX_FINDINGS: usize = 20_000;
 /// This does not fail: an input that cannot be read is an error in the report, and part of its
 /// verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    let mut loaded = source::load(&subject.inputs, subject.demand());
+    let mut loaded = source::load(&subject.inputs, subject.load_options());
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
             .diagnostics
@@ -59,7 +59,7 @@ pub fn check(subject: &Subject) -> CheckReport {
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> AuditReport {
-    let loaded = source::load_history(&subject.inputs, subject.demand());
+    let loaded = source::load_history(&subject.inputs, subject.load_options());
     let histories = run(subject, &loaded, Mode::Audit, check_every_version);
     parallel::drop_later(loaded.histories);
     AuditReport {
@@ -74,20 +74,24 @@ pub fn audit(subject: &Subject) -> AuditReport {
 
 /// Reports violations that belong to no subject, such as edited settings, with the levels and
 /// suppressions of `subject`. `base` is the commit that the branch builds on.
-pub fn check_branch(subject: &Subject, base: &SnapshotId, claims: Vec<StatedClaim>) -> CheckReport {
-    if claims.is_empty() {
+pub fn check_branch(
+    subject: &Subject,
+    base: &SnapshotId,
+    violations: Vec<FileViolation>,
+) -> CheckReport {
+    if violations.is_empty() {
         return CheckReport::default();
     }
-    let loaded = load_decisions(&subject.inputs, Rule::named, base);
-    let decisions = loaded
-        .decisions
+    let loaded = load_accept_files(&subject.inputs, Rule::named, base);
+    let accept_files = loaded
+        .accept_files
         .since_commit
         .get(base)
         .map_or(&[][..], |list| list);
-    let mut acceptor = Acceptor::new(subject, &[], Box::new(|_| decisions));
+    let mut suppressor = Suppressor::new(subject, &[], Box::new(|_| accept_files));
 
     let pairs = [Pair {
-        claims: claims.into_iter().map(AnyClaim::from).collect(),
+        violations: violations.into_iter().map(AnyViolation::from).collect(),
         ..Pair::default()
     }];
     let groups = merge(
@@ -97,7 +101,7 @@ pub fn check_branch(subject: &Subject, base: &SnapshotId, claims: Vec<StatedClai
     CheckReport {
         findings: groups
             .iter()
-            .map(|group| run_level_finding(&mut acceptor, group))
+            .map(|group| run_level_finding(&mut suppressor, group))
             .collect(),
         diagnostics: loaded.diagnostics,
         ..CheckReport::default()
@@ -105,10 +109,10 @@ pub fn check_branch(subject: &Subject, base: &SnapshotId, claims: Vec<StatedClai
 }
 
 /// Reports that the clone lacks the commit that [`check_branch`] needs.
-pub fn report_incomplete_branch(subject: &Subject, unseen: Unseen) -> CheckReport {
+pub fn report_incomplete_branch(subject: &Subject, incomplete: Incomplete) -> CheckReport {
     let levels = subject.level_policy(Profile::default());
     let diagnostics = coverage::enforce_denied_rules(
-        Diagnostics::from_iter([unseen]),
+        Diagnostics::from_iter([incomplete]),
         &levels,
         &Path::new(".").into(),
     );
@@ -123,37 +127,39 @@ fn run<R>(
     subject: &Subject,
     loaded: &Loaded,
     mode: Mode,
-    stages: fn(&Timeline<'_>) -> R,
+    stages: fn(&CheckContext<'_>) -> R,
 ) -> Vec<R> {
     let mut results = Vec::new();
     for history in &loaded.histories {
         for root in subject.scopes() {
-            results.push(stages(&Timeline::new(subject, loaded, history, root, mode)));
+            results.push(stages(&CheckContext::new(
+                subject, loaded, history, root, mode,
+            )));
         }
     }
     results
 }
 
-fn check_latest(timeline: &Timeline<'_>) -> CheckResult {
-    let question = timeline.question(timeline.last());
-    let mut diagnostics = coverage::of_check(timeline, &question);
+fn check_latest(context: &CheckContext<'_>) -> CheckResult {
+    let request = context.request(context.last());
+    let mut diagnostics = coverage::of_check(context, &request);
 
-    let compared = compare(timeline, &question);
-    let mut registry = timeline
+    let compared = compare(context, &request);
+    let mut registry = context
         .registry
-        .evaluate(timeline.scope(), &question, &compared);
+        .evaluate(context.scope(), &request, &compared);
     let Comparisons { mut pairs, reused } = compared;
     pairs.append(&mut registry.rejections);
-    pairs.extend(coverage::validate(timeline, &question, &mut diagnostics));
+    pairs.extend(coverage::validate(context, &request, &mut diagnostics));
     let findings = findings(
-        timeline,
-        &mut Describer::new(timeline),
-        &question,
+        context,
+        &mut Describer::new(context),
+        &request,
         &pairs,
         &mut diagnostics,
     );
 
-    let reused = reused.map(|index| timeline.version(index));
+    let reused = reused.map(|index| context.version(index));
     if let Some(version) = reused {
         diagnostics.note(format!(
             "already registered as {}, which is reused",
@@ -164,10 +170,10 @@ fn check_latest(timeline: &Timeline<'_>) -> CheckResult {
 
     let comparisons = pairs
         .iter()
-        .flat_map(|pair| summarize(timeline, pair))
+        .flat_map(|pair| summarize(context, pair))
         .collect();
     let result = subject_result(
-        timeline,
+        context,
         comparisons,
         findings,
         diagnostics,
@@ -175,7 +181,7 @@ fn check_latest(timeline: &Timeline<'_>) -> CheckResult {
     );
     let summary = match Verdict::of(&result.findings, &result.diagnostics) {
         Verdict::Compatible => summary::for_check(
-            timeline,
+            context,
             &pairs,
             &result.findings,
             &registry,
@@ -186,60 +192,63 @@ fn check_latest(timeline: &Timeline<'_>) -> CheckResult {
 
     CheckResult {
         subject: SubjectResult { summary, ..result },
-        compared_with: timeline.history.compared_with.clone(),
+        compared_with: context.history.compared_with.clone(),
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
-        broker_line: summary::broker_line(timeline, &pairs),
-        refused_consumer: registry.refused_consumer,
+        broker_line: summary::broker_line(context, &pairs),
+        rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
     }
 }
 
-fn check_every_version(timeline: &Timeline<'_>) -> AuditResult {
-    let history = timeline.history;
-    let audit = Audit::new(timeline);
-    let mut diagnostics = coverage::of_audit(timeline);
-    if timeline.version_count() < 2 && !history.has_no_schema() && !diagnostics.has_errors() {
+fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
+    let history = context.history;
+    let audit = Audit::new(context);
+    let mut diagnostics = coverage::of_audit(context);
+    if context.version_count() < 2 && !history.has_no_schema() && !diagnostics.has_errors() {
         diagnostics.note("nothing to compare: there is only one version");
     } else if audit.matrix.is_none() {
         diagnostics.note("the history is too large to show who can read whom: name fewer versions");
     }
 
-    let mut describer = Describer::new(timeline);
+    let mut describer = Describer::new(context);
     let mut verdict = RegistryVerdict::Accepted;
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
     for (proposed, pairs) in audit.rounds.into_iter().enumerate() {
-        let question = timeline.question(proposed);
+        let request = context.request(proposed);
         let compared = Comparisons {
             pairs,
             reused: None,
         };
-        let registry = timeline
+        let registry = context
             .registry
-            .evaluate(timeline.scope(), &question, &compared);
+            .evaluate(context.scope(), &request, &compared);
         verdict = verdict.max(registry.verdict);
         diagnostics.extend(registry.diagnostics);
 
         let mut pairs = compared.pairs;
         pairs.extend(reported.only_new(registry.rejections));
-        pairs.extend(coverage::validate(timeline, &question, &mut diagnostics));
+        pairs.extend(coverage::validate(context, &request, &mut diagnostics));
         all_findings.extend(findings(
-            timeline,
+            context,
             &mut describer,
-            &question,
+            &request,
             &pairs,
             &mut diagnostics,
         ));
     }
     all_findings.sort_by_key(|finding| Reverse(finding.level));
 
-    let admission = admission(timeline, audit.matrix.as_ref(), &all_findings);
-    if admission.as_ref().is_some_and(Admission::assumes_pip_246) {
+    let rejected_clients = rejected_clients(context, audit.matrix.as_ref(), &all_findings);
+    if rejected_clients
+        .as_ref()
+        .is_some_and(RejectedClients::assumes_pip_246)
+    {
         diagnostics.note(ASSUMES_PIP_246);
     }
 
     let result = subject_result(
-        timeline,
+        context,
         audit.comparisons,
         all_findings,
         diagnostics,
@@ -247,89 +256,89 @@ fn check_every_version(timeline: &Timeline<'_>) -> AuditResult {
     );
     AuditResult {
         subject: SubjectResult {
-            summary: summary::for_registry(timeline),
+            summary: summary::for_registry(context),
             ..result
         },
-        sources: timeline
+        sources: context
             .subject
             .inputs
             .against
             .iter()
             .map(ToString::to_string)
             .collect(),
-        versions: timeline.options.versions.clone(),
+        versions: context.options.versions.clone(),
         matrix: audit.matrix.filter(|_| !history.has_no_schema()),
-        admission,
+        rejected_clients,
     }
 }
 
 /// Returns the clients that the broker rejects, if the audit is about a topic.
-fn admission(
-    timeline: &Timeline<'_>,
+fn rejected_clients(
+    context: &CheckContext<'_>,
     matrix: Option<&Matrix>,
     findings: &[Finding],
-) -> Option<Admission> {
+) -> Option<RejectedClients> {
     // A topic without a schema rejects nobody. One that does not exist has a violation instead.
-    let history = timeline.history;
-    if timeline.levels().profile.mirrors_broker()
+    let history = context.history;
+    if context.levels().profile.mirrors_broker()
         && history.has_no_schema()
-        && history.claims.is_empty()
+        && history.violations.is_empty()
     {
-        return Some(Admission::default());
+        return Some(RejectedClients::default());
     }
-    timeline
+    context
         .registry
-        .rejected_clients(timeline.scope(), matrix, findings)
+        .rejected_clients(context.scope(), matrix, findings)
 }
 
 /// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].
 fn findings(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
-    question: &Question,
+    request: &CheckRequest,
     pairs: &[Pair],
     diagnostics: &mut Diagnostics,
 ) -> Vec<Finding> {
     diagnostics.extend(pairs.iter().flat_map(|pair| pair.diagnostics.clone()));
 
-    let groups = merge(timeline.levels(), pairs);
+    let groups = merge(context.levels(), pairs);
     let (listed, omitted) = groups.split_at(groups.len().min(MAX_FINDINGS));
     if let Some(worst) = omitted.first() {
         let message = format!("there are {} more findings", omitted.len());
         if worst.level() == Level::Error {
             // The check must fail even if all listed findings are accepted.
             diagnostics.push(
-                coverage::error(timeline, ErrorKind::TooLarge, &message)
+                coverage::error(context, ErrorKind::TooLarge, &message)
                     .help("check one directory at a time"),
             );
         } else {
             diagnostics.note(message);
         }
     }
-    describer.findings(question.proposed, pairs, listed)
+    describer.findings(request.proposed, pairs, listed)
 }
 
 /// Builds the part of a result that checks and audits share, without a summary.
 fn subject_result(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     comparisons: Vec<Comparison>,
     findings: Vec<Finding>,
     diagnostics: Diagnostics,
     verdict: RegistryVerdict,
 ) -> SubjectResult {
-    let proposed = Arc::clone(timeline.version(timeline.last()));
+    let proposed = Arc::clone(context.version(context.last()));
     let diagnostics =
-        coverage::enforce_denied_rules(diagnostics, timeline.levels(), &proposed.origin);
+        coverage::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin);
 
     SubjectResult {
-        name: timeline.subject.name.clone(),
+        name: context.subject.name.clone(),
         proposed,
-        root: timeline.resolved.root.clone(),
-        strategy: timeline.options.strategy,
-        is_strategy_of_registry: timeline.history.live.strategy.is_some(),
-        profile: timeline.levels().profile,
-        broker: timeline.subject.broker,
-        size: timeline.size(timeline.last()),
+        root: context.resolved.root.clone(),
+        strategy: context.options.strategy,
+        is_strategy_of_registry: context.history.live.strategy.is_some(),
+        profile: context.levels().profile,
+        broker: context.subject.broker,
+        size: context.size(context.last()),
         comparisons,
         findings,
         registry_accepts: verdict.accepts(&diagnostics),

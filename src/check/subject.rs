@@ -2,8 +2,8 @@
 //!
 //! The command line and the settings file are both converted to subjects.
 
-use crate::model::{Broker, Exception, Level, LevelPolicy, Profile, Rule, Strategy};
-use crate::source::{Demand, Extent, Inputs, Source};
+use crate::model::{AllowEntry, Broker, Level, LevelPolicy, Profile, Rule, Strategy};
+use crate::source::{Extent, Inputs, LoadOptions, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
@@ -19,9 +19,8 @@ pub struct Subject {
     /// Which readers must understand which writers. By default, it is the strategy of a live
     /// registry, or else [that of the profile](Profile::default_strategy).
     pub strategy: Option<Strategy>,
-    /// Sets the levels of all rules. By default, it is the profile of the registry if the subject has
-    /// a root or a registry as its baseline, and otherwise
-    /// [`Profile::Standard`].
+    /// Sets the levels of all rules. By default, it is the profile of the registry if the subject
+    /// has a root or a registry as its baseline, and otherwise [`Profile::Standard`].
     pub profile: Option<Profile>,
     /// Changes the levels of single rules. The last entry for a rule counts. Undecided findings are
     /// errors whatever this says.
@@ -36,9 +35,9 @@ pub struct Subject {
     /// In an audit, for how many of the latest versions the matrix also lists why they cannot read
     /// each other.
     pub explained_versions: usize,
-    /// The kinds of errors and warnings that do not count. Decisions about single changes are in
-    /// [`Inputs::decisions`].
-    pub exceptions: Vec<Exception>,
+    /// The kinds of errors and warnings that do not count. Accept files about single changes are in
+    /// [`Inputs::accept_files`].
+    pub allow_entries: Vec<AllowEntry>,
 }
 
 impl Subject {
@@ -65,8 +64,8 @@ impl Subject {
     }
 
     /// Returns the settings that affect loading.
-    pub(super) fn demand(&self) -> Demand<'_> {
-        Demand {
+    pub(super) fn load_options(&self) -> LoadOptions<'_> {
+        LoadOptions {
             extent: if self.has_root() {
                 Extent::Roots
             } else {

@@ -3,46 +3,47 @@
 //! People act on the last line of a report. So it promises an upgrade order only if everything was
 //! compared, and nothing needs attention.
 
-use super::timeline::Timeline;
+use super::context::CheckContext;
 use crate::lang::Pair;
 use crate::model::{Calls, Diagnostics, Finding, Level, Operation, Strategy, Summary};
 use crate::registry::{Evaluation, RegistryVerdict};
 
-/// Returns the summary for a check whose verdict is compatible, or `None` if nothing can be promised.
+/// Returns the summary for a check whose verdict is compatible, or `None` if nothing can be
+/// promised.
 pub fn for_check(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     pairs: &[Pair],
     findings: &[Finding],
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
     // The settings can let a check pass, but they cannot change the answer of a server.
-    if registry.verdict == RegistryVerdict::Reused && registry.refused_consumer.is_some() {
-        return Some(Summary::ConsumerRefused);
+    if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
+        return Some(Summary::ConsumerRejected);
     }
-    if broker_line(timeline, pairs).is_some() {
+    if broker_line(context, pairs).is_some() {
         return Some(Summary::BrokerRejects);
     }
     if registry.verdict == RegistryVerdict::Rejected {
         return Some(Summary::RegistryRejects);
     }
 
-    if timeline.options.strategy.directions().is_empty() {
-        return for_registry(timeline);
+    if context.options.strategy.directions().is_empty() {
+        return for_registry(context);
     }
-    if needs_attention(timeline, pairs, findings) {
+    if needs_attention(context, pairs, findings) {
         return None;
     }
-    for_clean_check(timeline, pairs, diagnostics)
+    for_clean_check(context, pairs, diagnostics)
 }
 
 /// Returns the summary for a check that has found nothing that needs attention.
 fn for_clean_check(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     pairs: &[Pair],
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    let broker = timeline.subject.broker.unwrap_or_default();
+    let broker = context.subject.broker.unwrap_or_default();
     let operation = broker.operation.unwrap_or(Operation::Test);
     if pairs.iter().all(|pair| pair.strategy.is_none()) {
         return match operation {
@@ -63,11 +64,11 @@ fn for_clean_check(
         return None;
     }
 
-    let only_direction = match timeline.options.strategy.directions() {
+    let only_direction = match context.options.strategy.directions() {
         [only] => Some(*only),
         _ => None,
     };
-    let calls = match timeline.size(timeline.last()) {
+    let calls = match context.size(context.last()) {
         Some(size) if size.services > 0 && pairs.iter().any(|pair| pair.adds_methods) => Calls::New,
         Some(size) if size.services > 0 => Calls::Known,
         _ => Calls::None,
@@ -76,18 +77,18 @@ fn for_clean_check(
 }
 
 /// Returns a summary if the user has set no strategy, and that of the registry compares nothing.
-pub fn for_registry(timeline: &Timeline<'_>) -> Option<Summary> {
-    match timeline.history.live.strategy {
+pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
+    match context.history.live.strategy {
         Some(Strategy::AlwaysCompatible) => Some(Summary::RegistryAcceptsAll),
         _ => None,
     }
 }
 
-/// Returns the line for the first claim that the broker rejects, which is where it stops.
-pub fn broker_line(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<String> {
+/// Returns the line for the first violation that the broker rejects, which is where it stops.
+pub fn broker_line(context: &CheckContext<'_>, pairs: &[Pair]) -> Option<String> {
     for pair in pairs {
-        for claim in &pair.claims {
-            if let Some(line) = timeline.broker_line(pair, claim) {
+        for violation in &pair.violations {
+            if let Some(line) = context.broker_line(pair, violation) {
                 return Some(line);
             }
         }
@@ -96,9 +97,9 @@ pub fn broker_line(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<String> {
 }
 
 /// Whether there is a warning or a break. A break is still one if the settings lower or accept it.
-fn needs_attention(timeline: &Timeline<'_>, pairs: &[Pair], findings: &[Finding]) -> bool {
+fn needs_attention(context: &CheckContext<'_>, pairs: &[Pair], findings: &[Finding]) -> bool {
     findings
         .iter()
         .any(|finding| finding.level >= Level::Warning)
-        || pairs.iter().any(|pair| pair.has_break(timeline.levels()))
+        || pairs.iter().any(|pair| pair.has_break(context.levels()))
 }

@@ -14,7 +14,7 @@ use crate::vfs::reject_tracked_symlinks;
 
 /// Fails if two outputs are the same file, or if one of them is an input or must not be written.
 /// That is checked before the first one is written.
-pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
+pub fn reject_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
     for (index, output) in outputs.iter().enumerate() {
         ensure_no_tracked_symlink(output)?;
         let mut earlier_outputs = outputs.iter().take(index);
@@ -130,14 +130,14 @@ fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     }
 
     // Create missing directories, but not for a path like `new/../order.proto`. That path only
-    // leads to a file once `new` exists, so `refuse_overwrite` could not see that it is an input.
+    // leads to a file once `new` exists, so `reject_overwrite` could not see that it is an input.
     if let Some(directory) = path.parent()
         && !has_inner_parent_step(directory)
     {
         fs::create_dir_all(directory)?;
     }
 
-    // If the path is a symbolic link, replace its target, so that the link stays.
+    // If the path is a symlink, replace its target, so that the link stays.
     let target = dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let temporary = write_temporary_file(&target, text)?;
 

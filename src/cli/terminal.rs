@@ -24,7 +24,7 @@ impl Stream {
         let color = match choice {
             ColorChoice::Always => true,
             ColorChoice::Never => false,
-            ColorChoice::Auto => is_terminal && !environment_refuses_colors(),
+            ColorChoice::Auto => is_terminal && !environment_disables_colors(),
         };
         let width = if is_terminal { terminal_width() } else { None };
 
@@ -44,7 +44,7 @@ impl Stream {
     }
 }
 
-fn environment_refuses_colors() -> bool {
+fn environment_disables_colors() -> bool {
     let has_no_color = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     let is_dumb_terminal = env::var_os("TERM").is_some_and(|name| name == "dumb");
     has_no_color || is_dumb_terminal
@@ -81,7 +81,7 @@ pub fn print_details(text: &str) {
     let _ = io::stderr().write_all(text.as_bytes());
 }
 
-/// Writes a note to standard error. Unlike a notice in a report, it is seen even if a later step
+/// Writes a note to standard error. Unlike a note in a report, it is seen even if a later step
 /// fails.
 pub fn print_note(text: &str) {
     print_details(&format!("note: {}\n", escape(text)));

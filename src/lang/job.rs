@@ -1,6 +1,6 @@
 //! A request to compare two versions.
 
-use super::node::AnyClaim;
+use super::node::AnyViolation;
 use super::pair::Pair;
 use crate::model::{Component, Direction, Level, LevelPolicy, Levels, OldNew, Rule, Strategy};
 
@@ -47,13 +47,13 @@ impl ComparisonJob<'_> {
     }
 
     /// Returns the result of a comparison that has found these violations, in either direction.
-    pub fn pair(&self, claims: impl IntoIterator<Item = AnyClaim>) -> Pair {
-        let (claims, opposite) = claims
+    pub fn pair(&self, violations: impl IntoIterator<Item = AnyViolation>) -> Pair {
+        let (violations, opposite) = violations
             .into_iter()
-            .partition(|claim| claim.counts_for_any(self.directions()));
+            .partition(|violation| violation.counts_for_any(self.directions()));
         let skips_rules = !self.is_about_edits || self.levels.turns_rules_off();
         Pair {
-            claims,
+            violations,
             opposite,
             skips_changes: self.is_latest() && skips_rules,
             ..self.empty_pair()

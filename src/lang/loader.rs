@@ -13,7 +13,7 @@ use crate::vfs::{
 
 /// Reads schema files on one thread.
 pub struct Loader {
-    pub options: LoaderOptions,
+    pub options: FileOptions,
     pub repositories: Rc<Repositories>,
     pub(super) caches: LanguageCaches,
     /// The schema files in git, by tree and repository.
@@ -21,7 +21,7 @@ pub struct Loader {
 }
 
 /// Options that apply to all languages.
-pub struct LoaderOptions {
+pub struct FileOptions {
     /// The `-I` directories, in order.
     pub import_paths: Vec<PathBuf>,
     /// The directory of the settings file. Empty for the working directory.
@@ -69,7 +69,7 @@ pub struct DirectoryFile {
 }
 
 impl Loader {
-    pub fn new(options: LoaderOptions, repositories: Rc<Repositories>) -> Self {
+    pub fn new(options: FileOptions, repositories: Rc<Repositories>) -> Self {
         Self {
             options,
             repositories,
@@ -119,8 +119,8 @@ impl Loader {
         }
     }
 
-    /// Lists the schema files that git knows below a directory, sorted by name. If there are none, as
-    /// in an ignored directory, lists all files that match `fallback`.
+    /// Lists the schema files that git knows below a directory, sorted by name. If there are none,
+    /// as in an ignored directory, lists all files that match `fallback`.
     pub fn list(
         &self,
         tree: &FileTree,
@@ -155,7 +155,7 @@ impl Loader {
 ///
 /// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
 /// the directory of the settings file, and `directory` itself.
-pub(super) fn highest_importable_directory(directory: &Path, options: &LoaderOptions) -> PathBuf {
+pub(super) fn highest_importable_directory(directory: &Path, options: &FileOptions) -> PathBuf {
     if let Some(top) = repository_top(directory) {
         return top;
     }

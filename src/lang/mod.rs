@@ -1,8 +1,8 @@
 //! The boundary between the pipeline and the schema languages.
 //!
 //! A language loads the files of one version into a [`SchemaSet`], and provides an [`Engine`] that
-//! compares two sets. Its violations point at a [`Node`], from which the pipeline learns all that it
-//! needs for its policies. This file is the only one that dispatches on the language.
+//! compares two sets. Its violations point at a [`Node`], from which the pipeline learns all that
+//! it needs for its policies. This file is the only one that dispatches on the language.
 
 mod node;
 mod pair;
@@ -19,14 +19,14 @@ use std::sync::Arc;
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use job::ComparisonJob;
-pub use loader::{DirectoryFile, DirectoryInput, FileInput, Loader, LoaderOptions, SearchScope};
-pub use node::{AnyClaim, Fixable, Usage};
+pub use loader::{DirectoryFile, DirectoryInput, FileInput, FileOptions, Loader, SearchScope};
+pub use node::{AnyViolation, Fixable, Usage};
 pub use pair::Pair;
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
 use crate::model::{
-    Change, Description, InputError, OldNew, Property, Result, Rule, StatedClaim, Version,
+    Change, Description, FileViolation, InputError, OldNew, Property, Result, Rule, Version,
 };
 use crate::vfs::has_suffix;
 
@@ -200,7 +200,7 @@ impl Engines {
     /// # Errors
     ///
     /// Returns a violation if a schema has changed its language.
-    pub fn languages(&self, indices: OldNew<usize>) -> Result<Vec<Language>, StatedClaim> {
+    pub fn languages(&self, indices: OldNew<usize>) -> Result<Vec<Language>, FileViolation> {
         let Some(schemas) = indices.map(|index| self.versions[index].as_ref()).both() else {
             return Ok(Vec::new());
         };
@@ -209,14 +209,16 @@ impl Engines {
     }
 }
 
-fn language_change(proposed: &Version, languages: OldNew<Language>) -> StatedClaim {
+fn language_change(proposed: &Version, languages: OldNew<Language>) -> FileViolation {
     let OldNew { old, new } = languages;
     let description = Description::new(
         format!("the schema changed from {old} to {new}, so neither can read the other's data"),
         format!("keep the schema in {old}, or check that these are versions of the same schema"),
     );
     let rule = &avro::rules::avro_type_not_readable::RULE;
-    let mut claim = StatedClaim::stated(rule, proposed.origin.to_string(), description);
-    claim.changes.push(Change::new(Property::Type, languages));
-    claim
+    let mut violation = FileViolation::file_level(rule, proposed.origin.to_string(), description);
+    violation
+        .changes
+        .push(Change::new(Property::Type, languages));
+    violation
 }

@@ -4,12 +4,12 @@ use std::any::Any;
 use std::sync::Arc;
 
 use crate::model::{
-    Claim, Description, ElementKind, Evidence, Fix, FixEffect, Location, SourceFile, StatedSite,
-    UsedBy,
+    Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, SourceFile, UsedBy,
+    Violation,
 };
 
 /// A violation in any language.
-pub type AnyClaim = Claim<Box<dyn Node>>;
+pub type AnyViolation = Violation<Box<dyn Node>>;
 
 /// A declaration in two versions.
 ///
@@ -17,7 +17,7 @@ pub type AnyClaim = Claim<Box<dyn Node>>;
 /// They never run git.
 pub trait Node: Any + Send + Sync {
     /// Returns the message and the help for the violation that has this node.
-    fn describe(&self, claim: &AnyClaim) -> Description;
+    fn describe(&self, violation: &AnyViolation) -> Description;
 
     fn element(&self) -> Element;
 
@@ -88,8 +88,8 @@ pub struct Usage {
     pub is_in_request: bool,
 }
 
-impl Node for StatedSite {
-    fn describe(&self, _: &AnyClaim) -> Description {
+impl Node for FileNode {
+    fn describe(&self, _: &AnyViolation) -> Description {
         self.description.clone()
     }
 
@@ -118,8 +118,8 @@ impl Node for StatedSite {
     }
 }
 
-impl<N: Node> From<Claim<N>> for AnyClaim {
-    fn from(claim: Claim<N>) -> Self {
-        claim.map_site(|node| Box::new(node) as Box<dyn Node>)
+impl<N: Node> From<Violation<N>> for AnyViolation {
+    fn from(violation: Violation<N>) -> Self {
+        violation.map_node(|node| Box::new(node) as Box<dyn Node>)
     }
 }

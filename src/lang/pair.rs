@@ -2,13 +2,13 @@
 
 use std::slice;
 
-use super::node::AnyClaim;
+use super::node::AnyViolation;
 use crate::model::{
-    Cell, Component, Diagnostics, Direction, Impact, InputError, Level, LevelPolicy, StatedClaim,
+    Cell, Component, Diagnostics, Direction, FileViolation, Impact, InputError, Level, LevelPolicy,
     Strategy, Verdict, Work,
 };
 
-/// Two versions, and the claims about them.
+/// Two versions, and the violations about them.
 #[derive(Default)]
 pub struct Pair {
     /// The index of the existing version. `None` if the proposed one is rejected whatever exists.
@@ -17,7 +17,7 @@ pub struct Pair {
     pub proposed: usize,
     /// The part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
-    /// The strategy of the comparison. `None` if the claims do not come from one.
+    /// The strategy of the comparison. `None` if the violations do not come from one.
     pub strategy: Option<Strategy>,
     /// Whether both schemas are identical, so that no engine was needed.
     pub is_identical: bool,
@@ -26,11 +26,11 @@ pub struct Pair {
     pub diagnostics: Diagnostics,
     /// The broker's work in each direction in which it finishes.
     pub work: Vec<(Direction, Work)>,
-    /// The claims that count for the strategy, in the broker's order.
-    pub claims: Vec<AnyClaim>,
-    /// The claims about the direction that the strategy does not ask about. They are only for
+    /// The violations that count for the strategy, in the broker's order.
+    pub violations: Vec<AnyViolation>,
+    /// The violations about the direction that the strategy does not ask about. They are only for
     /// advice.
-    pub opposite: Vec<AnyClaim>,
+    pub opposite: Vec<AnyViolation>,
     /// How many additions were only counted.
     pub unlisted: usize,
     /// Whether the proposed version has methods that the existing one lacks.
@@ -40,12 +40,12 @@ pub struct Pair {
 }
 
 impl Pair {
-    /// Makes a pair for a claim that no comparison makes.
-    pub fn stated(existing: Option<usize>, proposed: usize, claim: StatedClaim) -> Self {
+    /// Makes a pair for a violation that no comparison makes.
+    pub fn file_level(existing: Option<usize>, proposed: usize, violation: FileViolation) -> Self {
         Self {
             existing,
             proposed,
-            claims: vec![claim.into()],
+            violations: vec![violation.into()],
             ..Self::default()
         }
     }
@@ -60,7 +60,7 @@ impl Pair {
         self.unlisted += other.unlisted;
         self.diagnostics.extend(other.diagnostics);
         self.work.extend(other.work);
-        self.claims.extend(other.claims);
+        self.violations.extend(other.violations);
         self.opposite.extend(other.opposite);
         self
     }
@@ -71,7 +71,7 @@ impl Pair {
         self.diagnostics.push(error);
     }
 
-    /// Returns the directions of the comparison. A refusal has none.
+    /// Returns the directions of the comparison. A rejection has none.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.map_or(&[], Strategy::directions)
     }
@@ -84,42 +84,48 @@ impl Pair {
 
     /// Whether nothing was found, of any level and in any direction, and nothing was left out.
     pub fn is_unchanged(&self) -> bool {
-        self.claims.is_empty()
+        self.violations.is_empty()
             && self.opposite.is_empty()
             && self.unlisted == 0
             && !self.is_incomplete
             && !self.skips_changes
     }
 
-    /// Returns the level of one of the claims that count.
-    pub fn level(&self, levels: &LevelPolicy, claim: &AnyClaim) -> Level {
-        levels.level_for(claim, self.directions())
+    /// Returns the level of one of the violations that count.
+    pub fn level(&self, levels: &LevelPolicy, violation: &AnyViolation) -> Level {
+        levels.level_for(violation, self.directions())
     }
 
-    /// Whether the profile makes any of the claims an error, whatever the settings say.
+    /// Whether the profile makes any of the violations an error, whatever the settings say.
     pub fn has_break(&self, levels: &LevelPolicy) -> bool {
-        self.claims
+        self.violations
             .iter()
-            .any(|claim| levels.is_break(claim, self.directions()))
+            .any(|violation| levels.is_break(violation, self.directions()))
     }
 
     /// Returns whether the reader of one direction can read the writer, by the profile alone.
     pub fn cell(&self, levels: &LevelPolicy, direction: Direction) -> Cell {
         // What is certain to hurt explains the verdict best, and what hurts data even better.
-        let worst = self.obstacles(levels, direction).min_by_key(|claim| {
-            let is_harmless = claim.impact == Some(Impact::None);
-            (claim.is_undecided, is_harmless, claim.site.is_about_calls())
-        });
+        let worst = self
+            .incompatibilities(levels, direction)
+            .min_by_key(|violation| {
+                let is_harmless = violation.impact == Some(Impact::None);
+                (
+                    violation.is_undecided,
+                    is_harmless,
+                    violation.node.is_about_calls(),
+                )
+            });
         let verdict = match worst {
-            Some(claim) if claim.is_undecided => Verdict::Undecided,
+            Some(violation) if violation.is_undecided => Verdict::Undecided,
             Some(_) => Verdict::Incompatible,
             None if self.is_incomplete => Verdict::Undecided,
             None => Verdict::Compatible,
         };
 
         let known_impact = self
-            .claims_about_reading(direction)
-            .filter_map(|claim| claim.impact)
+            .violations_about_reading(direction)
+            .filter_map(|violation| violation.impact)
             .max();
         let impact = match known_impact {
             None if verdict == Verdict::Compatible => Some(Impact::None),
@@ -129,29 +135,34 @@ impl Pair {
         Cell {
             verdict,
             impact,
-            rule: worst.map(|claim| claim.rule),
-            is_about_calls: worst.is_some_and(|claim| claim.site.is_about_calls()),
+            rule: worst.map(|violation| violation.rule),
+            is_about_calls: worst.is_some_and(|violation| violation.node.is_about_calls()),
         }
     }
 
-    /// Returns the claims for which the profile says that the reader of one direction cannot read
-    /// the writer.
-    pub fn obstacles(
+    /// Returns the violations for which the profile says that the reader of one direction cannot
+    /// read the writer.
+    pub fn incompatibilities(
         &self,
         levels: &LevelPolicy,
         direction: Direction,
-    ) -> impl Iterator<Item = &AnyClaim> {
-        self.claims_about_reading(direction)
-            .filter(move |claim| levels.is_break(claim, slice::from_ref(&direction)))
+    ) -> impl Iterator<Item = &AnyViolation> {
+        self.violations_about_reading(direction)
+            .filter(move |violation| levels.is_break(violation, slice::from_ref(&direction)))
     }
 
-    /// Returns the claims about what the reader of one direction gets. If it is a server, they
+    /// Returns the violations about what the reader of one direction gets. If it is a server, they
     /// include what its clients get in responses.
-    fn claims_about_reading(&self, direction: Direction) -> impl Iterator<Item = &AnyClaim> {
-        self.claims
+    fn violations_about_reading(
+        &self,
+        direction: Direction,
+    ) -> impl Iterator<Item = &AnyViolation> {
+        self.violations
             .iter()
-            .filter(|claim| claim.direction.is_some() || claim.levels.is_about_reading())
-            .filter(move |claim| claim.counts_for(direction))
+            .filter(|violation| {
+                violation.direction.is_some() || violation.levels.is_about_reading()
+            })
+            .filter(move |violation| violation.counts_for(direction))
     }
 
     /// Returns the broker's work in one direction, if it has finished.

@@ -17,7 +17,7 @@ pub(crate) type Result<T, E = InputError> = std::result::Result<T, E>;
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum ErrorKind {
-    /// A mistake in `protoward.toml`.
+    /// An error in `protoward.toml`.
     Config,
     /// The sources do not fit together, or do not fit an option.
     Usage,
@@ -38,7 +38,7 @@ pub enum ErrorKind {
     NoRevision,
     /// A git command failed.
     Git,
-    /// A live registry cannot be reached, refuses a request, or gives an answer that cannot be
+    /// A live registry cannot be reached, rejects a request, or gives an answer that cannot be
     /// used.
     Registry,
     /// No root message was named, and there is not exactly one.
@@ -63,7 +63,7 @@ pub struct InputError {
     pub help: Option<String>,
     /// The file or directory that cannot be checked.
     pub input: Origin,
-    /// The position of the mistake in a file, if it is known.
+    /// The position of the error in a file, if it is known.
     pub location: Option<Location>,
 }
 

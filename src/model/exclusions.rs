@@ -49,7 +49,8 @@ impl PathPatterns {
 
 /// Files that are compared only where other files use their types.
 ///
-/// A pattern with a `/` is a path. Any other is a package or namespace, and includes those below it.
+/// A pattern with a `/` is a path. Any other is a package or namespace, and includes those below
+/// it.
 #[derive(Clone, Debug, Default)]
 pub struct Exclusions {
     paths: PathPatterns,

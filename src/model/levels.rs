@@ -1,6 +1,6 @@
 //! Resolves the level of a violation from the profile and the settings.
 
-use crate::model::{Claim, Direction, Impact, Level, Profile, Rule};
+use crate::model::{Direction, Impact, Level, Profile, Rule, Violation};
 
 /// The settings that determine levels.
 #[derive(Clone, Debug)]
@@ -25,38 +25,38 @@ impl LevelPolicy {
             .any(|(rule, _)| self.level_of(rule) == Some(Level::Off))
     }
 
-    /// Returns the level of a claim if both directions are asked about.
-    pub fn level<S>(&self, claim: &Claim<S>) -> Level {
-        self.level_for(claim, &Direction::BOTH)
+    /// Returns the level of a violation if both directions are asked about.
+    pub fn level<S>(&self, violation: &Violation<S>) -> Level {
+        self.level_for(violation, &Direction::BOTH)
     }
 
-    /// Returns the level of a claim that counts for the directions that are asked about.
-    pub fn level_for<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
+    /// Returns the level of a violation that counts for the directions that are asked about.
+    pub fn level_for<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
         // An unfinished comparison is never lowered to a pass.
-        if claim.is_undecided {
+        if violation.is_undecided {
             return Level::Error;
         }
-        self.apply_settings(claim.rule, self.level_in_profile(claim, asked))
+        self.apply_settings(violation.rule, self.level_in_profile(violation, asked))
     }
 
-    /// Whether the profile makes a claim an error, whatever the settings say about its rule.
-    pub fn is_break<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> bool {
-        claim.is_undecided || self.level_in_profile(claim, asked) == Level::Error
+    /// Whether the profile makes a violation an error, whatever the settings say about its rule.
+    pub fn is_break<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> bool {
+        violation.is_undecided || self.level_in_profile(violation, asked) == Level::Error
     }
 
-    /// Returns the highest level that the claims of a rule can have.
+    /// Returns the highest level that the violations of a rule can have.
     pub fn highest_level(&self, rule: &Rule) -> Level {
         self.apply_settings(rule, rule.levels.in_profile(self.profile))
     }
 
-    fn level_in_profile<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
-        let level = claim.levels.in_profile(self.profile);
+    fn level_in_profile<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
+        let level = violation.levels.in_profile(self.profile);
         if level != Level::Error {
             return level;
         }
         match self.profile {
-            Profile::Wire if claim.impact == Some(Impact::None) => Level::Info,
-            Profile::Pulsar if !is_rejected(claim, asked) => Level::Warning,
+            Profile::Wire if violation.impact == Some(Impact::None) => Level::Info,
+            Profile::Pulsar if !is_rejected(violation, asked) => Level::Warning,
             _ => Level::Error,
         }
     }
@@ -70,9 +70,9 @@ impl LevelPolicy {
     }
 }
 
-/// Whether a registry refuses a claim. Pulsar's broker knows nothing about responses, so it never
-/// sees a claim that only counts because of them.
-fn is_rejected<S>(claim: &Claim<S>, asked: &[Direction]) -> bool {
-    claim.registry_refusal.is_some()
-        || (claim.broker_rejection.is_some() && claim.is_asked_directly(asked))
+/// Whether a registry rejects a violation. Pulsar's broker knows nothing about responses, so it
+/// never sees a violation that only counts because of them.
+fn is_rejected<S>(violation: &Violation<S>, asked: &[Direction]) -> bool {
+    violation.registry_rejection.is_some()
+        || (violation.broker_rejection.is_some() && violation.is_asked_directly(asked))
 }

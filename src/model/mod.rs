@@ -7,7 +7,7 @@ mod old_new;
 mod origin;
 mod location;
 mod error;
-mod question;
+mod options;
 mod writer_reader;
 mod layout;
 mod exclusions;
@@ -20,35 +20,35 @@ pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError, InvalidValue};
 pub use exclusions::{Exclusions, PathPatterns, UNSTABLE};
 pub use finding::acceptance::{
-    Acceptance, AcceptedBreak, AcceptedChange, Decision, ElementKind, Exception, Footprint,
+    AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ElementKind, SuppressionKey,
 };
 pub use finding::change::{Change, InnerProperty, Property};
-pub use finding::claim::{Claim, Concern};
 pub use finding::described::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
+pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};
 pub use finding::impact::Impact;
-pub use finding::stated::{StatedClaim, StatedSite};
+pub use finding::violation::{DedupKey, Violation};
 pub use layout::{SourceFile, is_for_tests, is_test_or_third_party, shared_parts};
 pub use levels::LevelPolicy;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
 pub use old_new::OldNew;
-pub use origin::{Origin, Version, with_slashes};
-pub use question::broker::{
+pub use options::broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,
 };
-pub(crate) use question::choice::parse_by_name;
-pub use question::choice::{Choice, UnknownName};
-pub use question::profile::{Level, Profile};
-pub(crate) use question::rule::rule;
-pub use question::rule::{Levels, Rule};
-pub use question::strategy::{Direction, Strategy};
-pub use report::admission::{ASSUMES_PIP_246, Admission, Rejection};
+pub(crate) use options::choice::parse_by_name;
+pub use options::choice::{Choice, UnknownName};
+pub use options::profile::{Level, Profile};
+pub(crate) use options::rule::rule;
+pub use options::rule::{Levels, Rule};
+pub use options::strategy::{Direction, Strategy};
+pub use origin::{Origin, Version, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
 pub use report::check::{CheckReport, CheckResult};
 pub use report::diagnostic::{Diagnostic, Diagnostics};
+pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};
 pub use report::input_log::InputLog;
-pub use report::matrix::{Cell, Matrix, Obstacle};
+pub use report::matrix::{Cell, Incompatibility, Matrix};
+pub use report::rejected_clients::{ASSUMES_PIP_246, RejectedClients, Rejection};
 pub use report::subject::{Calls, Comparison, SchemaSize, SubjectResult, Summary};
-pub use report::unseen::{Unseen, UnseenCause, UnseenPart};
 pub use report::verdict::Verdict;
 pub use writer_reader::WriterReader;

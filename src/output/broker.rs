@@ -26,7 +26,7 @@ pub(super) fn print_details(out: &mut Printer, report: ReportView<'_>) {
             .is_some_and(|finding| finding.newest().broker_line.is_none())
     });
     text::print_findings(out, &unlogged);
-    text::print_notices(out, report);
+    text::print_notes(out, report);
 
     // The broker's lines do not name their topics.
     if report.results().len() > 1 {

@@ -103,7 +103,7 @@ pub fn page(rule: &Rule, style: Style) -> String {
 /// Says which level a rule has in a profile, and when it has another one: `off, but an error behind
 /// an HTTP route`.
 fn describe_level(levels: Levels, profile: Profile) -> String {
-    let exception = match (levels, profile) {
+    let allow_entry = match (levels, profile) {
         (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
         (Levels::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
@@ -114,7 +114,7 @@ fn describe_level(levels: Levels, profile: Profile) -> String {
         (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{exception}", levels.in_profile(profile))
+    format!("{}{allow_entry}", levels.in_profile(profile))
 }
 
 /// Formats Markdown for a terminal. It knows only what the pages of rules use: headings,

@@ -8,8 +8,8 @@ use itertools::Itertools;
 use serde::Serialize;
 
 use crate::model::{
-    Admission, AuditResult, Change, Comparison, Component, Finding, Fix, InputError, Location,
-    Matrix, Occurrence, Operation, Rejection, Status, Strategy, UsedBy, Verdict, Version,
+    AuditResult, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
+    Occurrence, Operation, RejectedClients, Rejection, Status, Strategy, UsedBy, Verdict, Version,
     with_slashes,
 };
 use crate::output::parts::document::{self, array, object};
@@ -53,8 +53,8 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
 
     let broker = subject.broker.unwrap_or_default();
     let size = subject.size.unwrap_or_default();
-    let refused_consumer = check.and_then(|check| check.refused_consumer.as_ref());
-    let admission = audit.and_then(|audit| audit.admission.as_ref());
+    let rejected_consumer = check.and_then(|check| check.rejected_consumer.as_ref());
+    let rejected_clients = audit.and_then(|audit| audit.rejected_clients.as_ref());
 
     object! {
         name: &subject.name,
@@ -71,7 +71,7 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
         verdict: result.verdict().name(),
         registry_accepts: subject.registry_accepts,
         reused_version: check.and_then(|check| check.reused_version),
-        refused_consumer: refused_consumer.map(|rejection| &rejection.broker_line),
+        refused_consumer: rejected_consumer.map(|rejection| &rejection.broker_line),
         compared_with: check.and_then(|check| check.compared_with.as_ref()),
 
         files: size.files,
@@ -90,7 +90,7 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
         #[serde(flatten)]
         matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix)),
         #[serde(flatten)]
-        admission: admission.map(admission_keys),
+        admission: rejected_clients.map(rejected_clients_keys),
     }
 }
 
@@ -241,36 +241,39 @@ fn is_compatible(verdict: Verdict) -> Option<bool> {
     }
 }
 
-/// Returns the keys of a topic that say which consumers and new versions the broker refuses.
+/// Returns the keys of a topic that say which consumers and new versions the broker rejects.
 ///
-/// `admission` has all refusals. `not_new` repeats those that also happen with the old checker,
+/// `admission` has all rejections. `not_new` repeats those that also happen with the old checker,
 /// which brokers use before PIP-246.
-fn admission_keys(admission: &Admission) -> impl Serialize {
+fn rejected_clients_keys(rejected_clients: &RejectedClients) -> impl Serialize {
     object! {
-        admission: refusals(admission, |_| true),
-        not_new: refusals(admission, |rejection| !rejection.is_new),
+        admission: rejections(rejected_clients, |_| true),
+        not_new: rejections(rejected_clients, |rejection| !rejection.is_new),
     }
 }
 
-/// Converts those refused consumers and blocked versions that `is_listed` selects.
-fn refusals(admission: &Admission, is_listed: fn(&Rejection) -> bool) -> impl Serialize {
-    let refused_consumers: Vec<_> = admission
-        .refused_consumers
+/// Converts those rejected consumers and blocked versions that `is_listed` selects.
+fn rejections(
+    rejected_clients: &RejectedClients,
+    is_listed: fn(&Rejection) -> bool,
+) -> impl Serialize {
+    let rejected_consumers: Vec<_> = rejected_clients
+        .rejected_consumers
         .iter()
         .filter(|rejection| is_listed(rejection))
-        .map(refused_consumer)
+        .map(rejected_consumer)
         .collect();
-    let blocked = admission
+    let blocked = rejected_clients
         .blocked
         .as_ref()
         .filter(|rejection| is_listed(rejection))
         .map(|rejection| &rejection.broker_line);
 
-    object! { refused_consumers: refused_consumers, blocked: blocked }
+    object! { refused_consumers: rejected_consumers, blocked: blocked }
 }
 
 /// Converts a version with which a consumer cannot connect.
-fn refused_consumer(rejection: &Rejection) -> impl Serialize {
+fn rejected_consumer(rejection: &Rejection) -> impl Serialize {
     let version = &rejection.version;
 
     // Only a version without a number has the key `input`.

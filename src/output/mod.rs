@@ -197,7 +197,7 @@ pub fn render_details(
         }
 
         match format {
-            Format::Short => short::print_notices(out, report),
+            Format::Short => short::print_notes(out, report),
             Format::Broker => broker::print_details(out, report),
             _ => {}
         }

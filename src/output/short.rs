@@ -15,9 +15,9 @@ pub(super) fn print(out: &mut Printer, report: ReportView<'_>) {
 }
 
 /// Prints a line for each notice.
-pub(super) fn print_notices(out: &mut Printer, report: ReportView<'_>) {
-    for notice in entry::notices(&report.all_notes()) {
-        print_line(out, &notice);
+pub(super) fn print_notes(out: &mut Printer, report: ReportView<'_>) {
+    for note in entry::notes(&report.all_notes()) {
+        print_line(out, &note);
     }
 }
 

@@ -18,7 +18,7 @@ pub(super) fn print(out: &mut Printer, check: &CheckReport) {
         return;
     }
 
-    print_notices(out, report);
+    print_notes(out, report);
     for hint in hints(check) {
         print_aside(out, "help", &hint);
         out.end_line();
@@ -72,19 +72,19 @@ pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
     out.end_line();
 }
 
-/// Prints the notices of the run, each after `note: `.
-pub(super) fn print_notices(out: &mut Printer, report: ReportView<'_>) {
-    for notice in notices(report, out.style) {
-        print_aside(out, "note", &notice);
+/// Prints the notes of the run, each after `note: `.
+pub(super) fn print_notes(out: &mut Printer, report: ReportView<'_>) {
+    for note in notes(report, out.style) {
+        print_aside(out, "note", &note);
     }
 }
 
-/// Returns the first notices of the run, and a sentence that counts the others.
-pub(super) fn notices(report: ReportView<'_>, style: Style) -> Vec<String> {
-    let mut notices = report.all_notes();
-    let rest = listing::abridge(&mut notices, listing::MAX_NOTICES, "note", style);
-    notices.extend(rest);
-    notices
+/// Returns the first notes of the run, and a sentence that counts the others.
+pub(super) fn notes(report: ReportView<'_>, style: Style) -> Vec<String> {
+    let mut notes = report.all_notes();
+    let rest = listing::abridge(&mut notes, listing::MAX_NOTES, "note", style);
+    notes.extend(rest);
+    notes
 }
 
 /// Prints `keyword: text`. If that needs several lines, they all start where the text does.

@@ -4,7 +4,7 @@
 //! compare: see [`Scope`]. And it has a verdict of its own, which settings cannot change: see
 //! [`Registry`]. The clients for live registries are in `source`, because they load versions.
 
-mod question;
+mod request;
 mod verdict;
 pub mod pulsar;
 pub mod confluent;
@@ -12,11 +12,11 @@ pub mod confluent;
 use confluent::{Confluent, LiveResponse};
 pub use pulsar::TopicHistory;
 use pulsar::{Pulsar, native_checker};
-pub use question::{Comparisons, Question};
+pub use request::{CheckRequest, Comparisons};
 pub use verdict::{Evaluation, RegistryVerdict};
 
 use crate::lang::{ComparisonJob, EngineOptions, Engines, Language, Pair};
-use crate::model::{Admission, Broker, Checker, Finding, Matrix, OldNew, Profile};
+use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients};
 
 /// The compatibility rules of a registry. The defaults are those of a check without one.
 pub trait Registry: Sync {
@@ -24,7 +24,7 @@ pub trait Registry: Sync {
     fn evaluate(
         &self,
         _scope: &Scope,
-        _question: &Question,
+        _question: &CheckRequest,
         _compared: &Comparisons,
     ) -> Evaluation {
         Evaluation::from(RegistryVerdict::Unknown)
@@ -36,13 +36,14 @@ pub trait Registry: Sync {
         Vec::new()
     }
 
-    /// Returns the clients that cannot connect with the versions of an audit. `matrix` only saves work.
+    /// Returns the clients that cannot connect with the versions of an audit. `matrix` only saves
+    /// work.
     fn rejected_clients(
         &self,
         _scope: &Scope,
         _matrix: Option<&Matrix>,
         _findings: &[Finding],
-    ) -> Option<Admission> {
+    ) -> Option<RejectedClients> {
         None
     }
 }

@@ -26,11 +26,11 @@ impl RegistryVerdict {
 
     pub(super) fn from_pairs(pairs: &[Pair]) -> Self {
         let mut verdict = Self::Accepted;
-        for claim in pairs.iter().flat_map(|pair| &pair.claims) {
-            if claim.is_refused_by_server() {
+        for violation in pairs.iter().flat_map(|pair| &pair.violations) {
+            if violation.is_rejected_by_server() {
                 return Self::Rejected;
             }
-            if claim.is_undecided {
+            if violation.is_undecided {
                 verdict = Self::Unknown;
             }
         }
@@ -45,7 +45,7 @@ pub struct Evaluation {
     pub rejections: Vec<Pair>,
     pub diagnostics: Diagnostics,
     /// Set if a producer with the schema is accepted, but a consumer is not.
-    pub refused_consumer: Option<Rejection>,
+    pub rejected_consumer: Option<Rejection>,
 }
 
 impl From<RegistryVerdict> for Evaluation {
@@ -54,7 +54,7 @@ impl From<RegistryVerdict> for Evaluation {
             verdict,
             rejections: Vec::new(),
             diagnostics: Diagnostics::default(),
-            refused_consumer: None,
+            rejected_consumer: None,
         }
     }
 }

@@ -8,9 +8,10 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
-use crate::model::PathPatterns;
 use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
-use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin};
+use crate::model::{
+    BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin, PathPatterns,
+};
 use crate::source::Source;
 
 /// The name of the settings file.
@@ -32,7 +33,7 @@ const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"regist
 ///
 /// # Errors
 ///
-/// The first mistake, with its position.
+/// The first error, with its position.
 pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     let file = SettingsText {
         origin: path.into(),
@@ -43,7 +44,7 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     let mut top = file.deserialize()?;
     file.check_top(&top)?;
     file.check_subjects(&top)?;
-    file.check_exceptions(&top)?;
+    file.check_allow_entries(&top)?;
 
     file.resolve_paths(&mut top);
     for subject in &mut top.subject {
@@ -128,12 +129,14 @@ impl SettingsText<'_> {
     }
 
     /// Fails at the first `[[allow]]` entry that would accept a rule everywhere, or everything.
-    fn check_exceptions(&self, top: &Settings) -> Result<(), InputError> {
+    fn check_allow_entries(&self, top: &Settings) -> Result<(), InputError> {
         let layers = std::iter::once(top).chain(top.subjects());
         for entry in layers.flat_map(|layer| &layer.allow) {
             let allow = entry.get_ref();
-            if let Err(error) = PathPatterns::new(&allow.path) { return Err(self.error(Some(entry.span()), &error.to_string())); }
-let patterns = [&allow.element, &allow.path, &allow.property];
+            if let Err(error) = PathPatterns::new(&allow.path) {
+                return Err(self.error(Some(entry.span()), &error.to_string()));
+            }
+            let patterns = [&allow.element, &allow.path, &allow.property];
             if allow.kind.is_empty() && patterns.iter().all(|list| list.is_empty()) {
                 let message = "this entry needs an `element`, a `path`, a `property` or a `kind`";
                 let error = self.error(Some(entry.span()), message);

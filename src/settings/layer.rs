@@ -11,7 +11,7 @@ use toml::Spanned;
 
 use crate::model::rules::settings_changed;
 use crate::model::{
-    Checker, Choice, ElementKind, Exception, Level, Levels, Operation, Profile, Rule, Strategy,
+    AllowEntry, Checker, Choice, ElementKind, Level, Levels, Operation, Profile, Rule, Strategy,
 };
 use crate::source::Source;
 
@@ -26,17 +26,20 @@ use crate::source::Source;
     expecting = "a table"
 )]
 pub struct Settings {
-    /// What fails the check. By default `standard`, `pulsar` for topics, and `confluent` for a registry's subjects.
+    /// What fails the check. By default `standard`, `pulsar` for topics, and `confluent` for a
+    /// registry's subjects.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
-    /// Which readers must understand which writers. By default the strategy of a live registry, `BACKWARD` in the profile `confluent`, and otherwise `FULL`.
+    /// Which readers must understand which writers. By default the strategy of a live registry,
+    /// `BACKWARD` in the profile `confluent`, and otherwise `FULL`.
     #[serde(deserialize_with = "enum_value")]
     pub strategy: Option<Strategy>,
     /// The levels of single rules.
     #[serde(deserialize_with = "rule_levels")]
     #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
-    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text. `@unstable` is alpha and beta versions.
+    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text.
+    /// `@unstable` is alpha and beta versions.
     pub exclude: Option<Vec<String>>,
     /// Where imports are looked for first.
     pub proto_path: Option<Vec<PathBuf>>,
@@ -62,7 +65,8 @@ pub struct Settings {
     #[serde(deserialize_with = "sources")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub proposed: Vec<Source>,
-    /// Its earlier versions, oldest first. By default, the commit where the branch left the default branch.
+    /// Its earlier versions, oldest first. By default, the commit where the branch left the default
+    /// branch.
     #[serde(deserialize_with = "sources")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub against: Vec<Source>,
@@ -87,7 +91,8 @@ impl Settings {
 /// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
-/// A standing exception. It needs at least one of `element`, `kind`, `path` and `property`, and all that it has must match.
+/// A standing exception. It needs at least one of `element`, `kind`, `path` and `property`, and all
+/// that it has must match.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
@@ -98,7 +103,8 @@ pub struct Allow {
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub element: Vec<String>,
-    /// What it is in Protobuf: `file`, `message`, `field`, `extension`, `oneof`, `enum`, `value`, `service` or `method`.
+    /// What it is in Protobuf: `file`, `message`, `field`, `extension`, `oneof`, `enum`, `value`,
+    /// `service` or `method`.
     #[serde(default, deserialize_with = "enum_values")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub kind: Vec<ElementKind>,
@@ -106,7 +112,8 @@ pub struct Allow {
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub path: Vec<String>,
-    /// The property of all its changes, such as `go_package` or `(acme.label)`. `*` matches any text.
+    /// The property of all its changes, such as `go_package` or `(acme.label)`. `*` matches any
+    /// text.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub property: Vec<String>,
@@ -116,8 +123,8 @@ pub struct Allow {
 
 impl Allow {
     /// Returns what a check needs of it.
-    pub fn to_exception(&self) -> Exception {
-        Exception {
+    pub fn to_allow_entry(&self) -> AllowEntry {
+        AllowEntry {
             rule: self.rule.map(|RuleName(rule)| rule),
             elements: self.element.clone(),
             kinds: self.kind.clone(),

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::layer::Settings;
 use crate::check::Subject;
-use crate::model::{Broker, Exception, Level, Operation, Profile, Rule, Strategy};
+use crate::model::{AllowEntry, Broker, Level, Operation, Profile, Rule, Strategy};
 use crate::source::{Inputs, Source};
 
 const NEEDS_PULSAR: &str =
@@ -62,7 +62,7 @@ impl SubjectLayers<'_> {
             profile,
             levels: self.levels(),
             broker,
-            exceptions: self.exceptions(),
+            allow_entries: self.allow_entries(),
             ..*self.template
         })
     }
@@ -198,10 +198,10 @@ impl SubjectLayers<'_> {
     }
 
     /// Returns the `[[allow]]` entries of the subject, and then those at the top of the file.
-    fn exceptions(&self) -> Vec<Exception> {
+    fn allow_entries(&self) -> Vec<AllowEntry> {
         let entries = self.subject.allow.iter().chain(&self.top_level.allow);
         entries
-            .map(|entry| entry.get_ref().to_exception())
+            .map(|entry| entry.get_ref().to_allow_entry())
             .collect()
     }
 

@@ -443,7 +443,7 @@ fn is_same_source(one: &Source, other: &Source) -> bool {
     }
 }
 
-/// Returns the absolute path of a source without symbolic links, or `None` if it is not on disk.
+/// Returns the absolute path of a source without symlinks, or `None` if it is not on disk.
 fn real_path(source: &Source) -> Option<PathBuf> {
     dunce::canonicalize(source.path()?).ok()
 }

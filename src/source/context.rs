@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::request::Inputs;
-use crate::lang::{Loader, LoaderOptions};
+use crate::lang::{FileOptions, Loader};
 use crate::model::{Exclusions, Result};
 use crate::vfs::Repositories;
 
@@ -26,7 +26,7 @@ impl<'a> LoadContext<'a> {
     /// Creates a context with exclusions that are already compiled.
     pub fn with_exclusions(inputs: &'a Inputs, exclusions: Arc<Exclusions>) -> Self {
         let repositories = Rc::new(Repositories::new(&inputs.environment));
-        let options = LoaderOptions {
+        let options = FileOptions {
             import_paths: inputs.proto_paths.clone(),
             base: inputs.base.clone(),
             exclusions,

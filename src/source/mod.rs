@@ -2,9 +2,9 @@
 //!
 //! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`.
 //! [`load()`] completes what the user left out, and turns the sources into a [`History`] for each
-//! proposed schema. Start there. Each folder only uses those above it:
+//! proposed schema. Start there. Each directory only uses those above it:
 //!
-//! | folder | job |
+//! | directory | job |
 //! |---|---|
 //! | `http` | the connections to live registries |
 //! | `request` | what to read, as the user wrote it |
@@ -33,12 +33,12 @@ mod branch;
 pub use branch::{
     Branch, BranchSearch, SettingsFile, SettingsScope, head_commit, place_of, proto_files_here,
 };
-pub use history::{Baseline, Decisions, History, Input};
+pub use history::{AcceptFiles, Baseline, History, Input};
 #[cfg(feature = "registries")]
 pub use http::Registries;
-pub use load::{Loaded, load, load_all, load_decisions, load_history};
-pub use read::decision::text as decision_text;
+pub use load::{Loaded, load, load_accept_files, load_all, load_history};
+pub use read::accept_file::text as accept_file_text;
 #[cfg(feature = "registries")]
 pub use registry::expand;
-pub use request::{Demand, Extent, InputType, Inputs, Locator, Source, Topic, is_input_name};
+pub use request::{Extent, InputType, Inputs, LoadOptions, Locator, Source, Topic, is_input_name};
 pub use roots::{ResolvedHistory, RootOptions};

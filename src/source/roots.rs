@@ -119,8 +119,8 @@ impl RootOptions<'_> {
             || matches!(self.live, Some(Locator::Topic(_)))
     }
 
-    /// Where a version with many Avro types meets a single schema or a registry, replaces it with the
-    /// matching type. Outside a registry, the engine pairs the types of a directory itself.
+    /// Where a version with many Avro types meets a single schema or a registry, replaces it with
+    /// the matching type. Outside a registry, the engine pairs the types of a directory itself.
     fn with_avro_roots(self, history: &History) -> Cow<'_, [Input]> {
         let inputs = &history.versions;
         let has_registry = self.live.is_some()

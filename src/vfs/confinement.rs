@@ -1,8 +1,9 @@
 //! Keeps a pull request from reaching the files around its repository.
 //!
-//! Anyone who can open one can commit a symbolic link, or name a path in the settings. So a link
+//! Anyone who can open one can commit a symlink, or name a path in the settings. So a symlink
 //! that git tracks is never followed out of its repository or into `.git`, and no error quotes a
-//! file that may be a secret of the machine. Other links, such as `bazel-bin`, are the user's own.
+//! file that may be a secret of the machine. Other symlinks, such as `bazel-bin`, are the user's
+//! own.
 
 use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
@@ -10,26 +11,30 @@ use std::path::{Component, Path, PathBuf};
 use super::disk;
 use super::environment::Environment;
 use super::git::Repositories;
-use super::paths::{FileFilter, MAX_LINKS, is_in_git_directory, relative_to_here, repository_top};
+use super::paths::{
+    FileFilter, MAX_SYMLINKS, is_in_git_directory, relative_to_here, repository_top,
+};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// Fails if a path on disk passes a link that git tracks, and that leads out of its repository or
-/// into `.git`. The path does not have to exist.
+/// Fails if a path on disk passes a symlink that git tracks, and that leads out of its repository
+/// or into `.git`. The path does not have to exist.
 ///
-/// This only runs git if a link does lead there.
-pub fn refuse_escaping_links(path: &Path) -> Result<()> {
-    for link in ResolvedPath::new(path)?.links {
-        let Some(top) = link.parent().and_then(repository_top) else {
+/// This only runs git if a symlink does lead there.
+pub fn reject_escaping_symlinks(path: &Path) -> Result<()> {
+    for symlink in ResolvedPath::new(path)?.symlinks {
+        let Some(top) = symlink.parent().and_then(repository_top) else {
             continue;
         };
-        let target = ResolvedPath::new(&link)?.real;
+        let target = ResolvedPath::new(&symlink)?.real;
         let stays_inside = target
             .strip_prefix(&top)
             .is_ok_and(|inside| !is_in_git_directory(inside));
 
-        // If git refuses to answer, as in the repository of another user, it may track the link.
-        if !stays_inside && is_tracked(&link)? != Some(false) {
-            return Err(escaping_link(&Origin::from(&*relative_to_here(&link))));
+        // If git refuses to answer, as in the repository of another user, it may track the symlink.
+        if !stays_inside && is_tracked(&symlink)? != Some(false) {
+            return Err(escaping_symlink(&Origin::from(&*relative_to_here(
+                &symlink,
+            ))));
         }
     }
     Ok(())
@@ -38,12 +43,12 @@ pub fn refuse_escaping_links(path: &Path) -> Result<()> {
 /// Fails if a path on disk leads through a tracked symlink, even one that stays in the repository.
 /// Writing to such a path would let a pull request choose the file to overwrite.
 pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
-    refuse_escaping_links(path)?;
-    for link in ResolvedPath::new(path)?.links {
-        if may_be_tracked(&link)? {
-            let link = Origin::from(&*relative_to_here(&link));
-            let message = format!("git tracks the symbolic link `{link}`");
-            let error = InputError::new(ErrorKind::Usage, &link, message);
+    reject_escaping_symlinks(path)?;
+    for symlink in ResolvedPath::new(path)?.symlinks {
+        if may_be_tracked(&symlink)? {
+            let symlink = Origin::from(&*relative_to_here(&symlink));
+            let message = format!("git tracks the symbolic link `{symlink}`");
+            let error = InputError::new(ErrorKind::Usage, &symlink, message);
             return Err(error.help("choose another path"));
         }
     }
@@ -75,41 +80,41 @@ pub fn reject_secret_import(path: &Path, is_input: FileFilter) -> Result<()> {
 }
 
 /// Whether a symlink is tracked, or is in a repository that git refuses to read.
-fn may_be_tracked(link: &Path) -> Result<bool> {
-    let is_in_repository = link.parent().and_then(repository_top).is_some();
-    Ok(is_in_repository && is_tracked(link)? != Some(false))
+fn may_be_tracked(symlink: &Path) -> Result<bool> {
+    let is_in_repository = symlink.parent().and_then(repository_top).is_some();
+    Ok(is_in_repository && is_tracked(symlink)? != Some(false))
 }
 
-fn escaping_link(link: &Origin) -> InputError {
+fn escaping_symlink(symlink: &Origin) -> InputError {
     let message = format!(
         "git tracks the symbolic link `{}`, which leads out of the repository or into `.git`",
-        link.path()
+        symlink.path()
     );
     let help = "replace the link with a file or directory, or name what it leads to instead";
-    InputError::new(ErrorKind::Unreadable, link, message).help(help)
+    InputError::new(ErrorKind::Unreadable, symlink, message).help(help)
 }
 
-/// Fails if a link that git tracks leads to a file that it does not track, such as `.env`.
+/// Fails if a symlink that git tracks leads to a file that it does not track, such as `.env`.
 ///
-/// This only runs git if the path passes a link in a repository.
-pub fn refuse_links_to_secrets(path: &Path) -> Result<()> {
-    let ResolvedPath { real, links } = ResolvedPath::new(path)?;
-    for link in links {
-        if may_be_tracked(&link)? && is_untracked_file(&real)? {
-            let link = Origin::from(&*relative_to_here(&link));
+/// This only runs git if the path passes a symlink in a repository.
+pub fn reject_symlinks_to_secrets(path: &Path) -> Result<()> {
+    let ResolvedPath { real, symlinks } = ResolvedPath::new(path)?;
+    for symlink in symlinks {
+        if may_be_tracked(&symlink)? && is_untracked_file(&real)? {
+            let symlink = Origin::from(&*relative_to_here(&symlink));
             let message = format!(
                 "git tracks the symbolic link `{}`, but not the file that it leads to",
-                link.path()
+                symlink.path()
             );
             let help = "replace the link with a file, or add that file to git";
-            return Err(InputError::new(ErrorKind::Unreadable, &link, message).help(help));
+            return Err(InputError::new(ErrorKind::Unreadable, &symlink, message).help(help));
         }
     }
     Ok(())
 }
 
 /// Whether errors must not show the text of a file on disk: it is not
-/// named like a schema, and git does not track it. What counts is the file that links lead to.
+/// named like a schema, and git does not track it. What counts is the file that symlinks lead to.
 pub fn is_confidential(path: &Path, is_schema: FileFilter) -> Result<bool> {
     let Some(real) = disk::real(path)? else {
         return Ok(false);
@@ -118,7 +123,7 @@ pub fn is_confidential(path: &Path, is_schema: FileFilter) -> Result<bool> {
     Ok(!is_schema(&real) && is_untracked_file(&real)?)
 }
 
-/// Whether a path without links is a file that git does not track. A pipe is none: it comes from
+/// Whether a path without symlinks is a file that git does not track. A pipe is none: it comes from
 /// the user's own shell.
 fn is_untracked_file(real: &Path) -> Result<bool> {
     Ok(real.is_file() && is_tracked(real)? != Some(true))
@@ -131,8 +136,8 @@ pub fn conceal(file: &Origin) -> InputError {
     InputError::new(ErrorKind::InvalidSchema, file, message).help(help)
 }
 
-/// Whether git tracks a file or link, whose directory has no links in its path. `None` if git does
-/// not know a repository there.
+/// Whether git tracks a file or symlink, whose directory has no symlinks in its path. `None` if git
+/// does not know a repository there.
 fn is_tracked(path: &Path) -> Result<Option<bool>> {
     let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
         return Ok(None);
@@ -151,10 +156,10 @@ fn is_tracked(path: &Path) -> Result<Option<bool>> {
 
 /// Where a path leads, even if nothing is there yet.
 struct ResolvedPath {
-    /// The absolute path without links.
+    /// The absolute path without symlinks.
     real: PathBuf,
-    /// The links on the way. Their own directories are resolved.
-    links: Vec<PathBuf>,
+    /// The symlinks on the way. Their own directories are resolved.
+    symlinks: Vec<PathBuf>,
 }
 
 impl ResolvedPath {
@@ -162,7 +167,7 @@ impl ResolvedPath {
         let absolute = std::path::absolute(Path::new(".").join(path));
         let mut remaining = parts_in_reverse(&absolute.unwrap_or_else(|_| path.to_owned()));
         let mut real = PathBuf::new();
-        let mut links = Vec::new();
+        let mut symlinks = Vec::new();
 
         while let Some(part) = remaining.pop() {
             if part == ".." {
@@ -176,16 +181,16 @@ impl ResolvedPath {
                 continue;
             }
 
-            // With more links, the system refuses the path anyway.
-            if links.len() < MAX_LINKS
-                && let Some(target) = disk::link_target(&real)?
+            // With more symlinks, the system rejects the path anyway.
+            if symlinks.len() < MAX_SYMLINKS
+                && let Some(target) = disk::symlink_target(&real)?
             {
-                links.push(real.clone());
+                symlinks.push(real.clone());
                 real.pop();
                 remaining.extend(parts_in_reverse(dunce::simplified(&target)));
             }
         }
-        Ok(Self { real, links })
+        Ok(Self { real, symlinks })
     }
 }
 

@@ -11,7 +11,7 @@ use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// Reads a regular file, or a pipe that the shell opened, as in `<(git show main:order.proto)`.
-/// Other pipes, devices and directories are refused without opening them, because reading them
+/// Other pipes, devices and directories are rejected without opening them, because reading them
 /// could block.
 pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
     let metadata = fs::metadata(path).map_err(|why| failure(&why, path))?;
@@ -89,20 +89,20 @@ pub fn is_dir(path: &Path) -> Result<bool> {
     Ok(found(fs::metadata(path), path)?.is_some_and(|metadata| metadata.is_dir()))
 }
 
-/// What is at a path. Does not follow a symbolic link.
+/// What is at a path. Does not follow a symlink.
 pub fn file_type(path: &Path) -> Result<Option<FileType>> {
     Ok(found(fs::symlink_metadata(path), path)?.map(|metadata| metadata.file_type()))
 }
 
-/// Where a symbolic link points, as it is written. `None` if the path is no link.
-pub fn link_target(path: &Path) -> Result<Option<PathBuf>> {
+/// Where a symlink points, as it is written. `None` if the path is no symlink.
+pub fn symlink_target(path: &Path) -> Result<Option<PathBuf>> {
     if !file_type(path)?.is_some_and(|found| found.is_symlink()) {
         return Ok(None);
     }
     found(fs::read_link(path), path)
 }
 
-/// The absolute path without symbolic links, if it exists.
+/// The absolute path without symlinks, if it exists.
 pub fn real(path: &Path) -> Result<Option<PathBuf>> {
     found(dunce::canonicalize(path), path)
 }
@@ -113,7 +113,7 @@ fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
     match result {
         Ok(found) => Ok(Some(found)),
         Err(why) if matches!(why.kind(), NotFound | NotADirectory | InvalidFilename) => Ok(None),
-        // Stable Rust has no name for a cycle of symbolic links.
+        // Stable Rust has no name for a cycle of symlinks.
         Err(why) if why.kind() != PermissionDenied && path.ancestors().any(Path::is_symlink) => {
             Ok(None)
         }

@@ -13,16 +13,16 @@ pub struct FileIndex {
     /// Ordered by their ends, so that files with the same name are next to each other.
     files: Vec<String>,
     /// Sorted by their paths.
-    links: Vec<IndexedLink>,
+    symlinks: Vec<IndexedSymlink>,
     /// The files that are only in the git index, because this is a sparse checkout.
     pub left_out: HashSet<String>,
     /// The result of [`Self::nearest_files`] for each import that was searched for.
     nearest: RefCell<HashMap<String, NearestFiles>>,
 }
 
-/// A symbolic link that is named like a source.
+/// A symlink that is named like a source.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct IndexedLink {
+pub struct IndexedSymlink {
     pub path: String,
     /// The file that it leads to, unless that is outside of the repository.
     pub target: Option<String>,
@@ -33,7 +33,7 @@ pub struct IndexedLink {
 pub struct IndexedFile<'i> {
     /// Its path from the directory.
     pub name: &'i str,
-    /// Where it really is. For a link, that is the target.
+    /// Where it really is. For a symlink, that is the target.
     pub path: &'i str,
 }
 
@@ -44,14 +44,14 @@ type NearestFiles = HashMap<String, Vec<usize>>;
 impl FileIndex {
     pub fn new(
         mut files: Vec<String>,
-        mut links: Vec<IndexedLink>,
+        mut symlinks: Vec<IndexedSymlink>,
         left_out: HashSet<String>,
     ) -> Self {
         files.sort_unstable_by(|one, other| compare_ends(one, other));
-        links.sort_unstable();
+        symlinks.sort_unstable();
         Self {
             files,
-            links,
+            symlinks,
             left_out,
             nearest: RefCell::default(),
         }
@@ -62,23 +62,25 @@ impl FileIndex {
         &self.files
     }
 
-    pub fn links(&self) -> &[IndexedLink] {
-        &self.links
+    pub fn symlinks(&self) -> &[IndexedSymlink] {
+        &self.symlinks
     }
 
-    /// Whether a path is a source or a symbolic link to one.
+    /// Whether a path is a source or a symlink to one.
     pub fn contains(&self, path: &str) -> bool {
-        self.file(path).is_some() || self.link(path).is_some()
+        self.file(path).is_some() || self.symlink(path).is_some()
     }
 
     /// Returns the symlink at `path`, if there is one.
-    pub fn link(&self, path: &str) -> Option<&IndexedLink> {
-        let index = self.links.binary_search_by(|link| (*link.path).cmp(path));
-        Some(&self.links[index.ok()?])
+    pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
+        let index = self
+            .symlinks
+            .binary_search_by(|symlink| (*symlink.path).cmp(path));
+        Some(&self.symlinks[index.ok()?])
     }
 
-    /// Returns the files in a directory and below it, sorted by name. A file behind a symbolic link
-    /// is left out if it is in the list already. `None` if there is neither a file nor a link.
+    /// Returns the files in a directory and below it, sorted by name. A file behind a symlink
+    /// is left out if it is in the list already. `None` if there is neither a file nor a symlink.
     pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
         let mut found = Vec::new();
         for path in &self.files {
@@ -87,15 +89,15 @@ impl FileIndex {
             }
         }
 
-        let mut has_links = false;
+        let mut has_symlinks = false;
         let mut targets = HashSet::default();
-        for link in &self.links {
-            let Some(name) = path_from(directory, &link.path) else {
+        for symlink in &self.symlinks {
+            let Some(name) = path_from(directory, &symlink.path) else {
                 continue;
             };
-            has_links = true;
+            has_symlinks = true;
 
-            let Some(path) = link.target.as_deref() else {
+            let Some(path) = symlink.target.as_deref() else {
                 continue;
             };
             let is_listed = path_from(directory, path).is_some() && self.file(path).is_some();
@@ -104,7 +106,7 @@ impl FileIndex {
             }
         }
 
-        if found.is_empty() && !has_links {
+        if found.is_empty() && !has_symlinks {
             return None;
         }
         found.sort_unstable();
@@ -217,7 +219,7 @@ pub fn directories(path: &str) -> impl Iterator<Item = &str> {
 
 #[cfg(test)]
 mod tests {
-    use super::{FileIndex, IndexedLink};
+    use super::{FileIndex, IndexedSymlink};
 
     fn index() -> FileIndex {
         let paths = [
@@ -229,19 +231,19 @@ mod tests {
             "uncommon/money.proto",
             "top.proto",
         ];
-        let links = [
+        let symlinks = [
             ("api/link.proto", Some("top.proto")),
             ("api/more.proto", Some("top.proto")),
             ("api/same.proto", Some("api/shop/order.proto")),
             ("out/out.proto", None),
         ];
-        let links = links.map(|(path, target)| IndexedLink {
+        let symlinks = symlinks.map(|(path, target)| IndexedSymlink {
             path: path.to_owned(),
             target: target.map(str::to_owned),
         });
         FileIndex::new(
             paths.map(str::to_owned).to_vec(),
-            links.into(),
+            symlinks.into(),
             foldhash::HashSet::default(),
         )
     }

@@ -66,7 +66,7 @@ impl FileTree {
         }
     }
 
-    /// Returns a path without symbolic links. `None` if it is known to lead nowhere.
+    /// Returns a path without symlinks. `None` if it is known to lead nowhere.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         match self {
             Self::Disk => disk::real(path),
@@ -84,12 +84,12 @@ impl FileTree {
         }
     }
 
-    /// Whether the last part of a path is a symbolic link.
-    pub fn is_link(&self, path: &Path) -> Result<bool> {
+    /// Whether the last part of a path is a symlink.
+    pub fn is_symlink(&self, path: &Path) -> Result<bool> {
         match self {
             Self::Disk => Ok(disk::file_type(path)?.is_some_and(|found| found.is_symlink())),
             Self::Memory(_) => Ok(false),
-            Self::Git(snapshot) => snapshot.is_link(path),
+            Self::Git(snapshot) => snapshot.is_symlink(path),
         }
     }
 
@@ -113,19 +113,20 @@ impl FileTree {
         }
     }
 
-    /// Fails if a path passes a link that must not be followed. In a snapshot, no link leads out.
-    pub fn refuse_escaping_links(&self, path: &Path) -> Result<()> {
+    /// Fails if a path passes a symlink that must not be followed. In a snapshot, no symlink leads
+    /// out.
+    pub fn reject_escaping_symlinks(&self, path: &Path) -> Result<()> {
         match self {
-            Self::Disk => confinement::refuse_escaping_links(path),
+            Self::Disk => confinement::reject_escaping_symlinks(path),
             Self::Memory(_) | Self::Git(_) => Ok(()),
         }
     }
 
-    /// Does the same, and also fails if such a link leads to a file that git does not track.
-    pub fn refuse_links_to_secrets(&self, path: &Path) -> Result<()> {
-        self.refuse_escaping_links(path)?;
+    /// Does the same, and also fails if such a symlink leads to a file that git does not track.
+    pub fn reject_symlinks_to_secrets(&self, path: &Path) -> Result<()> {
+        self.reject_escaping_symlinks(path)?;
         match self {
-            Self::Disk => confinement::refuse_links_to_secrets(path),
+            Self::Disk => confinement::reject_symlinks_to_secrets(path),
             Self::Memory(_) | Self::Git(_) => Ok(()),
         }
     }

@@ -21,7 +21,7 @@ mod walk;
 
 pub use cache::{Cache, cached};
 pub use confinement::{
-    conceal, refuse_escaping_links, reject_secret, reject_secret_import, reject_tracked_symlinks,
+    conceal, reject_escaping_symlinks, reject_secret, reject_secret_import, reject_tracked_symlinks,
 };
 pub use environment::Environment;
 pub use file_index::{FileIndex, directories};

@@ -6,8 +6,8 @@ use std::path::{Component, Path, PathBuf};
 use super::environment::Environment;
 use crate::model::{Origin, with_slashes};
 
-/// The maximum number of symbolic links in a path, as on Linux.
-pub const MAX_LINKS: usize = 40;
+/// The maximum number of symlinks in a path, as on Linux.
+pub const MAX_SYMLINKS: usize = 40;
 
 /// A file or directory in a listing.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,7 +15,7 @@ pub struct Child {
     /// Differs from the end of `path` if that is not UTF-8.
     pub name: String,
     pub path: PathBuf,
-    /// Whether it is a directory, or a link to one.
+    /// Whether it is a directory, or a symlink to one.
     pub is_dir: bool,
 }
 
@@ -47,7 +47,7 @@ pub struct RepoPaths {
 }
 
 impl RepoPaths {
-    /// Finds the repository around the working directory. This does not run git, which refuses the
+    /// Finds the repository around the working directory. This does not run git, which rejects the
     /// repositories of other users.
     pub fn here(environment: &Environment) -> Self {
         Self {
@@ -93,8 +93,8 @@ fn gitlab_address(environment: &Environment) -> Option<String> {
 /// Selects files by their paths.
 pub type FileFilter = fn(&Path) -> bool;
 
-/// Whether a path ends with a suffix, ignoring ASCII case. This runs for every file of a repository,
-/// and is much faster than [`Path::extension`].
+/// Whether a path ends with a suffix, ignoring ASCII case. This runs for every file of a
+/// repository, and is much faster than [`Path::extension`].
 pub fn has_suffix(path: &Path, suffix: &str) -> bool {
     let bytes = path.as_os_str().as_encoded_bytes();
     bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
@@ -115,7 +115,7 @@ pub fn working_directory() -> Option<PathBuf> {
     env::current_dir().ok()
 }
 
-/// An absolute path without `.` and `..`. Symbolic links are not resolved.
+/// An absolute path without `.` and `..`. Symlinks are not resolved.
 pub fn absolute_path(path: &Path) -> Option<PathBuf> {
     let with_dots = if path.is_absolute() {
         path.to_owned()
@@ -181,7 +181,7 @@ pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
     Some(with_slashes(&path_below(&directory, &file)?))
 }
 
-/// The path of a file or directory relative to one above it. Symbolic links may lead there.
+/// The path of a file or directory relative to one above it. Symlinks may lead there.
 pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
     let path = absolute_path(path)?;
     if let Ok(inside) = path.strip_prefix(top) {

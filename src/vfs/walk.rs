@@ -22,7 +22,7 @@ struct PendingDirectory {
 }
 
 /// Returns the sorted paths from a directory to the matching files below it. This skips
-/// hidden files, and links to directories, which could form a cycle.
+/// hidden files, and symlinks to directories, which could form a cycle.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     let mut found = Vec::new();
     let mut name_count = 0;
@@ -47,7 +47,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         }
 
         for Child { name, path, is_dir } in children {
-            if name.starts_with('.') || (is_dir && tree.is_link(&path)?) {
+            if name.starts_with('.') || (is_dir && tree.is_symlink(&path)?) {
                 continue;
             }
             let relative = format!("{}{name}", directory.prefix);

@@ -16,12 +16,12 @@ fn random_removals_are_reserved() {
     let mut fixed = 0;
     repeat(40, |random| {
         let [old, new] = Generator::files(random);
-        let folder = Scratch::new();
-        folder.write("old/a.proto", &old);
-        folder.write("new/a.proto", &new);
-        let (was, mut before) = (compile(&folder, "old"), compile(&folder, "new"));
+        let directory = Scratch::new();
+        directory.write("old/a.proto", &old);
+        directory.write("new/a.proto", &new);
+        let (was, mut before) = (compile(&directory, "old"), compile(&directory, "new"));
         let fix = || {
-            let output = folder.check(
+            let output = directory.check(
                 ".",
                 &[
                     "new/a.proto",
@@ -38,13 +38,13 @@ fn random_removals_are_reserved() {
                 "{}\n{old}\n{new}",
                 output.text
             );
-            fs::read_to_string(folder.path.join("new/a.proto")).expect("a file")
+            fs::read_to_string(directory.path.join("new/a.proto")).expect("a file")
         };
         let edited = fix();
         assert_eq!(fix(), edited, "a second run changes nothing");
         fixed += usize::from(edited != new);
 
-        let mut after = compile(&folder, "new");
+        let mut after = compile(&directory, "new");
         assert_eq!(freed(&was, &after), BTreeSet::new(), "{old}\n{edited}");
         for message in [&mut before, &mut after] {
             clear_reserved(message);

@@ -10,8 +10,8 @@ use crate::support;
 
 #[test]
 fn every_real_change_is_reported_once() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/histories");
-    let entries = fs::read_dir(folder)
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/histories");
+    let entries = fs::read_dir(directory)
         .expect("the cases")
         .map(|entry| entry.expect("a case").path());
     let mut cases: Vec<PathBuf> = entries

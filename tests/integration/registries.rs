@@ -388,13 +388,13 @@ fn audit(
 
     let schema = include_str!("../../src/output/json.schema.json");
     let schema = serde_json::from_str(schema).expect("a schema");
-    assert_eq!(json_schema::mistakes(&report, &schema), [""; 0]);
+    assert_eq!(json_schema::errors(&report, &schema), [""; 0]);
 
     (report, server.requests())
 }
 
 #[test]
-fn audit_predicts_whom_a_real_broker_refused() {
+fn audit_predicts_whom_a_real_broker_rejected() {
     let lines = include_str!("../data/conformance/topics.jsonl").lines();
     let topics: Vec<Value> = lines
         .map(|line| serde_json::from_str(line).expect("a topic"))

@@ -16,8 +16,8 @@ use crate::support::snapshot::snapshot;
 
 /// All rules that have a file or a page. Each must be in the program's list.
 pub(crate) fn rules() -> Vec<&'static Rule> {
-    let list = |folder: &Path| {
-        fs::read_dir(folder)
+    let list = |directory: &Path| {
+        fs::read_dir(directory)
             .into_iter()
             .flatten()
             .map(|entry| entry.expect("a file").path())
@@ -160,17 +160,17 @@ impl Example {
 
     /// The arguments of `check`, and its output. Other warnings and infos are off, so that a new one changes no snapshot.
     fn transcript(&self, rule: &Rule, options: &str) -> (String, String) {
-        let folder = Scratch::new();
+        let directory = Scratch::new();
         self.files
             .iter()
-            .for_each(|(name, text)| folder.write(name, text));
+            .for_each(|(name, text)| directory.write(name, text));
         let others = rules()
             .into_iter()
             .filter(|other| is_warning_or_info(other) && *other != rule);
         let off: Vec<_> = others
             .map(|other| format!("{} = 'off'\n", other.id))
             .collect();
-        folder.write("protoward.toml", &format!("[rules]\n{}", off.concat()));
+        directory.write("protoward.toml", &format!("[rules]\n{}", off.concat()));
         let mut names: Vec<&str> = self.files.iter().map(|(name, _)| &**name).collect();
         let mut args = format!(
             "{} --against {}",
@@ -180,7 +180,7 @@ impl Example {
         args.extend(self.profile.map(|profile| format!(" --profile {profile}")));
         args.extend((rule.levels.in_profile(Profile::Standard) == Level::Info).then_some(" -v"));
         args.extend(self.root.as_ref().map(|root| format!(" --root {root}")));
-        let text = folder.transcript(&format!("{args} {options}"));
+        let text = directory.transcript(&format!("{args} {options}"));
         (args, text)
     }
 }
@@ -390,15 +390,15 @@ fn examples_match_the_snapshot_of_their_rule() {
 
 #[test]
 fn rules_without_examples_match_their_snapshot() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     let order = "syntax = \"proto3\";\npackage shop;\nmessage Order { int32 id = 1; }\n";
-    folder.write("order.proto", order);
-    folder.write("next.proto", &order.replace("int32", "int64"));
-    folder.write(
+    directory.write("order.proto", order);
+    directory.write("next.proto", &order.replace("int32", "int64"));
+    directory.write(
         "order.avsc",
         r#"{"type": "record", "name": "shop.Order", "fields": []}"#,
     );
-    folder.write(
+    directory.write(
         "history/v1.json",
         r#"{"fileDescriptorSet":"CgE","rootMessageTypeName":"A","rootFileDescriptorName":"a"}"#,
     );
@@ -409,8 +409,8 @@ fn rules_without_examples_match_their_snapshot() {
             .concat();
         format!("syntax = \"proto2\";\npackage load;\nmessage Wide {{\n{fields}{more}}}\n")
     };
-    folder.write("wide.proto", &wide(""));
-    folder.write("wider.proto", &wide("optional int32 more = 15000;\n"));
+    directory.write("wide.proto", &wide(""));
+    directory.write("wider.proto", &wide("optional int32 more = 15000;\n"));
     let mut out = String::new();
     for args in [
         "next.proto --against order.proto --root shop.Order --strategy ALWAYS_INCOMPATIBLE",
@@ -420,7 +420,12 @@ fn rules_without_examples_match_their_snapshot() {
         "wider.proto --against wide.proto --root load.Wide",
         "order.avsc --against order.proto --profile pulsar",
     ] {
-        writeln!(out, "$ protoward check {args}\n{}", folder.transcript(args)).expect("memory");
+        writeln!(
+            out,
+            "$ protoward check {args}\n{}",
+            directory.transcript(args)
+        )
+        .expect("memory");
     }
     snapshot("tests/snapshots/rules/others.txt", &out);
 }

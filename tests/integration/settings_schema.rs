@@ -6,12 +6,12 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::docs::Page;
-use crate::support::json_schema::mistakes;
+use crate::support::json_schema::errors;
 
 fn fits(settings: &str) -> bool {
     let schema =
         serde_json::from_str(include_str!("../../docs/protoward.schema.json")).expect("JSON");
-    mistakes(&toml::from_str::<Value>(settings).expect("TOML"), &schema).is_empty()
+    errors(&toml::from_str::<Value>(settings).expect("TOML"), &schema).is_empty()
 }
 
 #[test]
@@ -34,7 +34,7 @@ fn the_documented_settings_fit() {
 }
 
 #[test]
-fn mistakes_do_not_fit() {
+fn errors_do_not_fit() {
     for settings in [
         "profil = 'api'",
         "profile = 'strict'",

@@ -11,16 +11,16 @@ fn order(fields: &str) -> String {
 
 /// A history of three versions, and a schema that changes three fields. One change breaks all versions, one only some of them,
 /// and one is accepted.
-fn shop(folder: &Scratch) {
+fn shop(directory: &Scratch) {
     for (version, total) in [(1, "double"), (2, "double"), (3, "int32")] {
-        folder.write(
+        directory.write(
             &format!("history/v{version}.proto"),
             &order(&format!(
                 "  int64 id = 1;\n  {total} total = 2;\n  int32 count = 3;"
             )),
         );
     }
-    folder.write(
+    directory.write(
         "order.proto",
         &order("  string id = 1;\n  double total = 2;\n  int64 count = 3;"),
     );
@@ -30,16 +30,16 @@ fn shop(folder: &Scratch) {
         )
     };
     let subject = "[[subject]]\nname = \"orders\"\nproposed = \"order.proto\"\nagainst = \"history\"\nstrategy = \"FULL_TRANSITIVE\"\n";
-    folder.write(
+    directory.write(
         "protoward.toml",
         &[subject, &entry("shop.Order.count")].concat(),
     );
 }
 
 #[test]
-fn versions_accepted_findings_and_notices() {
-    let folder = Scratch::new();
-    shop(&folder);
+fn versions_accepted_findings_and_notes() {
+    let directory = Scratch::new();
+    shop(&directory);
     let mut out = String::new();
     for args in [
         "--config protoward.toml",
@@ -48,22 +48,27 @@ fn versions_accepted_findings_and_notices() {
         "--config protoward.toml --format short --color always",
         "order.proto --against history --no-config --color always",
     ] {
-        writeln!(out, "$ protoward check {args}\n{}", folder.transcript(args)).expect("memory");
+        writeln!(
+            out,
+            "$ protoward check {args}\n{}",
+            directory.transcript(args)
+        )
+        .expect("memory");
     }
     snapshot("tests/snapshots/text/versions.txt", &out);
 }
 
 #[test]
 fn the_worst_impact_of_all_versions_is_shown() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     for (version, kind) in [(1, "string"), (2, "int32")] {
-        folder.write(
+        directory.write(
             &format!("history/v{version}.proto"),
             &order(&format!("{kind} id = 1;")),
         );
     }
-    folder.write("order.proto", &order("int64 id = 1;"));
-    let text = folder.transcript("order.proto --against history --strategy BACKWARD_TRANSITIVE");
+    directory.write("order.proto", &order("int64 id = 1;"));
+    let text = directory.transcript("order.proto --against history --strategy BACKWARD_TRANSITIVE");
     assert!(
         text.contains("lost: {\"id\": \"abc\"} written in v1.proto reads as {} here"),
         "{text}"
@@ -73,7 +78,7 @@ fn the_worst_impact_of_all_versions_is_shown() {
 /// Changes of map values, and types that replace others.
 #[test]
 fn maps_and_replaced_types() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     let file = |value: &str, item: &str, request: &str| {
         format!(
             "syntax = \"proto3\";\npackage shop;\nmessage Order {{\n  map<string, {value}> stock = 1;\n  {item} item = 2;\n  string last = 18999;\n}}\n\
@@ -81,18 +86,18 @@ fn maps_and_replaced_types() {
              message A {{ int32 x = 1; }}\nmessage B {{ string x = 1; }}\nmessage C {{ B b = 1; }}\nmessage D {{ bytes b = 1; }}\n"
         )
     };
-    folder.write("old.proto", &file("int32", "A", "C"));
-    folder.write("new.proto", &file("int64", "B", "D"));
+    directory.write("old.proto", &file("int32", "A", "C"));
+    directory.write("new.proto", &file("int64", "B", "D"));
     snapshot(
         "tests/snapshots/text/elements.txt",
-        &folder.transcript("new.proto --against old.proto"),
+        &directory.transcript("new.proto --against old.proto"),
     );
 }
 
 /// Long source lines must not make this slow.
 #[test]
 fn only_the_first_findings_are_shown_in_full() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     for end in ["\n", " "] {
         let fields = |kind: &str| {
             (1..=2_000)
@@ -100,9 +105,9 @@ fn only_the_first_findings_are_shown_in_full() {
                 .collect::<Vec<_>>()
                 .concat()
         };
-        folder.write("old.proto", &order(&fields("int32")));
-        folder.write("new.proto", &order(&fields("string")));
-        let text = folder.transcript("new.proto --against old.proto");
+        directory.write("old.proto", &order(&fields("int32")));
+        directory.write("new.proto", &order(&fields("string")));
+        let text = directory.transcript("new.proto --against old.proto");
         let count = |start: &str| text.lines().filter(|line| line.starts_with(start)).count();
         // The third line that starts like a finding counts the rest.
         assert_eq!((count("error[TYPE_CHANGED]"), count("new.proto:")), (3, 10));

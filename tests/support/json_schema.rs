@@ -17,7 +17,7 @@ const ANNOTATIONS: [&str; 9] = [
 ];
 
 /// The mistakes in a document that should fit a schema.
-pub(crate) fn mistakes(document: &Value, schema: &Value) -> Vec<String> {
+pub(crate) fn errors(document: &Value, schema: &Value) -> Vec<String> {
     Validator { root: schema }.validate(document, schema, "")
 }
 
@@ -36,22 +36,22 @@ impl Validator<'_> {
             _ => return vec![format!("{path} is not allowed")],
         };
 
-        let mut mistakes = Vec::new();
+        let mut errors = Vec::new();
         for (keyword, rule) in keywords {
             match keyword.as_str() {
                 "properties" | "additionalProperties" | "items" => {
                     for member in members(keyword, value, schema) {
                         let path = format!("{path}/{}", member.name);
-                        mistakes.extend(self.validate(member.value, member.schema, &path));
+                        errors.extend(self.validate(member.value, member.schema, &path));
                     }
                 }
-                "$ref" => mistakes.extend(self.validate(value, self.resolve(rule), path)),
+                "$ref" => errors.extend(self.validate(value, self.resolve(rule), path)),
                 keyword if ANNOTATIONS.contains(&keyword) => {}
                 keyword if self.is_met(keyword, rule, value) => {}
-                _ => mistakes.push(format!("{path}: {value} does not meet `{keyword}`: {rule}")),
+                _ => errors.push(format!("{path}: {value} does not meet `{keyword}`: {rule}")),
             }
         }
-        mistakes
+        errors
     }
 
     /// The schema that a reference such as `#/$defs/name` points at.
@@ -168,7 +168,7 @@ fn items(value: &Value) -> &[Value] {
 }
 
 #[test]
-fn mistakes_are_found() {
+fn errors_are_found() {
     let schema = serde_json::json!({
         "$defs": { "name": { "type": "string", "pattern": "^[a-z]+$" } },
         "type": "object",
@@ -191,7 +191,7 @@ fn mistakes_are_found() {
         (r#"{ "a": "x", "b": [3, 3] }"#, false),
         (r#"{ "a": "x", "b": [2] }"#, false),
     ] {
-        let mistakes = mistakes(&serde_json::from_str(document).expect("JSON"), &schema);
-        assert_eq!(mistakes.is_empty(), is_valid, "{document}: {mistakes:?}");
+        let errors = errors(&serde_json::from_str(document).expect("JSON"), &schema);
+        assert_eq!(errors.is_empty(), is_valid, "{document}: {errors:?}");
     }
 }

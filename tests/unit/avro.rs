@@ -8,15 +8,15 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::conformance::vectors;
-use crate::lang::avro::{self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, ParseError};
-use crate::model::{Claim, Direction, OldNew};
+use crate::lang::avro::{self, AvroEncoding, AvroNode, AvroRequest, AvroSchema, ParseError};
+use crate::model::{Direction, OldNew, Violation};
 
 fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {
     AvroSchema::parse_all(&[text.as_bytes()])
 }
 
 /// All claims. `None` if the comparison is too complex.
-fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Claim<AvroSite>>> {
+fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<AvroNode>>> {
     let schemas = OldNew {
         old: writer,
         new: reader,
@@ -26,21 +26,21 @@ fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Claim<AvroSit
         encoding: AvroEncoding::Binary,
     };
 
-    let mut claims = avro::compare(schemas, &request);
-    claims.retain(|claim| claim.counts_for(Direction::Backward));
-    if claims.iter().any(|claim| claim.is_undecided) {
+    let mut violations = avro::compare(schemas, &request);
+    violations.retain(|violation| violation.counts_for(Direction::Backward));
+    if violations.iter().any(|violation| violation.is_undecided) {
         return None;
     }
-    Some(claims)
+    Some(violations)
 }
 
 /// The problems that Avro's own check finds, in a comparison that ends.
 #[track_caller]
-fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Claim<AvroSite>> {
+fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Violation<AvroNode>> {
     compare(writer, reader)
         .expect("a comparison that ends")
         .into_iter()
-        .filter(|claim| claim.site.is_rejected_by_avro())
+        .filter(|violation| violation.node.is_rejected_by_avro())
         .collect()
 }
 
@@ -51,8 +51,8 @@ fn avro_agrees() {
 
 #[test]
 fn more_avro_agrees() {
-    if let Some(folder) = std::env::var_os("PROTOWARD_VECTORS") {
-        let path = Path::new(&folder).join("avro-full.jsonl");
+    if let Some(directory) = std::env::var_os("PROTOWARD_VECTORS") {
+        let path = Path::new(&directory).join("avro-full.jsonl");
         agree(&vectors(path.to_str().expect("a path in UTF-8")), 2_000);
     }
 }
@@ -154,12 +154,12 @@ fn schemas_can_read_themselves() {
         let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text")) else {
             continue;
         };
-        let mut claims = compare(&schema, &schema).expect("a comparison that ends");
-        claims.retain(|claim| {
-            let message = claim.site.describe(claim).message;
+        let mut violations = compare(&schema, &schema).expect("a comparison that ends");
+        violations.retain(|violation| {
+            let message = violation.node.describe(violation).message;
             !message.contains("a record always contains itself")
         });
-        assert!(claims.is_empty(), "{}: {claims:?}", vector["id"]);
+        assert!(violations.is_empty(), "{}: {violations:?}", vector["id"]);
     }
 }
 
@@ -176,7 +176,9 @@ fn order(fields: &str) -> AvroSchema {
 
 /// All problems, one per line.
 fn problems(writer: &str, reader: &str) -> String {
-    let line = |claim: Claim<AvroSite>| format!("{}\n", claim.site.describe(&claim).message);
+    let line = |violation: Violation<AvroNode>| {
+        format!("{}\n", violation.node.describe(&violation).message)
+    };
     can_read(&order(writer), &order(reader))
         .into_iter()
         .map(line)
@@ -229,7 +231,7 @@ fn cycles_of_different_lengths() {
 fn long_cycles_of_different_lengths() {
     let compared = compare(&cycle(2_000), &cycle(2_001));
     assert!(
-        compared.is_none_or(|problems| problems.iter().any(|it| it.site.is_rejected_by_avro()))
+        compared.is_none_or(|problems| problems.iter().any(|it| it.node.is_rejected_by_avro()))
     );
 }
 
@@ -347,14 +349,14 @@ fn limit_that_only_readers_of_json_reach() {
             new: &new,
         };
         let directions = &[Direction::Backward];
-        let claims = avro::compare(
+        let violations = avro::compare(
             schemas,
             &AvroRequest {
                 directions,
                 encoding,
             },
         );
-        claims.iter().any(|claim| claim.is_undecided)
+        violations.iter().any(|violation| violation.is_undecided)
     };
     assert!(!reaches_limit(AvroEncoding::Binary));
     assert!(reaches_limit(AvroEncoding::Json));

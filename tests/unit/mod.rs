@@ -77,7 +77,7 @@ fn temporary_directory() -> std::path::PathBuf {
     let program = std::env::current_exe().expect("the path of the tests");
     let target = program.ancestors().nth(3).expect("target/PROFILE/deps");
 
-    let folder = target.join("tmp");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    folder
+    let directory = target.join("tmp");
+    std::fs::create_dir_all(&directory).expect("a folder");
+    directory
 }

@@ -47,17 +47,17 @@ fn source(text: &str) -> Pool {
 }
 
 fn descriptor(text: &str) -> Pool {
-    let folder = tempfile::tempdir().expect("a folder");
-    std::fs::write(folder.path().join(FILE), text).expect("written");
+    let directory = tempfile::tempdir().expect("a folder");
+    std::fs::write(directory.path().join(FILE), text).expect("written");
     let output = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"))
-        .current_dir(folder.path())
+        .current_dir(directory.path())
         .args(["--include_imports", "-oset", FILE, "-I.", "-I"])
         .arg(protoc_bin_vendored::include_path().expect("includes"))
         .output()
         .expect("protoc runs");
     assert!(output.status.success(), "{output:?}");
 
-    let set = std::fs::read(folder.path().join("set")).expect("a set");
+    let set = std::fs::read(directory.path().join("set")).expect("a set");
     let files = decode_set(&set).expect("well formed");
     link_without_errors(files.iter().map(Declarations::from_descriptor).collect())
 }

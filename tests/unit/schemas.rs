@@ -92,9 +92,9 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     };
 
     let mut worst = Impact::None;
-    for claim in Compared::new(&Diff::new(&matching), request).claims {
-        if claim.counts_for(Direction::Backward) {
-            worst = worst.max(claim.impact?);
+    for violation in Compared::new(&Diff::new(&matching), request).violations {
+        if violation.counts_for(Direction::Backward) {
+            worst = worst.max(violation.impact?);
         }
     }
     Some(worst)

@@ -310,12 +310,12 @@ fn inspect(input: &Input) {
 
 /// A schema reads itself, if the contract covers it and it is within the work limit.
 fn reads_itself(schema: &Schema) {
-    for claim in can_read(schema, schema).claims {
+    for violation in can_read(schema, schema).violations {
         assert_eq!(
-            claim.levels,
+            violation.levels,
             Levels::Undecided,
             "{:?}",
-            claim.broker_rejection
+            violation.broker_rejection
         );
     }
 }

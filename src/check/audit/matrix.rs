@@ -6,10 +6,10 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::super::timeline::Timeline;
+use super::super::context::CheckContext;
 use crate::lang::Pair;
 use crate::model::{
-    Cell, Direction, Impact, Levels, Matrix, Obstacle, OldNew, Verdict, WriterReader,
+    Cell, Direction, Impact, Incompatibility, Levels, Matrix, OldNew, Verdict, WriterReader,
 };
 
 /// How many declarations are compared for the matrix at most. That takes some seconds.
@@ -31,10 +31,10 @@ const UNREAD: Cell = Cell {
 };
 
 /// Whether a history is small enough to compare each version with each other one.
-pub fn is_affordable(timeline: &Timeline<'_>) -> bool {
+pub fn is_affordable(context: &CheckContext<'_>) -> bool {
     let mut work: usize = 0;
-    for index in 0..timeline.version_count() {
-        let declarations = timeline
+    for index in 0..context.version_count() {
+        let declarations = context
             .scope()
             .engines()
             .all()
@@ -52,7 +52,7 @@ pub struct MatrixRow {
     /// The cells for each later version, in their order.
     cells: Vec<BothWays>,
     /// The reasons for the verdicts, by the indices of the writer and the reader.
-    obstacles: HashMap<WriterReader<usize>, Vec<Obstacle>>,
+    incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
 /// Whether two versions can read each other.
@@ -64,25 +64,25 @@ struct BothWays {
 
 impl MatrixRow {
     /// Adds the next later version. `pairs` must have compared it in both directions.
-    pub fn add(&mut self, timeline: &Timeline<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
-        let refusals = timeline
+    pub fn add(&mut self, context: &CheckContext<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
+        let rejections = context
             .registry
-            .rejections_between(timeline.scope(), indices);
+            .rejections_between(context.scope(), indices);
         self.cells.push(BothWays {
-            backward: combined_cell(timeline, pairs, &refusals, Direction::Backward),
-            forward: combined_cell(timeline, pairs, &refusals, Direction::Forward),
+            backward: combined_cell(context, pairs, &rejections, Direction::Backward),
+            forward: combined_cell(context, pairs, &rejections, Direction::Forward),
         });
 
         let is_explained =
-            timeline.version_count() - indices.old <= timeline.subject.explained_versions;
+            context.version_count() - indices.old <= context.subject.explained_versions;
         if !is_explained {
             return;
         }
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
-            let all_pairs = pairs.iter().chain(&refusals);
-            self.obstacles
-                .insert(versions, obstacles(timeline, all_pairs, direction));
+            let all_pairs = pairs.iter().chain(&rejections);
+            self.incompatibilities
+                .insert(versions, incompatibilities(context, all_pairs, direction));
         }
     }
 
@@ -96,41 +96,45 @@ impl MatrixRow {
 }
 
 /// Joins the rows of all versions.
-pub fn assemble(timeline: &Timeline<'_>, rows: Vec<MatrixRow>) -> Matrix {
+pub fn assemble(context: &CheckContext<'_>, rows: Vec<MatrixRow>) -> Matrix {
     let indices = 0..rows.len();
-    let gaps: Vec<Option<Cell>> = indices
+    let undecided: Vec<Option<Cell>> = indices
         .clone()
-        .map(|index| gap_after(timeline, index))
+        .map(|index| undecided_after(context, index))
         .collect();
 
     let mut cells = Vec::with_capacity(rows.len());
     for writer in indices.clone() {
         let readers = indices.clone();
         let row =
-            readers.map(|reader| cell(timeline, &rows, &gaps, WriterReader { writer, reader }));
+            readers.map(|reader| cell(context, &rows, &undecided, WriterReader { writer, reader }));
         cells.push(row.collect());
     }
 
     Matrix {
         versions: indices
-            .map(|index| Arc::clone(timeline.version(index)))
+            .map(|index| Arc::clone(context.version(index)))
             .collect(),
         cells,
-        obstacles: rows.into_iter().flat_map(|row| row.obstacles).collect(),
+        incompatibilities: rows
+            .into_iter()
+            .flat_map(|row| row.incompatibilities)
+            .collect(),
     }
 }
 
-/// Returns whether one version can read another. `gaps` has the [`gap_after`] each version.
+/// Returns whether one version can read another. `undecided` has the [`undecided_after`] each
+/// version.
 fn cell(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     rows: &[MatrixRow],
-    gaps: &[Option<Cell>],
+    undecided: &[Option<Cell>],
     WriterReader { writer, reader }: WriterReader<usize>,
 ) -> Cell {
     let compared = match writer.cmp(&reader) {
         Ordering::Less => rows[writer].cells[reader - writer - 1].backward,
         Ordering::Greater => rows[reader].cells[writer - reader - 1].forward,
-        Ordering::Equal if timeline.is_readable(writer) => READABLE,
+        Ordering::Equal if context.is_readable(writer) => READABLE,
         Ordering::Equal => UNREAD,
     };
     if compared.verdict != Verdict::Compatible {
@@ -138,39 +142,39 @@ fn cell(
     }
 
     // Two versions are not known to be compatible if something between them was not compared.
-    let between = &gaps[writer.min(reader)..writer.max(reader)];
+    let between = &undecided[writer.min(reader)..writer.max(reader)];
     between.iter().flatten().next().copied().unwrap_or(compared)
 }
 
 /// Returns an undecided cell if something cannot be compared between a version and the next one,
 /// such as a submodule.
-fn gap_after(timeline: &Timeline<'_>, index: usize) -> Option<Cell> {
-    let version = timeline.version(index);
-    let claim = timeline.history.claims.iter().find(|claim| {
-        claim.levels == Levels::Undecided && claim.site.existing.as_ref() == Some(version)
+fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
+    let version = context.version(index);
+    let violation = context.history.violations.iter().find(|violation| {
+        violation.levels == Levels::Undecided && violation.node.existing.as_ref() == Some(version)
     })?;
     Some(Cell {
         verdict: Verdict::Undecided,
         impact: None,
-        rule: Some(claim.rule),
+        rule: Some(violation.rule),
         is_about_calls: false,
     })
 }
 
-/// Returns the result for two versions, from our own `comparisons` and a registry's `refusals`.
+/// Returns the result for two versions, from our own `comparisons` and a registry's `rejections`.
 fn combined_cell(
-    timeline: &Timeline<'_>,
+    context: &CheckContext<'_>,
     comparisons: &[Pair],
-    refusals: &[Pair],
+    rejections: &[Pair],
     direction: Direction,
 ) -> Cell {
-    let ours = worst_cell(timeline, comparisons, direction);
-    let of_registry = worst_cell(timeline, refusals, direction);
+    let ours = worst_cell(context, comparisons, direction);
+    let of_registry = worst_cell(context, rejections, direction);
     if of_registry.verdict <= ours.verdict {
         return ours;
     }
 
-    // A refusal says nothing about values.
+    // A rejection says nothing about values.
     Cell {
         impact: ours.impact,
         ..of_registry
@@ -178,29 +182,29 @@ fn combined_cell(
 }
 
 /// Returns the worst result of all pairs for two versions. A key and a value have one each.
-fn worst_cell(timeline: &Timeline<'_>, pairs: &[Pair], direction: Direction) -> Cell {
+fn worst_cell(context: &CheckContext<'_>, pairs: &[Pair], direction: Direction) -> Cell {
     pairs
         .iter()
-        .map(|pair| pair.cell(timeline.levels(), direction))
+        .map(|pair| pair.cell(context.levels(), direction))
         .max_by_key(|cell| (cell.verdict, cell.impact))
         .unwrap_or(READABLE)
 }
 
 /// Returns the first reasons why the reader of one direction cannot read the writer.
-fn obstacles<'a>(
-    timeline: &Timeline<'_>,
+fn incompatibilities<'a>(
+    context: &CheckContext<'_>,
     pairs: impl Iterator<Item = &'a Pair>,
     direction: Direction,
-) -> Vec<Obstacle> {
+) -> Vec<Incompatibility> {
     pairs
-        .flat_map(|pair| pair.obstacles(timeline.levels(), direction))
-        .unique_by(|claim| (&claim.concern, &claim.element))
-        .take(Obstacle::MAX_PER_CELL)
-        .map(|claim| Obstacle {
-            rule: claim.rule.id,
-            element: claim.element.clone(),
-            change: claim.changes.first().cloned(),
-            impact: claim.impact,
+        .flat_map(|pair| pair.incompatibilities(context.levels(), direction))
+        .unique_by(|violation| (&violation.dedup_key, &violation.element))
+        .take(Incompatibility::MAX_PER_CELL)
+        .map(|violation| Incompatibility {
+            rule: violation.rule.id,
+            element: violation.element.clone(),
+            change: violation.changes.first().cloned(),
+            impact: violation.impact,
         })
         .collect()
 }

@@ -13,7 +13,7 @@ use matrix::MatrixRow;
 pub use rejections::ReportedRejections;
 use row::AuditRow;
 
-use super::timeline::Timeline;
+use super::context::CheckContext;
 use crate::lang::Pair;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
@@ -23,10 +23,10 @@ const MANY_VERSIONS: usize = 3;
 
 /// The comparisons of all versions.
 pub struct Audit {
-    /// For each version, the pairs that the strategy asks for. They only have the claims about what
-    /// this version changed.
+    /// For each version, the pairs that the strategy asks for. They only have the violations about
+    /// what this version changed.
     pub rounds: Vec<Vec<Pair>>,
-    /// The results of the same pairs, with all their claims.
+    /// The results of the same pairs, with all their violations.
     pub comparisons: Vec<Comparison>,
     /// Who can read whom. `None` if the history is too large.
     pub matrix: Option<Matrix>,
@@ -34,13 +34,13 @@ pub struct Audit {
 
 impl Audit {
     /// Compares the versions of a history.
-    pub fn new(timeline: &Timeline<'_>) -> Self {
-        let count = timeline.version_count();
-        let has_matrix = matrix::is_affordable(timeline);
+    pub fn new(context: &CheckContext<'_>) -> Self {
+        let count = context.version_count();
+        let has_matrix = matrix::is_affordable(context);
 
         let rows = parallel::map((0..count).collect(), MANY_VERSIONS, |existing| {
             let matrix_row = has_matrix.then(MatrixRow::default);
-            AuditRow::new(timeline, existing, matrix_row)
+            AuditRow::new(context, existing, matrix_row)
         });
 
         let mut rounds: Vec<Vec<Pair>> = (0..count).map(|_| Vec::new()).collect();
@@ -62,7 +62,7 @@ impl Audit {
         Self {
             rounds,
             comparisons,
-            matrix: has_matrix.then(|| matrix::assemble(timeline, matrix_rows)),
+            matrix: has_matrix.then(|| matrix::assemble(context, matrix_rows)),
         }
     }
 }

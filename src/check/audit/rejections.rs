@@ -4,20 +4,21 @@ use std::mem;
 
 use foldhash::HashSet;
 
-use crate::lang::{AnyClaim, Pair};
+use crate::lang::{AnyViolation, Pair};
 use crate::model::Change;
 
 /// The rejections of the previous version.
 #[derive(Default)]
-pub struct ReportedRejections(HashSet<RefusalKey>);
+pub struct ReportedRejections(HashSet<RejectionKey>);
 
 impl ReportedRejections {
     /// Returns the rejections of the next version, without those that the previous one had.
     pub fn only_new(&mut self, mut pairs: Vec<Pair>) -> Vec<Pair> {
-        let reported = mem::replace(&mut self.0, refusal_keys(&pairs));
+        let reported = mem::replace(&mut self.0, rejection_keys(&pairs));
         for pair in &mut pairs {
-            pair.claims
-                .retain(|claim| !reported.contains(&RefusalKey::new(pair.existing, claim)));
+            pair.violations.retain(|violation| {
+                !reported.contains(&RejectionKey::new(pair.existing, violation))
+            });
         }
         pairs
     }
@@ -25,27 +26,27 @@ impl ReportedRejections {
 
 /// Key for deduplicating rejections across versions.
 #[derive(PartialEq, Eq, Hash)]
-struct RefusalKey {
+struct RejectionKey {
     existing: Option<usize>,
     element: String,
     changes: Vec<Change>,
 }
 
-impl RefusalKey {
-    fn new(existing: Option<usize>, claim: &AnyClaim) -> Self {
+impl RejectionKey {
+    fn new(existing: Option<usize>, violation: &AnyViolation) -> Self {
         Self {
             existing,
-            element: claim.element.clone(),
-            changes: claim.changes.clone(),
+            element: violation.element.clone(),
+            changes: violation.changes.clone(),
         }
     }
 }
 
-fn refusal_keys(pairs: &[Pair]) -> HashSet<RefusalKey> {
+fn rejection_keys(pairs: &[Pair]) -> HashSet<RejectionKey> {
     let mut keys = HashSet::default();
     for pair in pairs {
-        for claim in &pair.claims {
-            keys.insert(RefusalKey::new(pair.existing, claim));
+        for violation in &pair.violations {
+            keys.insert(RejectionKey::new(pair.existing, violation));
         }
     }
     keys

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::super::merge::{ClaimGroup, JudgedClaim};
+use super::super::merge::{LeveledViolation, ViolationGroup};
 use crate::check::subject::Subject;
-use crate::lang::AnyClaim;
+use crate::lang::AnyViolation;
 use crate::model::rules::settings_changed;
 use crate::model::{
-    Acceptance, AcceptedBreak, Decision, ElementKind, Exception, Footprint, Level, Location,
-    Origin, PathPatterns, SourceFile, Status,
+    AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ElementKind, Level, Location, Origin,
+    PathPatterns, SourceFile, Status, SuppressionKey,
 };
 use crate::source::{Input, Source};
 use crate::vfs::{path_from_directory, repository_top};
@@ -22,73 +22,77 @@ use crate::wording;
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
 
 /// Returns the files of accepted breaks that apply to an existing version, or to the baseline.
-pub type DecisionLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<Decision>] + 'a>;
+pub type AcceptFileLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<AcceptFile>] + 'a>;
 
 /// Finds the suppressions that apply to findings.
-pub struct Acceptor<'a> {
+pub struct Suppressor<'a> {
     subject: &'a Subject,
     /// Empty for run-level findings.
     versions: &'a [Input],
-    decisions: DecisionLookup<'a>,
+    accept_files: AcceptFileLookup<'a>,
     /// The compiled paths of each `[[allow]]` entry.
     allowed_paths: Vec<PathPatterns>,
     /// For each existing version that was asked about, the accepted breaks by their elements.
     breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
 
-type BreaksByElement<'a> = HashMap<&'a str, Vec<(&'a Decision, &'a AcceptedBreak)>>;
+type BreaksByElement<'a> = HashMap<&'a str, Vec<(&'a AcceptFile, &'a AcceptedBreak)>>;
 
 /// The result of applying all suppressions to a finding.
-pub struct Ruling<'g> {
+pub struct SuppressionStatus<'g> {
     pub status: Status,
-    /// If a decision accepts the main claim but not all others, the first of those.
-    pub unaccepted: Option<JudgedClaim<'g>>,
+    /// If an accept file accepts the main violation but not all others, the first of those.
+    pub unaccepted: Option<LeveledViolation<'g>>,
 }
 
-impl<'a> Acceptor<'a> {
-    pub fn new(subject: &'a Subject, versions: &'a [Input], decisions: DecisionLookup<'a>) -> Self {
+impl<'a> Suppressor<'a> {
+    pub fn new(
+        subject: &'a Subject,
+        versions: &'a [Input],
+        accept_files: AcceptFileLookup<'a>,
+    ) -> Self {
         // Settings files reject invalid patterns. One from a program suppresses nothing.
         let allowed_paths = subject
-            .exceptions
+            .allow_entries
             .iter()
-            .map(|exception| PathPatterns::new(&exception.paths).unwrap_or_default())
+            .map(|allow_entry| PathPatterns::new(&allow_entry.paths).unwrap_or_default())
             .collect();
         Self {
             subject,
             versions,
-            decisions,
+            accept_files,
             allowed_paths,
             breaks: HashMap::default(),
         }
     }
 
     /// Returns the key that an accepted break must match.
-    pub fn footprint(&self, group: &ClaimGroup<'_>) -> Footprint {
+    pub fn suppression_key(&self, group: &ViolationGroup<'_>) -> SuppressionKey {
         if group.level() < Level::Warning {
-            return Footprint::default();
+            return SuppressionKey::default();
         }
-        let claims = || std::iter::once(group.main()).chain(group.errors_and_warnings());
+        let violations = || std::iter::once(group.main()).chain(group.errors_and_warnings());
 
-        let changes = claims()
-            .flat_map(|judged| &judged.claim.changes)
+        let changes = violations()
+            .flat_map(|leveled| &leveled.violation.changes)
             .unique_by(|change| (&change.property, &change.values.new));
         // Copies of a declaration that have the same change are one finding.
-        let files =
-            claims().filter_map(|judged| self.new_file(judged).or_else(|| self.old_file(judged)));
-        Footprint {
+        let files = violations()
+            .filter_map(|leveled| self.new_file(leveled).or_else(|| self.old_file(leveled)));
+        SuppressionKey {
             changes: changes.cloned().collect(),
             files: files.unique().collect(),
         }
     }
 
-    fn old_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
-        let location = judged.claim.site.old_location()?;
-        self.source_file(judged.pair.existing?, location)
+    fn old_file(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
+        let location = leveled.violation.node.old_location()?;
+        self.source_file(leveled.pair.existing?, location)
     }
 
-    fn new_file(&self, judged: JudgedClaim<'_>) -> Option<Origin> {
-        let location = judged.claim.site.new_location()?;
-        self.source_file(judged.pair.proposed, location)
+    fn new_file(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
+        let location = leveled.violation.node.new_location()?;
+        self.source_file(leveled.pair.proposed, location)
     }
 
     /// Returns the file of a location in a version, unless it is only a name in a descriptor.
@@ -100,7 +104,7 @@ impl<'a> Acceptor<'a> {
     }
 
     /// Whether only files in test and vendor directories declare and use the element.
-    fn affects_only_tests(&self, group: &ClaimGroup<'_>) -> bool {
+    fn affects_only_tests(&self, group: &ViolationGroup<'_>) -> bool {
         // If there are no other schemas, the user wants the tests checked.
         if self
             .versions
@@ -109,156 +113,162 @@ impl<'a> Acceptor<'a> {
         {
             return false;
         }
-        group.errors_and_warnings().all(|judged| {
-            let files = judged.claim.site.affected_files();
+        group.errors_and_warnings().all(|leveled| {
+            let files = leveled.violation.node.affected_files();
             !files.is_empty() && files.iter().all(SourceFile::is_test_or_third_party)
         })
     }
 
-    /// Decides whether the finding for a group is accepted: by decisions in `.protoward/`, by an
-    /// exception in the settings, or because only tests use the declaration.
-    pub fn status<'g>(&mut self, group: &ClaimGroup<'g>, footprint: &Footprint) -> Ruling<'g> {
+    /// Decides whether the finding for a group is accepted: by accept files in `.protoward/`, by an
+    /// allow entry in the settings, or because only tests use the declaration.
+    pub fn status<'g>(
+        &mut self,
+        group: &ViolationGroup<'g>,
+        suppression_key: &SuppressionKey,
+    ) -> SuppressionStatus<'g> {
         let main = group.main();
-        let mut ruling = Ruling {
+        let mut suppression = SuppressionStatus {
             status: Status::Open,
             unaccepted: None,
         };
         if group.level() < Level::Warning {
-            return ruling;
+            return suppression;
         }
-        if main.claim.is_undecided {
-            ruling.status = Status::Undecided;
+        if main.violation.is_undecided {
+            suppression.status = Status::Undecided;
         }
 
-        // All claims must be accepted, and each existing version may need a decision of its own.
-        // The finding shows the reason of the decision about the newest version.
-        if let Some(decision) = self.decision_for(main, group) {
-            let mut claims = group.errors_and_warnings();
-            ruling.unaccepted = claims.find(|judged| self.decision_for(*judged, group).is_none());
-            if ruling.unaccepted.is_none() {
-                return Ruling::accepted(&decision.reason, Some(&decision.file));
+        // All violations must be accepted, and each existing version may need an accept file of its
+        // own. The finding shows the reason of the accept file about the newest version.
+        if let Some(accept_file) = self.accept_file_for(main, group) {
+            let mut violations = group.errors_and_warnings();
+            suppression.unaccepted =
+                violations.find(|leveled| self.accept_file_for(*leveled, group).is_none());
+            if suppression.unaccepted.is_none() {
+                return SuppressionStatus::accepted(&accept_file.reason, Some(&accept_file.file));
             }
         }
 
         // The settings cannot accept their own edit.
-        if *main.claim.rule == settings_changed::RULE {
-            return ruling;
+        if *main.violation.rule == settings_changed::RULE {
+            return suppression;
         }
-        if let Some(exception) = self.exception_for(group, footprint) {
-            return Ruling::accepted(&exception.reason, None);
+        if let Some(allow_entry) = self.allow_entry_for(group, suppression_key) {
+            return SuppressionStatus::accepted(&allow_entry.reason, None);
         }
         if self.affects_only_tests(group) {
-            return Ruling::accepted(ONLY_FOR_TESTS, None);
+            return SuppressionStatus::accepted(ONLY_FOR_TESTS, None);
         }
-        ruling
+        suppression
     }
 
-    /// Returns the decision that accepts one of the claims of a group.
-    fn decision_for(
+    /// Returns the accept file that accepts one of the violations of a group.
+    fn accept_file_for(
         &mut self,
-        judged: JudgedClaim<'_>,
-        group: &ClaimGroup<'_>,
-    ) -> Option<&'a Decision> {
+        leveled: LeveledViolation<'_>,
+        group: &ViolationGroup<'_>,
+    ) -> Option<&'a AcceptFile> {
         // Whoever denies this rule by name does not trust the branch.
-        let rule = judged.claim.rule;
+        let rule = leveled.violation.rule;
         if *rule == settings_changed::RULE
             && self.subject.levels.iter().any(|(named, _)| *named == rule)
         {
             return None;
         }
 
-        for (decision, accepted) in self.breaks_about(judged, group) {
-            let mut rules = group.claims().map(|other| other.claim.rule);
-            let mut changes = judged.claim.changes.iter();
+        for (accept_file, accepted) in self.breaks_about(leveled, group) {
+            let mut rules = group.violations().map(|other| other.violation.rule);
+            let mut changes = leveled.violation.changes.iter();
             if rules.contains(&accepted.rule)
                 && changes.all(|change| accepted.changes.iter().any(|known| known.covers(change)))
-                && self.is_same_copy(judged, decision, accepted)
+                && self.is_same_copy(leveled, accept_file, accepted)
             {
-                return Some(decision);
+                return Some(accept_file);
             }
         }
         None
     }
 
-    /// Returns the accepted breaks that apply to the existing version of a claim, and name its
+    /// Returns the accepted breaks that apply to the existing version of a violation, and name its
     /// element. Its old name counts, too, because it may be renamed before the next release.
     fn breaks_about(
         &mut self,
-        judged: JudgedClaim<'_>,
-        group: &ClaimGroup<'_>,
-    ) -> Vec<(&'a Decision, &'a AcceptedBreak)> {
-        let existing = judged.pair.existing;
-        let decisions = (self.decisions)(existing);
-        if decisions.is_empty() {
+        leveled: LeveledViolation<'_>,
+        group: &ViolationGroup<'_>,
+    ) -> Vec<(&'a AcceptFile, &'a AcceptedBreak)> {
+        let existing = leveled.pair.existing;
+        let accept_files = (self.accept_files)(existing);
+        if accept_files.is_empty() {
             return Vec::new();
         }
         let breaks = self
             .breaks
             .entry(existing)
-            .or_insert_with(|| by_element(decisions));
+            .or_insert_with(|| by_element(accept_files));
 
-        let new_name = group.main().claim.element.as_str();
-        let old_name = judged.claim.site.element().old_name;
+        let new_name = group.main().violation.element.as_str();
+        let old_name = leveled.violation.node.element().old_name;
         let names = std::iter::once(new_name).chain(old_name.as_deref()).dedup();
         let known = names.filter_map(|name| breaks.get(name));
         known.flatten().copied().collect()
     }
 
-    /// Whether a claim is in the file that an accepted break names.
+    /// Whether a violation is in the file that an accepted break names.
     ///
     /// The old file counts, too, because the declaration may be moved before the next release.
     fn is_same_copy(
         &self,
-        judged: JudgedClaim<'_>,
-        decision: &Decision,
+        leveled: LeveledViolation<'_>,
+        accept_file: &AcceptFile,
         accepted: &AcceptedBreak,
     ) -> bool {
         let Some(file) = &accepted.file else {
             return true;
         };
-        let folder = decision.file.parent().unwrap_or(Path::new(""));
-        let directory = Decision::directory_around(folder);
+        let directory = accept_file.file.parent().unwrap_or(Path::new(""));
+        let directory = AcceptFile::directory_around(directory);
 
         let origins = self
-            .new_file(judged)
+            .new_file(leveled)
             .into_iter()
-            .chain(self.old_file(judged));
+            .chain(self.old_file(leveled));
         let paths: Vec<String> = origins
             .filter_map(|origin| path_from_directory(directory, &origin))
             .collect();
         paths.is_empty() || paths.contains(file)
     }
 
-    /// Returns the first exception whose conditions a group meets.
-    fn exception_for(
+    /// Returns the first allow entry whose conditions a group meets.
+    fn allow_entry_for(
         &self,
-        group: &ClaimGroup<'_>,
-        footprint: &Footprint,
-    ) -> Option<&'a Exception> {
-        let main = group.main().claim;
+        group: &ViolationGroup<'_>,
+        suppression_key: &SuppressionKey,
+    ) -> Option<&'a AllowEntry> {
+        let main = group.main().violation;
 
-        let mut exceptions = self.subject.exceptions.iter().zip(&self.allowed_paths);
-        let (exception, _) = exceptions.find(|(exception, paths)| {
-            exception.rule.is_none_or(|rule| rule == main.rule)
-                && meets(&exception.elements, |pattern| {
+        let mut allow_entries = self.subject.allow_entries.iter().zip(&self.allowed_paths);
+        let (allow_entry, _) = allow_entries.find(|(allow_entry, paths)| {
+            allow_entry.rule.is_none_or(|rule| rule == main.rule)
+                && meets(&allow_entry.elements, |pattern| {
                     wording::matches(pattern, &main.element)
                 })
-                && has_kind(main, &exception.kinds)
-                && has_only_properties(group, &exception.properties)
-                && (exception.paths.is_empty() || self.has_only_paths(group, footprint, paths))
+                && has_kind(main, &allow_entry.kinds)
+                && has_only_properties(group, &allow_entry.properties)
+                && (allow_entry.paths.is_empty()
+                    || self.has_only_paths(group, suppression_key, paths))
         })?;
-        Some(exception)
+        Some(allow_entry)
     }
 
     /// Whether a group has files, and a pattern matches each of them.
     fn has_only_paths(
         &self,
-        group: &ClaimGroup<'_>,
-        footprint: &Footprint,
+        group: &ViolationGroup<'_>,
+        suppression_key: &SuppressionKey,
         patterns: &PathPatterns,
     ) -> bool {
         // A declaration in a descriptor has no source, but its position names a file.
-        let mut files = footprint.files.clone();
+        let mut files = suppression_key.files.clone();
         if files.is_empty() {
             let location = group.location();
             files.extend(location.map(|location| location.file));
@@ -293,7 +303,7 @@ impl<'a> Acceptor<'a> {
     }
 }
 
-impl Ruling<'_> {
+impl SuppressionStatus<'_> {
     fn accepted(reason: &str, file: Option<&Path>) -> Self {
         let acceptance = Acceptance {
             reason: reason.to_owned(),
@@ -306,35 +316,35 @@ impl Ruling<'_> {
     }
 }
 
-fn by_element(decisions: &[Arc<Decision>]) -> BreaksByElement<'_> {
+fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
     let mut breaks = BreaksByElement::default();
-    for decision in decisions {
-        for accepted in &decision.breaks {
+    for accept_file in accept_files {
+        for accepted in &accept_file.breaks {
             let known = breaks.entry(&accepted.element).or_default();
-            known.push((decision, accepted));
+            known.push((accept_file, accepted));
         }
     }
     breaks
 }
 
 /// Whether there are no kinds, or the element of a violation has one of them.
-fn has_kind(claim: &AnyClaim, kinds: &[ElementKind]) -> bool {
+fn has_kind(violation: &AnyViolation, kinds: &[ElementKind]) -> bool {
     kinds.is_empty()
-        || claim
-            .site
+        || violation
+            .node
             .element()
             .kind
             .is_some_and(|kind| kinds.contains(&kind))
 }
 
 /// Whether a group has changes, and each of them is of a property that a pattern matches.
-fn has_only_properties(group: &ClaimGroup<'_>, patterns: &[String]) -> bool {
+fn has_only_properties(group: &ViolationGroup<'_>, patterns: &[String]) -> bool {
     if patterns.is_empty() {
         return true;
     }
     let mut changes = group
-        .claims()
-        .flat_map(|judged| &judged.claim.changes)
+        .violations()
+        .flat_map(|leveled| &leveled.violation.changes)
         .peekable();
     changes.peek().is_some()
         && changes.all(|change| {

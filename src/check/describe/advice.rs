@@ -3,54 +3,56 @@
 
 use foldhash::HashMap;
 
-use crate::check::merge::{ClaimGroup, GroupKey};
-use crate::check::timeline::Timeline;
-use crate::lang::{AnyClaim, Pair, Usage};
+use crate::check::context::CheckContext;
+use crate::check::merge::{GroupKey, ViolationGroup};
+use crate::lang::{AnyViolation, Pair, Usage};
 use crate::model::{Direction, Impact, Level, Operation, Profile};
 
 /// The violations of each finding in both directions, whether the strategy selects them or not.
 pub struct Advice<'a> {
-    timeline: &'a Timeline<'a>,
-    /// The claims about reading, and the other errors.
-    claims_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyClaim>>,
+    context: &'a CheckContext<'a>,
+    /// The violations about reading, and the other errors.
+    violations_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyViolation>>,
 }
 
 impl<'a> Advice<'a> {
-    /// Indexes the claims about one proposed version.
-    pub fn new(timeline: &'a Timeline<'a>, pairs: &'a [Pair]) -> Self {
-        let mut claims_by_key: HashMap<_, Vec<_>> = HashMap::default();
+    /// Indexes the violations about one proposed version.
+    pub fn new(context: &'a CheckContext<'a>, pairs: &'a [Pair]) -> Self {
+        let mut violations_by_key: HashMap<_, Vec<_>> = HashMap::default();
         for pair in pairs {
-            for claim in pair.claims.iter().chain(&pair.opposite) {
-                if claim.direction.is_some() || timeline.levels().level(claim) == Level::Error {
-                    let key = GroupKey::new(pair, claim);
-                    claims_by_key.entry(key).or_default().push(claim);
+            for violation in pair.violations.iter().chain(&pair.opposite) {
+                if violation.direction.is_some()
+                    || context.levels().level(violation) == Level::Error
+                {
+                    let key = GroupKey::new(pair, violation);
+                    violations_by_key.entry(key).or_default().push(violation);
                 }
             }
         }
         Self {
-            timeline,
-            claims_by_key,
+            context,
+            violations_by_key,
         }
     }
 
     /// Returns another way out of an error than undoing the change, if there is one. `usage` says
     /// who uses the edited declaration, if that is known.
-    pub fn for_error(&self, group: &ClaimGroup<'a>, usage: Option<&Usage>) -> Option<String> {
+    pub fn for_error(&self, group: &ViolationGroup<'a>, usage: Option<&Usage>) -> Option<String> {
         // A consumer has no say in the order of upgrades.
-        let broker = self.timeline.subject.broker.unwrap_or_default();
+        let broker = self.context.subject.broker.unwrap_or_default();
         if broker.operation == Some(Operation::Consume) {
             return None;
         }
 
         let main = group.main();
-        let claims = self
-            .claims_by_key
-            .get(&GroupKey::new(main.pair, main.claim))?;
-        let safe = safe_direction(claims)?;
+        let violations = self
+            .violations_by_key
+            .get(&GroupKey::new(main.pair, main.violation))?;
+        let safe = safe_direction(violations)?;
         let is_in_request = usage.is_some_and(|usage| usage.is_in_request);
 
         // No strategy passes a broken response, because each asks for those in both directions.
-        if harmful(claims).any(|claim| claim.is_in_response) {
+        if harmful(violations).any(|violation| violation.is_in_response) {
             if is_in_request {
                 return None;
             }
@@ -69,31 +71,34 @@ impl<'a> Advice<'a> {
             }
             Direction::Forward => "all writers first, if no old data is stored",
         };
-        let how = self.how_to_pass(claims, safe)?;
+        let how = self.how_to_pass(violations, safe)?;
         Some(format!("upgrade {who}, and {how}"))
     }
 
     /// Says what makes the check pass for those who upgrade in the safe order.
-    fn how_to_pass(&self, claims: &[&AnyClaim], safe: Direction) -> Option<String> {
-        let timeline = self.timeline;
-        let strategy = if timeline.options.strategy.is_transitive() {
+    fn how_to_pass(&self, violations: &[&AnyViolation], safe: Direction) -> Option<String> {
+        let context = self.context;
+        let strategy = if context.options.strategy.is_transitive() {
             format!("{safe}_TRANSITIVE")
         } else {
             safe.to_string()
         };
 
         // A conservative rule may object even where no value is affected.
-        let errors: Vec<_> = claims
+        let errors: Vec<_> = violations
             .iter()
-            .filter(|claim| claim.counts_for(safe))
-            .filter(|claim| timeline.levels().level_for(claim, &[safe]) == Level::Error)
+            .filter(|violation| violation.counts_for(safe))
+            .filter(|violation| context.levels().level_for(violation, &[safe]) == Level::Error)
             .collect();
-        // The registry would refuse the schema whatever is accepted here.
-        if errors.iter().any(|claim| claim.registry_refusal.is_some()) {
+        // The registry would reject the schema whatever is accepted here.
+        if errors
+            .iter()
+            .any(|violation| violation.registry_rejection.is_some())
+        {
             return None;
         }
         if !errors.is_empty() {
-            return match timeline.levels().profile {
+            return match context.levels().profile {
                 Profile::Standard => Some(format!("use `--profile wire --strategy {strategy}`")),
                 // So would the broker.
                 profile if profile.mirrors_broker() => None,
@@ -101,7 +106,7 @@ impl<'a> Advice<'a> {
             };
         }
 
-        if timeline.history.live.strategy.is_some() {
+        if context.history.live.strategy.is_some() {
             return Some(format!("set the strategy in the registry to {strategy}"));
         }
         Some(format!("use `--strategy {strategy}`"))
@@ -110,20 +115,19 @@ impl<'a> Advice<'a> {
 
 /// Returns the direction in which no value is affected, if values are known to be affected in the
 /// other one.
-fn safe_direction(claims: &[&AnyClaim]) -> Option<Direction> {
-    let broken = harmful(claims).next()?.direction?;
-    for claim in harmful(claims) {
-        if claim.direction != Some(broken) || claim.impact.is_none() {
+fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
+    let broken = harmful(violations).next()?.direction?;
+    for violation in harmful(violations) {
+        if violation.direction != Some(broken) || violation.impact.is_none() {
             return None;
         }
     }
     Some(broken.opposite())
 }
 
-/// Returns the claims that are not known to be harmless. A refusal says nothing about values.
-fn harmful<'c>(claims: &[&'c AnyClaim]) -> impl Iterator<Item = &'c AnyClaim> {
-    claims
-        .iter()
-        .copied()
-        .filter(|claim| claim.impact != Some(Impact::None) && claim.registry_refusal.is_none())
+/// Returns the violations that are not known to be harmless. A rejection says nothing about values.
+fn harmful<'c>(violations: &[&'c AnyViolation]) -> impl Iterator<Item = &'c AnyViolation> {
+    violations.iter().copied().filter(|violation| {
+        violation.impact != Some(Impact::None) && violation.registry_rejection.is_none()
+    })
 }

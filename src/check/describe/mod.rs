@@ -9,12 +9,12 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-pub use acceptance::Acceptor;
-use acceptance::Ruling;
+use acceptance::SuppressionStatus;
+pub use acceptance::Suppressor;
 use advice::Advice;
 
-use super::merge::{ClaimGroup, JudgedClaim, ShownClaim};
-use super::timeline::Timeline;
+use super::context::CheckContext;
+use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
     Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Status, UsedBy,
@@ -26,9 +26,9 @@ const MANY_MESSAGES: usize = 1_000;
 
 /// Builds the findings of one history.
 pub struct Describer<'a> {
-    timeline: &'a Timeline<'a>,
+    context: &'a CheckContext<'a>,
 
-    acceptor: Acceptor<'a>,
+    suppressor: Suppressor<'a>,
 }
 
 /// Whether the occurrences of a finding come with example values.
@@ -39,17 +39,17 @@ enum Examples {
 }
 
 impl<'a> Describer<'a> {
-    pub fn new(timeline: &'a Timeline<'a>) -> Self {
-        let history = timeline.history;
-        let decisions = timeline.decisions;
-        let lookup = Box::new(move |existing| decisions.since(history, existing));
+    pub fn new(context: &'a CheckContext<'a>) -> Self {
+        let history = context.history;
+        let accept_files = context.accept_files;
+        let lookup = Box::new(move |existing| accept_files.since(history, existing));
         Self {
-            timeline,
-            acceptor: Acceptor::new(timeline.subject, &history.versions, lookup),
+            context,
+            suppressor: Suppressor::new(context.subject, &history.versions, lookup),
         }
     }
 
-    /// Returns a finding for each group of claims about the version with the index `proposed`.
+    /// Returns a finding for each group of violations about the version with the index `proposed`.
     ///
     /// If whole files are compared, the findings of each level are sorted by position. Otherwise
     /// they keep the broker's order.
@@ -57,28 +57,28 @@ impl<'a> Describer<'a> {
         &mut self,
         proposed: usize,
         pairs: &[Pair],
-        groups: &[ClaimGroup<'_>],
+        groups: &[ViolationGroup<'_>],
     ) -> Vec<Finding> {
-        let timeline = self.timeline;
+        let context = self.context;
         let Some(first) = groups.first() else {
             return Vec::new();
         };
-        let size = timeline.size(proposed);
+        let size = context.size(proposed);
         if size.is_some_and(|size| size.messages > MANY_MESSAGES) {
             // The first location in a file takes the longest, and fills a cache.
-            let node = &first.main().claim.site;
+            let node = &first.main().violation.node;
             parallel::join(|| node.old_location(), || node.new_location());
         }
 
-        let advice = LazyCell::new(|| Advice::new(timeline, pairs));
+        let advice = LazyCell::new(|| Advice::new(context, pairs));
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
             // The users of a harmless change do not matter, and may not have been parsed.
-            let main = group.main().claim;
+            let main = group.main().violation;
             let usage = if main.levels == Levels::Info {
                 None
             } else {
-                main.site.usage()
+                main.node.usage()
             };
             // Only an error is worth another way out than the rule's help.
             let alternative = match group.level() {
@@ -88,7 +88,7 @@ impl<'a> Describer<'a> {
             findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
-        if size.is_some() || timeline.history.versions[proposed].is_empty() {
+        if size.is_some() || context.history.versions[proposed].is_empty() {
             findings.sort_by(|left, right| position(left).cmp(&position(right)));
         }
         findings
@@ -97,21 +97,22 @@ impl<'a> Describer<'a> {
     /// Makes one finding. `alternative` is another way out than the one that the rule suggests.
     fn finding(
         &mut self,
-        group: &ClaimGroup<'_>,
+        group: &ViolationGroup<'_>,
         usage: Option<&Usage>,
         alternative: Option<String>,
     ) -> Finding {
         let main = group.main();
-        let footprint = self.acceptor.footprint(group);
-        let Ruling { status, unaccepted } = self.acceptor.status(group, &footprint);
+        let suppression_key = self.suppressor.suppression_key(group);
+        let SuppressionStatus { status, unaccepted } =
+            self.suppressor.status(group, &suppression_key);
 
         // If only a part of the finding is accepted, the user needs to see the rest.
         let location = unaccepted
-            .and_then(|judged| judged.claim.site.new_location())
+            .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
         let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
-        // An example could contradict the words, if they are about another claim or already say
+        // An example could contradict the words, if they are about another violation or already say
         // what happens.
         let examples = if unaccepted.is_none() && description.consequence.is_none() {
             Examples::Shown
@@ -125,16 +126,16 @@ impl<'a> Describer<'a> {
         let fix = self.fix(group, &status);
 
         Finding {
-            rule: main.claim.rule,
+            rule: main.violation.rule,
             level: main.level,
             status,
-            element: main.claim.element.clone(),
-            package: main.claim.site.element().namespace,
+            element: main.violation.element.clone(),
+            package: main.violation.node.element().namespace,
             component: main.pair.component,
             description,
             changes: group.changes(),
             registry_reasons: group.registry_reasons(),
-            footprint,
+            suppression_key,
             fix: fix.map(Box::new),
             location,
             used_by: usage.map(|usage| usage.used_by.clone()),
@@ -143,14 +144,14 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Puts the `shown` claim of a group into words, with a help that fits the whole group.
+    /// Puts the `shown` violation of a group into words, with a help that fits the whole group.
     fn description(
         &self,
-        group: &ClaimGroup<'_>,
-        shown: JudgedClaim<'_>,
+        group: &ViolationGroup<'_>,
+        shown: LeveledViolation<'_>,
         alternative: Option<String>,
     ) -> Description {
-        let words = shown.claim.site.describe(shown.claim);
+        let words = shown.violation.node.describe(shown.violation);
         let help = self.help(group, &words.help);
         let help = match alternative {
             Some(alternative) => format!("{help}; or {alternative}"),
@@ -161,13 +162,15 @@ impl<'a> Describer<'a> {
 
     /// Says what to do. A rule says how to correct the proposed version, which does not help if the
     /// fault is in the past, or if the branch is only behind.
-    fn help(&self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
+    fn help(&self, group: &ViolationGroup<'_>, help_of_rule: &str) -> String {
         let affects_latest = group
-            .shown_claims()
-            .any(|judged| judged.pair.existing.is_none() || judged.pair.is_latest());
+            .shown_violations()
+            .any(|leveled| leveled.pair.existing.is_none() || leveled.pair.is_latest());
 
         // If both versions have the fault, it stays when the proposed one is corrected.
-        let is_fault_of_existing = group.claims().any(|judged| judged.claim.blames_existing);
+        let is_fault_of_existing = group
+            .violations()
+            .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
             let help = if affects_latest {
                 "an existing version cannot be corrected: accept this, or use a new topic"
@@ -178,32 +181,32 @@ impl<'a> Describer<'a> {
         }
 
         let main = group.main();
-        let mut claims = group.claims();
+        let mut violations = group.violations();
         if let Some(existing) = main.pair.existing
-            && claims.any(|judged| {
-                judged
-                    .claim
-                    .site
+            && violations.any(|leveled| {
+                leveled
+                    .violation
+                    .node
                     .fixable()
                     .is_some_and(Fixable::may_be_from_other_branch)
             })
         {
-            let other = self.timeline.version(existing).name();
+            let other = self.context.version(existing).name();
             return format!(
                 "if {other} added this after the branch left it, merge or rebase; otherwise, \
                  {help_of_rule}"
             );
         }
 
-        // A claim that no comparison made already has a help that fits its version.
-        if affects_latest || main.claim.site.element().is_file_level {
+        // A violation that no comparison made already has a help that fits its version.
+        if affects_latest || main.violation.node.element().is_file_level {
             return help_of_rule.to_owned();
         }
 
         // Only older versions are affected, so undoing the change may break the latest one.
-        let latest = self.timeline.version(main.pair.proposed - 1).name();
-        let mut claims = group.claims();
-        let way_out = if claims.any(|judged| judged.claim.is_refused_by_server()) {
+        let latest = self.context.version(main.pair.proposed - 1).name();
+        let mut violations = group.violations();
+        let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
             "use a strategy without `_TRANSITIVE`"
         } else {
             "accept it"
@@ -213,61 +216,63 @@ impl<'a> Describer<'a> {
         )
     }
 
-    /// Says where and how a claim affects one existing version.
-    fn occurrence(&self, shown: ShownClaim<'_>, examples: Examples) -> Occurrence {
-        let timeline = self.timeline;
-        let JudgedClaim { pair, claim, .. } = shown.judged;
+    /// Says where and how a violation affects one existing version.
+    fn occurrence(&self, shown: ShownViolation<'_>, examples: Examples) -> Occurrence {
+        let context = self.context;
+        let LeveledViolation {
+            pair, violation, ..
+        } = shown.leveled;
         let evidence = match examples {
-            Examples::Shown => shown.worst.site.evidence(),
+            Examples::Shown => shown.worst.node.evidence(),
             Examples::Withheld => None,
         };
 
         Occurrence {
             existing: pair
                 .existing
-                .map(|index| Arc::clone(timeline.version(index))),
+                .map(|index| Arc::clone(context.version(index))),
             age: pair.existing.map_or(0, |index| pair.proposed - index - 1),
-            proposed: timeline.options.later_version(pair.proposed),
-            direction: claim.direction,
-            location: claim.site.old_location(),
-            changes: claim.changes.clone(),
+            proposed: context.options.later_version(pair.proposed),
+            direction: violation.direction,
+            location: violation.node.old_location(),
+            changes: violation.changes.clone(),
             impact: shown.worst.impact,
             evidence,
-            fingerprint: timeline.fingerprint(pair),
-            facts: claim
+            fingerprint: context.fingerprint(pair),
+            facts: violation
                 .broker_rejection
                 .as_deref()
                 .cloned()
                 .unwrap_or_default(),
-            broker_line: timeline.broker_line(pair, claim),
+            broker_line: context.broker_line(pair, violation),
         }
     }
 
-    /// Returns the fix of the first claim that has one, even if that claim is hidden: a removed
-    /// field should be reserved, whichever rule reports it.
-    fn fix(&self, group: &ClaimGroup<'_>, status: &Status) -> Option<Fix> {
+    /// Returns the fix of the first violation that has one, even if that violation is hidden: a
+    /// removed field should be reserved, whichever rule reports it.
+    fn fix(&self, group: &ViolationGroup<'_>, status: &Status) -> Option<Fix> {
         // The versions in an audit are not meant to be edited.
-        if self.timeline.options.mode == Mode::Audit {
+        if self.context.options.mode == Mode::Audit {
             return None;
         }
 
         // What is accepted as it is needs no correction.
-        if group.main().claim.site.fixable().is_some() && *status != Status::Open {
+        if group.main().violation.node.fixable().is_some() && *status != Status::Open {
             return None;
         }
 
         group
-            .claims()
-            .filter_map(|judged| judged.claim.site.fixable())
+            .violations()
+            .filter_map(|leveled| leveled.violation.node.fixable())
             .find_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
     }
 }
 
 /// A fix removes a finding only if no other error or warning takes its place: in `api`, a removed
 /// field fails even if it is reserved.
-fn effect_of_fix(group: &ClaimGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
-    let mut claims = group.errors_and_warnings().chain([group.main()]);
-    if claims.all(|judged| fixable.also_fixes(&*judged.claim.site)) {
+fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
+    let mut violations = group.errors_and_warnings().chain([group.main()]);
+    if violations.all(|leveled| fixable.also_fixes(&*leveled.violation.node)) {
         FixEffect::RemovesFinding
     } else {
         FixEffect::LeavesFinding
@@ -275,25 +280,27 @@ fn effect_of_fix(group: &ClaimGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
 }
 
 /// Builds a finding that belongs to no history.
-pub fn run_level_finding(acceptor: &mut Acceptor<'_>, group: &ClaimGroup<'_>) -> Finding {
-    let JudgedClaim { claim, level, .. } = group.main();
-    let footprint = acceptor.footprint(group);
+pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup<'_>) -> Finding {
+    let LeveledViolation {
+        violation, level, ..
+    } = group.main();
+    let suppression_key = suppressor.suppression_key(group);
     let occurrence = Occurrence {
-        changes: claim.changes.clone(),
+        changes: violation.changes.clone(),
         ..Occurrence::default()
     };
 
     Finding {
-        rule: claim.rule,
+        rule: violation.rule,
         level,
-        status: acceptor.status(group, &footprint).status,
-        element: claim.element.clone(),
+        status: suppressor.status(group, &suppression_key).status,
+        element: violation.element.clone(),
         package: None,
         component: None,
-        description: claim.site.describe(claim),
+        description: violation.node.describe(violation),
         changes: group.changes(),
         registry_reasons: Vec::new(),
-        footprint,
+        suppression_key,
         fix: None,
         location: group.location(),
         used_by: None,
@@ -304,10 +311,12 @@ pub fn run_level_finding(acceptor: &mut Acceptor<'_>, group: &ClaimGroup<'_>) ->
 
 /// Returns the methods that a finding affects. Responses always are, but requests only in the
 /// directions of the strategy.
-fn affected_methods<'u>(group: &ClaimGroup<'_>, usage: &'u Usage) -> &'u UsedBy {
-    let affects_requests = group
-        .shown_claims()
-        .any(|judged| judged.claim.is_asked_directly(judged.pair.directions()));
+fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u UsedBy {
+    let affects_requests = group.shown_violations().any(|leveled| {
+        leveled
+            .violation
+            .is_asked_directly(leveled.pair.directions())
+    });
     if affects_requests {
         &usage.methods
     } else {

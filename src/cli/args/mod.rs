@@ -224,8 +224,8 @@ impl CheckArgs {
 /// Record that breaks are intended.
 ///
 /// Writes a new file in .protoward/ with each error that `check` reports with the same arguments,
-/// and checks again. The file accepts exactly these changes, on this branch and in the next release.
-/// Reports still show them, with the reason.
+/// and checks again. The file accepts exactly these changes, on this branch and in the next
+/// release. Reports still show them, with the reason.
 #[derive(Debug, Args)]
 pub struct AcceptArgs {
     /// Why the breaks are intended. Reviewers see it.

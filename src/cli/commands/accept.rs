@@ -14,7 +14,7 @@ use crate::cli::terminal::print_note;
 use crate::lang::is_schema;
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AcceptedBreak, AcceptedChange, CheckReport, Decision, Finding, Footprint, Level, Status,
+    AcceptFile, AcceptedBreak, AcceptedChange, CheckReport, Finding, Level, Status, SuppressionKey,
     Verdict, with_slashes,
 };
 use crate::output::count;
@@ -28,7 +28,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         reason,
         check: mut args,
     } = args;
-    ensure_decisions_count(&args)?;
+    ensure_accept_files_count(&args)?;
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 
@@ -36,17 +36,21 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
-    let folder = only_folder(&run.decision_folders)?;
+    let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
 
     let run = check::fix(&args, run)?;
-    let breaks = chosen_breaks(&run.report, &elements, Decision::directory_around(&folder));
+    let breaks = chosen_breaks(
+        &run.report,
+        &elements,
+        AcceptFile::directory_around(&directory),
+    );
     if breaks.is_empty() {
         print_note(&why_nothing_is_accepted(&run.report));
         return check::finish(&args, run);
     }
 
-    write_decision(&folder, &reason.0, &breaks, &args)?;
+    write_accept_file(&directory, &reason.0, &breaks, &args)?;
     let run = run::check(&args, Purpose::Edit)?;
     check::finish(&args, run)
 }
@@ -68,7 +72,7 @@ fn why_nothing_is_accepted(report: &CheckReport) -> String {
 }
 
 /// Fails if an option would ignore the new file.
-fn ensure_decisions_count(args: &CheckArgs) -> anyhow::Result<()> {
+fn ensure_accept_files_count(args: &CheckArgs) -> anyhow::Result<()> {
     if args.comparison.no_config {
         bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
     }
@@ -105,13 +109,13 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
     Ok((elements, run))
 }
 
-/// Returns the folder for the new file. Fails if the checked paths have several.
-fn only_folder(folders: &[PathBuf]) -> anyhow::Result<PathBuf> {
-    if let [folder] = folders {
-        return Ok(folder.clone());
+/// Returns the directory for the new file. Fails if the checked paths have several.
+fn only_directory(directories: &[PathBuf]) -> anyhow::Result<PathBuf> {
+    if let [directory] = directories {
+        return Ok(directory.clone());
     }
-    let folders = wording::list(folders.iter().map(|path| path.to_string_lossy()));
-    bail!("these paths have different settings, and so {folders}: accept one at a time")
+    let directories = wording::list(directories.iter().map(|path| path.to_string_lossy()));
+    bail!("these paths have different settings, and so {directories}: accept one at a time")
 }
 
 /// Whether an argument names what to accept, and not what to check.
@@ -185,7 +189,7 @@ fn chosen_breaks(
 /// Returns what accepts exactly one finding: a break for each file that has it, or else one without
 /// a file.
 fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
-    let Footprint { changes, files } = &finding.footprint;
+    let SuppressionKey { changes, files } = &finding.suppression_key;
     let without_file = AcceptedBreak {
         rule: finding.rule,
         element: finding.element.clone(),
@@ -206,18 +210,18 @@ fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
     breaks
 }
 
-/// Writes a new file into a `folder`, and says so.
-fn write_decision(
-    folder: &Path,
+/// Writes a new file into a `directory`, and says so.
+fn write_accept_file(
+    directory: &Path,
     reason: &str,
     breaks: &[AcceptedBreak],
     args: &CheckArgs,
 ) -> anyhow::Result<()> {
-    let text = source::decision_text(reason, breaks);
+    let text = source::accept_file_text(reason, breaks);
     let inputs = args.comparison.reading.inputs();
-    let commit = source::head_commit(Decision::directory_around(folder), &inputs)?;
+    let commit = source::head_commit(AcceptFile::directory_around(directory), &inputs)?;
 
-    let path = free_path(folder, reason, &(commit.unwrap_or_default() + &text));
+    let path = free_path(directory, reason, &(commit.unwrap_or_default() + &text));
     files::create(&path, &text)?;
     let breaks = count(breaks.len(), "break");
     print_note(&format!(
@@ -230,7 +234,7 @@ fn write_decision(
 /// Returns the path for a new file: some words of the `reason`, and a hash of its `identity`.
 ///
 /// So two branches only take the same name for the same text, which git merges without a conflict.
-fn free_path(folder: &Path, reason: &str, identity: &str) -> PathBuf {
+fn free_path(directory: &Path, reason: &str, identity: &str) -> PathBuf {
     const MAX_WORDS: usize = 4;
     const MAX_WORD_LENGTH: usize = 12;
 
@@ -243,7 +247,7 @@ fn free_path(folder: &Path, reason: &str, identity: &str) -> PathBuf {
 
     let mut hash = wording::short_hash(identity);
     loop {
-        let path = folder.join(format!("{prefix}{hash:.8}.toml"));
+        let path = directory.join(format!("{prefix}{hash:.8}.toml"));
         if !path.exists() {
             return path;
         }

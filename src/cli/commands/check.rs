@@ -9,7 +9,7 @@ use super::reports;
 use crate::cli::args::CheckArgs;
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::{CheckResult, Decision, Profile, Verdict};
+use crate::model::{AcceptFile, CheckResult, Profile, Verdict};
 use crate::output::Format;
 use crate::source::Source;
 use crate::vfs::repository_top;
@@ -35,15 +35,16 @@ pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
     Ok(run)
 }
 
-/// Returns the canonical paths that `--fix` may edit: the arguments, and the repository or directory
-/// of each project. Paths in the settings do not count, because a pull request can change them.
+/// Returns the canonical paths that `--fix` may edit: the arguments, and the repository or
+/// directory of each project. Paths in the settings do not count, because a pull request can change
+/// them.
 fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
     let mut paths = Vec::new();
     for argument in args.proposed.iter().filter_map(Source::path) {
         paths.extend(dunce::canonicalize(argument));
     }
-    for folder in &run.decision_folders {
-        let project = Path::new(".").join(Decision::directory_around(folder));
+    for directory in &run.accept_directories {
+        let project = Path::new(".").join(AcceptFile::directory_around(directory));
         paths.extend(dunce::canonicalize(
             repository_top(&project).unwrap_or(project),
         ));

@@ -21,7 +21,7 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
 
     let output_file = args.output.file.as_deref();
     let input_files: Vec<_> = schemas.iter().flat_map(Input::paths).collect();
-    files::refuse_overwrite(output_file.as_slice(), &input_files)?;
+    files::reject_overwrite(output_file.as_slice(), &input_files)?;
 
     let inspections: Vec<_> = schemas
         .iter()

@@ -67,16 +67,16 @@ fn write_all<F: Copy>(
     Ok(())
 }
 
-/// Fails if nothing was checked because of a mistake on the command line. As after the mistakes
+/// Fails if nothing was checked because of an error on the command line. As after the errors
 /// that clap finds, no report is written then, so the reports of earlier runs stay as they are.
 fn ensure_no_usage_error(report: ReportView<'_>) -> anyhow::Result<()> {
     let mut errors = report.run_diagnostics().errors();
     if report.results().next().is_none()
-        && let Some(mistake) = errors.find(|error| error.kind == ErrorKind::Usage)
+        && let Some(error) = errors.find(|error| error.kind == ErrorKind::Usage)
     {
-        match &mistake.help {
-            Some(help) => bail!("{}: {help}", mistake.message),
-            None => bail!("{}", mistake.message),
+        match &error.help {
+            Some(help) => bail!("{}: {help}", error.message),
+            None => bail!("{}", error.message),
         }
     }
     Ok(())
@@ -91,7 +91,7 @@ fn ensure_nothing_overwritten<F>(
     let mut outputs: Vec<&Path> = Vec::new();
     outputs.extend(args.file.as_deref());
     outputs.extend(report_files.iter().map(|file| file.path.as_path()));
-    files::refuse_overwrite(&outputs, &report.inputs().files)
+    files::reject_overwrite(&outputs, &report.inputs().files)
 }
 
 /// Prints to standard error what a result in this format does not show.

@@ -51,8 +51,8 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
         Ok(project) => project,
         Err(error) => return Ok(AuditReport::failed(error)),
     };
-    match project.decisions(&args.comparison, &template.inputs) {
-        Ok(decisions) => template.inputs.decisions = decisions,
+    match project.accept_files(&args.comparison, &template.inputs) {
+        Ok(accept_files) => template.inputs.accept_files = accept_files,
         Err(error) => return Ok(AuditReport::failed(error)),
     }
 

@@ -32,18 +32,18 @@ pub(super) fn check_outside_subjects(
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            let mut claims = branch.changed_settings(FILE_NAME, scope)?;
+            let mut violations = branch.changed_settings(FILE_NAME, scope)?;
 
             if may_miss_schemas(selection, subjects) {
                 let checked: Vec<&Inputs> =
                     subjects.iter().map(|subject| &subject.inputs).collect();
-                claims.extend(branch.uncovered(&checked)?);
+                violations.extend(branch.uncovered(&checked)?);
             }
-            claims.retain(|claim| reported.insert(claim.element.clone()));
-            Ok(check_branch(first, &branch.base(), claims))
+            violations.retain(|violation| reported.insert(violation.element.clone()));
+            Ok(check_branch(first, &branch.base(), violations))
         }
-        BranchSearch::Hidden(unseen) if settings_matter => {
-            Ok(report_incomplete_branch(first, unseen))
+        BranchSearch::Hidden(incomplete) if settings_matter => {
+            Ok(report_incomplete_branch(first, incomplete))
         }
         BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(CheckReport::default()),
     }

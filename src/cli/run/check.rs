@@ -20,8 +20,8 @@ use crate::source::{Inputs, SettingsFile, Source};
 /// The result of checking all projects.
 pub struct Run {
     pub report: CheckReport,
-    /// For each project that was checked, where its decisions belong.
-    pub decision_folders: Vec<PathBuf>,
+    /// For each project that was checked, where its accept files belong.
+    pub accept_directories: Vec<PathBuf>,
 }
 
 /// What a check is run for.
@@ -51,7 +51,7 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
         Ok(projects) => checker.check_all(projects)?,
         Err(error) => Run {
             report: CheckReport::failed(error),
-            decision_folders: Vec::new(),
+            accept_directories: Vec::new(),
         },
     };
 
@@ -94,14 +94,14 @@ impl ProjectChecker<'_> {
     /// Checks each project, and joins the reports.
     fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
         let mut reports = Vec::new();
-        let mut decision_folders = Vec::new();
+        let mut accept_directories = Vec::new();
         for project in projects {
             reports.push(self.check_project(&project)?);
-            decision_folders.push(project.decision_folder);
+            accept_directories.push(project.accept_directory);
         }
         Ok(Run {
             report: reports.into_iter().collect(),
-            decision_folders,
+            accept_directories,
         })
     }
 
@@ -114,8 +114,8 @@ impl ProjectChecker<'_> {
 
         let inputs = named_inputs(&command_line, &self.template);
         let mut template = self.template.clone();
-        match project.decisions(&self.args.comparison, &inputs) {
-            Ok(decisions) => template.inputs.decisions = decisions,
+        match project.accept_files(&self.args.comparison, &inputs) {
+            Ok(accept_files) => template.inputs.accept_files = accept_files,
             Err(error) => return Ok(CheckReport::failed(error)),
         }
 

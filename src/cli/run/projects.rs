@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
 use crate::cli::args::{ComparisonArgs, Denial};
-use crate::model::{Decision, ErrorKind, InputError, Result, Unseen, UnseenPart};
+use crate::model::{AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result};
 use crate::settings::{self, FILE_NAME, Settings};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, place_of};
 use crate::vfs::{relative_to_here, repository_top};
@@ -16,8 +16,8 @@ use crate::vfs::{relative_to_here, repository_top};
 pub struct Project {
     /// The settings file, if there is one.
     pub settings: Option<PathBuf>,
-    /// The folder for its accepted breaks, which need not exist.
-    pub decision_folder: PathBuf,
+    /// The directory for its accepted breaks, which need not exist.
+    pub accept_directory: PathBuf,
     /// Schemas and names of subjects. Without any, all subjects are meant.
     pub arguments: Vec<Source>,
 }
@@ -35,14 +35,14 @@ impl Project {
         let in_repository = places.find(|place| repository_top(place).is_some());
         let place = in_repository.unwrap_or_else(|| PathBuf::from("."));
 
-        // `--config` does not move the folder, so that a job can bring its own settings.
+        // `--config` does not move the directory, so that a job can bring its own settings.
         let nearest = if args.no_config {
             None
         } else {
             SettingsFile::nearest(FILE_NAME, &place, inputs)?
         };
         Ok(Self {
-            decision_folder: decision_folder(nearest.as_deref(), &place),
+            accept_directory: accept_directory(nearest.as_deref(), &place),
             settings: args.config.clone().or(nearest),
             arguments: arguments.to_vec(),
         })
@@ -52,12 +52,12 @@ impl Project {
     /// `inputs` are those of the command line.
     ///
     /// Fails if only those of the target branch count, but the clone does not have that branch.
-    pub fn decisions(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Option<Source>> {
+    pub fn accept_files(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Option<Source>> {
         if args.no_config {
             return Ok(None);
         }
-        let folder = self.decision_folder.as_path();
-        let on_disk = Source::Path(folder.to_owned());
+        let directory = self.accept_directory.as_path();
+        let on_disk = Source::Path(directory.to_owned());
         if !args.deny.contains(&Denial::Accepted) {
             return Ok(Some(on_disk));
         }
@@ -66,12 +66,12 @@ impl Project {
         // they are read from the target.
         match Branch::find(inputs, None)? {
             BranchSearch::Found(branch) => Ok(Some(branch.on_target(&on_disk))),
-            BranchSearch::Hidden(Unseen { why, .. }) if folder.exists() => {
-                let what = UnseenPart::Decisions;
-                let unseen = Unseen { what, why };
-                let message = format!("`accepted` is denied, but {}", unseen.message());
-                let error = InputError::new(ErrorKind::NoRevision, &folder.into(), message);
-                Err(error.help(unseen.help()))
+            BranchSearch::Hidden(Incomplete { why, .. }) if directory.exists() => {
+                let what = MissingData::AcceptedBreaks;
+                let incomplete = Incomplete { what, why };
+                let message = format!("`accepted` is denied, but {}", incomplete.message());
+                let error = InputError::new(ErrorKind::NoRevision, &directory.into(), message);
+                Err(error.help(incomplete.help()))
             }
             BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(None),
         }
@@ -103,7 +103,7 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
         match earlier.find(|project| project.settings == settings) {
             Some(project) => project.arguments.push(argument.clone()),
             None => projects.push(Project {
-                decision_folder: decision_folder(settings.as_deref(), &place.unwrap_or_default()),
+                accept_directory: accept_directory(settings.as_deref(), &place.unwrap_or_default()),
                 settings,
                 arguments: vec![argument.clone()],
             }),
@@ -114,13 +114,13 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
 
 /// Returns where the accepted breaks for a `place` belong: next to its settings, or else at the top
 /// of its repository, or else at that of the working directory.
-fn decision_folder(settings: Option<&Path>, place: &Path) -> PathBuf {
+fn accept_directory(settings: Option<&Path>, place: &Path) -> PathBuf {
     if let Some(directory) = settings.and_then(Path::parent) {
-        return directory.join(Decision::FOLDER);
+        return directory.join(AcceptFile::DIRECTORY);
     }
     match repository_top(place).or_else(|| repository_top(Path::new("."))) {
-        Some(top) => relative_to_here(&top.join(Decision::FOLDER)),
-        None => PathBuf::from(Decision::FOLDER),
+        Some(top) => relative_to_here(&top.join(AcceptFile::DIRECTORY)),
+        None => PathBuf::from(AcceptFile::DIRECTORY),
     }
 }
 

@@ -87,7 +87,7 @@ pub(super) fn with_settings<R: RunReport>(
     report.inputs_mut().files.push(file.path);
     report
         .diagnostics_mut()
-        .extend(file.notice.map(Diagnostic::Note));
+        .extend(file.note.map(Diagnostic::Note));
     Ok(report)
 }
 

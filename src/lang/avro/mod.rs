@@ -7,8 +7,8 @@
 //! 1. `matching` decides which types and fields are versions of each other.
 //! 2. `diff` lists all that differs between them.
 //! 3. `resolve` finds out, for each direction, what a reader does not get as it was written.
-//! 4. `claim` gives those problems to their [`rules`], with the changes that cause them, and then
-//!    reports the other changes.
+//! 4. `violation` gives those problems to their [`rules`], with the changes that cause them, and
+//!    then reports the other changes.
 //!
 //! A version can have many schemas. `load` reads their files, `pairing` decides which types are
 //! versions of each other, and `engine` compares those that changed.
@@ -30,13 +30,12 @@ mod diff;
 mod resolve;
 mod compatibility;
 pub mod rules;
-mod claim;
+mod violation;
 mod compare;
 mod load;
 mod pairing;
 mod engine;
 
-pub use claim::{AvroSite, limit_exceeded};
 #[cfg(any(test, fuzzing))]
 pub use compare::{AvroRequest, compare};
 pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities};
@@ -50,3 +49,4 @@ pub use parse::{
 };
 pub use resolve::AvroEncoding;
 pub use schema::{AvroSchema, InvalidPart, InvalidPartKind};
+pub use violation::{AvroNode, limit_exceeded};

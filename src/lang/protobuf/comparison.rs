@@ -1,19 +1,19 @@
-//! Compares two versions of a schema: matches them, lists what differs, and lets rules claim it.
+//! Compares two versions of a schema: matches them, lists what differs, and lets rules handle it.
 
-use super::claim::{Claims, ComparisonRequest, ProtobufClaim, Renames};
 use super::diff::Diff;
-use super::matching::MatchingGap;
+use super::matching::IncompleteMatching;
 use super::options::has_uncompared_options;
 use super::read;
 use super::rules::{self, added};
+use super::violation::{Collector, ComparisonRequest, ProtobufViolation, Renames};
 use crate::model::{Direction, Work};
 
 /// The result of a comparison.
 #[derive(Default)]
 pub struct Compared {
-    /// What the rules say. Claims about reading come first, in the order of the directions.
-    pub claims: Vec<ProtobufClaim>,
-    /// How many declarations were added that no claim is about, because `ADDED` is not wanted.
+    /// What the rules say. Violations about reading come first, in the order of the directions.
+    pub violations: Vec<ProtobufViolation>,
+    /// How many declarations were added that no violation is about, because `ADDED` is not wanted.
     pub unlisted_additions: usize,
     /// Whether there are methods that the old version lacks.
     pub adds_methods: bool,
@@ -21,7 +21,7 @@ pub struct Compared {
     /// different ways.
     pub skips_options: bool,
     /// Why not all declarations could be matched, if that is so.
-    pub gap: Option<MatchingGap>,
+    pub incomplete: Option<IncompleteMatching>,
     /// The work that a broker's checker has counted, in each direction in which it has finished.
     pub work: Vec<(Direction, Work)>,
 }
@@ -29,28 +29,28 @@ pub struct Compared {
 impl Compared {
     /// Compares the declarations of a diff, as the Protobuf specification reads them.
     pub fn new(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Self {
-        let mut claims = Claims::new(request);
-        for claim in read::claims(diff, &request, Renames::Recognized) {
-            claims.add(claim);
+        let mut violations = Collector::new(request);
+        for violation in read::violations(diff, &request, Renames::Recognized) {
+            violations.add(violation);
         }
-        Self::with_reading_claims(diff, claims)
+        Self::with_reading_violations(diff, violations)
     }
 
-    /// Completes a comparison whose `claims` about reading are already made.
-    pub fn with_reading_claims(diff: &Diff<'_>, mut claims: Claims<'_>) -> Self {
-        rules::claim_edits(diff, &mut claims);
+    /// Completes a comparison whose `violations` about reading are already made.
+    pub fn with_reading_violations(diff: &Diff<'_>, mut violations: Collector<'_>) -> Self {
+        rules::handle_edits(diff, &mut violations);
 
         let additions = diff
             .edits()
-            .filter(|edit| added::is_plain_addition(edit, &claims));
+            .filter(|edit| added::is_plain_addition(edit, &violations));
         let matching = diff.matching;
         Self {
             unlisted_additions: additions.count(),
             adds_methods: matching.added.iter().any(|id| id.is_about_calls()),
             skips_options: has_uncompared_options(matching.pools),
-            gap: matching.gap(),
+            incomplete: matching.incomplete(),
             work: Vec::new(),
-            claims: claims.into_vec(),
+            violations: violations.into_vec(),
         }
     }
 }

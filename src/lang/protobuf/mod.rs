@@ -8,8 +8,8 @@
 //!
 //! 1. `matching` decides which declarations are versions of each other.
 //! 2. `diff` lists everything that differs between them.
-//! 3. The `rules` claim the changes that they understand, and report the rest. For those about who
-//!    can read whom, `read` chooses the declarations, and `impact` says what happens to values.
+//! 3. The `rules` violation the changes that they understand, and report the rest. For those about
+//!    who can read whom, `read` chooses the declarations, and `impact` says what happens to values.
 //!
 //! `load` and `engine` connect these steps to the pipeline.
 
@@ -26,7 +26,7 @@ mod matching;
 mod diff;
 mod impact;
 mod example;
-mod claim;
+mod violation;
 pub mod rules;
 pub mod read;
 mod comparison;
@@ -37,11 +37,10 @@ mod load;
 mod history_search;
 mod engine;
 
-pub use claim::{
-    Claims, ComparisonRequest, FieldPair, MessagePair, ProtobufClaim, Reading, Renames,
-};
 pub use comparison::Compared;
-pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress, oneof_membership, type_texts};
+pub use diff::{
+    Diff, Earlier, Edit, NodePair, Occasion, TypeAddress, oneof_membership, type_texts,
+};
 pub use engine::{ProtobufEngine, ProtobufVersion, RootedSchema};
 #[cfg(test)]
 pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
@@ -59,3 +58,6 @@ pub use load::{
 };
 pub use matching::{Coverage, Matching, former_root};
 pub use taken_members::TakenMembers;
+pub use violation::{
+    Collector, ComparisonRequest, FieldPair, MessagePair, ProtobufViolation, Reading, Renames,
+};

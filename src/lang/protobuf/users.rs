@@ -102,7 +102,8 @@ impl Users {
         })
     }
 
-    /// Returns the files whose messages or methods use a declaration. `None` if a limit was reached.
+    /// Returns the files whose messages or methods use a declaration. `None` if a limit was
+    /// reached.
     pub fn files_using(&mut self, declaration: ElementId) -> Option<Vec<FileId>> {
         if self.steps_left == 0 {
             return None;

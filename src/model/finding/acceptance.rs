@@ -1,7 +1,7 @@
 //! The two ways in which a team lives with a break. Reports still list it, with the reason.
 //!
-//! A [`Decision`] is about one change, and has a place in time. An [`Exception`] stands until it is
-//! removed from the settings.
+//! A [`AcceptFile`] is about one change, and has a place in time. An [`AllowEntry`] stands until it
+//! is removed from the settings.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,7 @@ impl fmt::Display for Acceptance {
 
 /// A file in `.protoward/`: some breaks that were accepted together.
 #[derive(Clone, Debug)]
-pub struct Decision {
+pub struct AcceptFile {
     /// Where the file is.
     pub file: PathBuf,
     /// Why the breaks are intended.
@@ -43,19 +43,19 @@ pub struct Decision {
     pub breaks: Vec<AcceptedBreak>,
 }
 
-impl Decision {
-    /// The name of the folder that has the files.
-    pub const FOLDER: &str = ".protoward";
+impl AcceptFile {
+    /// The name of the directory that has the files.
+    pub const DIRECTORY: &str = ".protoward";
 
-    /// Returns the directory at which the paths in the files of a folder start.
-    pub fn directory_around(folder: &Path) -> &Path {
-        folder.parent().unwrap_or(Path::new(""))
+    /// Returns the directory at which the paths in the files of a directory start.
+    pub fn directory_around(directory: &Path) -> &Path {
+        directory.parent().unwrap_or(Path::new(""))
     }
 }
 
 /// What an [`AcceptedBreak`] has to name to accept a finding, besides its rule and element.
 #[derive(Clone, Debug, Default)]
-pub struct Footprint {
+pub struct SuppressionKey {
     /// The changes of its errors and warnings in all versions, once for each new value.
     pub changes: Vec<Change>,
     /// The source of its declaration, or of each copy of that. Descriptors have none.
@@ -110,7 +110,7 @@ impl AcceptedChange {
 /// in it matches any text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Exception {
+pub struct AllowEntry {
     /// The rule. `None` accepts all rules.
     pub rule: Option<&'static Rule>,
     /// Patterns for the full name of what changed.

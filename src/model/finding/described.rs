@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::acceptance::{Acceptance, Footprint};
+use super::acceptance::{Acceptance, SuppressionKey};
 use super::change::Change;
 use super::fix::Fix;
 use super::impact::Impact;
@@ -33,13 +33,13 @@ pub struct Finding {
     /// What happened and what to do, for people.
     pub description: Description,
     /// What differs from the newest existing version that it affects, with the most important
-    /// change first. There are none if a schema is refused as a whole, or could not be compared.
+    /// change first. There are none if a schema is rejected as a whole, or could not be compared.
     pub changes: Vec<Change>,
-    /// If a registry with Confluent's interface refuses the edit, its names for the reasons, such
+    /// If a registry with Confluent's interface rejects the edit, its names for the reasons, such
     /// as `MESSAGE_REMOVED`.
     pub registry_reasons: Vec<String>,
     /// What it takes to accept exactly this finding. Empty if it is only information.
-    pub(crate) footprint: Footprint,
+    pub(crate) suppression_key: SuppressionKey,
     /// An edit of the proposed file that helps. There is none in an audit, or for something that is
     /// accepted as it is.
     pub fix: Option<Box<Fix>>,

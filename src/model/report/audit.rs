@@ -5,10 +5,10 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::admission::{Admission, Rejection};
 use super::diagnostic::Diagnostics;
 use super::input_log::InputLog;
 use super::matrix::Matrix;
+use super::rejected_clients::{RejectedClients, Rejection};
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
 use crate::model::{Finding, InputError, Version};
@@ -87,7 +87,7 @@ pub struct AuditResult {
     /// Which versions can read which others. `None` if the history is too large or has no schema.
     pub matrix: Option<Matrix>,
     /// For a topic, the clients that the broker rejects.
-    pub admission: Option<Admission>,
+    pub rejected_clients: Option<RejectedClients>,
 }
 
 impl AuditResult {
@@ -124,8 +124,10 @@ impl AuditResult {
         timeline
     }
 
-    /// Returns the versions that the broker refuses, which only the audit of a topic finds.
+    /// Returns the versions that the broker rejects, which only the audit of a topic finds.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
-        self.admission.iter().flat_map(Admission::rejections)
+        self.rejected_clients
+            .iter()
+            .flat_map(RejectedClients::rejections)
     }
 }

@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 
-use super::admission::Rejection;
 use super::diagnostic::Diagnostics;
 use super::input_log::InputLog;
+use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
 use crate::model::{Finding, InputError, Level};
@@ -15,8 +15,9 @@ use crate::model::{Finding, InputError, Level};
 pub struct CheckReport {
     /// One result for each proposed schema and root message.
     pub subjects: Vec<CheckResult>,
-    /// Run-level findings, which belong to no subject: changed settings and uncovered files. Each has
-    /// one occurrence, without an existing version. [`Self::findings()`] also returns all others.
+    /// Run-level findings, which belong to no subject: changed settings and uncovered files. Each
+    /// has one occurrence, without an existing version. [`Self::findings()`] also returns all
+    /// others.
     pub findings: Vec<Finding>,
     /// Errors and notes that belong to no subject, such as an error in the settings.
     pub diagnostics: Diagnostics,
@@ -51,7 +52,8 @@ impl CheckReport {
         self.diagnostics.errors().chain(subject_errors).unique()
     }
 
-    /// Whether there is an error or a warning anywhere, accepted or not, or the check is incomplete.
+    /// Whether there is an error or a warning anywhere, accepted or not, or the check is
+    /// incomplete.
     ///
     /// A program may use several of the schemas. So if one of them needs attention, a compatible
     /// one cannot promise that programs can be upgraded in some order.
@@ -94,9 +96,9 @@ pub struct CheckResult {
     /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted
     /// breaks do not change it.
     pub broker_line: Option<String>,
-    /// Why the broker refuses a consumer with a schema that it accepts from a producer.
+    /// Why the broker rejects a consumer with a schema that it accepts from a producer.
     /// This does not affect the verdict.
-    pub refused_consumer: Option<Rejection>,
+    pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
 }

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use super::unseen::Unseen;
+use super::incomplete::Incomplete;
 use crate::model::InputError;
 
 /// An error or a note about a run.
@@ -12,7 +12,7 @@ pub enum Diagnostic {
     /// An input could not be checked. This fails the run.
     Error(InputError),
     /// Some data was unavailable. The run can pass, but promises no upgrade order.
-    Incomplete(Unseen),
+    Incomplete(Incomplete),
     /// A sentence in lower case, without a period. It does not affect the verdict.
     Note(String),
 }
@@ -23,9 +23,9 @@ impl From<InputError> for Diagnostic {
     }
 }
 
-impl From<Unseen> for Diagnostic {
-    fn from(unseen: Unseen) -> Self {
-        Self::Incomplete(unseen)
+impl From<Incomplete> for Diagnostic {
+    fn from(incomplete: Incomplete) -> Self {
+        Self::Incomplete(incomplete)
     }
 }
 
@@ -61,7 +61,7 @@ impl Diagnostics {
     pub fn notes(&self) -> impl Iterator<Item = String> {
         self.iter().filter_map(|diagnostic| match diagnostic {
             Diagnostic::Error(_) => None,
-            Diagnostic::Incomplete(unseen) => Some(unseen.to_string()),
+            Diagnostic::Incomplete(incomplete) => Some(incomplete.to_string()),
             Diagnostic::Note(text) => Some(text.clone()),
         })
     }

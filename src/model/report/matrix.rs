@@ -17,16 +17,18 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// The first [`Obstacle::MAX_PER_CELL`] reasons for the verdict of each cell, if the subject
-    /// asks for them. The keys are the indices of the writer and the reader.
-    pub(crate) obstacles: HashMap<WriterReader<usize>, Vec<Obstacle>>,
+    /// The first [`Incompatibility::MAX_PER_CELL`] reasons for the verdict of each cell, if the
+    /// subject asks for them. The keys are the indices of the writer and the reader.
+    pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
 impl Matrix {
     /// Returns the first reasons for the verdict of a cell. There are only some for the latest
     /// versions, as many as the subject asks to explain.
-    pub fn obstacles(&self, indices: WriterReader<usize>) -> &[Obstacle] {
-        self.obstacles.get(&indices).map_or(&[], Vec::as_slice)
+    pub fn incompatibilities(&self, indices: WriterReader<usize>) -> &[Incompatibility] {
+        self.incompatibilities
+            .get(&indices)
+            .map_or(&[], Vec::as_slice)
     }
 
     /// Returns the strategies that compare versions.
@@ -109,7 +111,7 @@ impl Matrix {
 /// One reason why a version cannot read another one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub struct Obstacle {
+pub struct Incompatibility {
     /// The id of the rule.
     pub rule: &'static str,
     /// The declaration, as in a finding.
@@ -120,8 +122,8 @@ pub struct Obstacle {
     pub impact: Option<Impact>,
 }
 
-impl Obstacle {
-    /// How many obstacles are kept for one cell.
+impl Incompatibility {
+    /// How many incompatibilities are kept for one cell.
     pub const MAX_PER_CELL: usize = 40;
 }
 

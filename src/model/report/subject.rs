@@ -79,8 +79,8 @@ pub enum Summary {
     /// The breaks are accepted or lowered here, but a registry with Confluent's interface rejects
     /// them.
     RegistryRejects,
-    /// Producers can use the schema, because it is registered. But the broker refuses consumers.
-    ConsumerRefused,
+    /// Producers can use the schema, because it is registered. But the broker rejects consumers.
+    ConsumerRejected,
     /// The strategy of the registry compares nothing.
     RegistryAcceptsAll,
     /// There was no version to compare with.

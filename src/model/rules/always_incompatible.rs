@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(
     "the strategy rejects every schema"
 );
 
-/// Puts the refusal into words.
+/// Puts the rejection into words.
 pub fn describe() -> Description {
     let message = "strategy ALWAYS_INCOMPATIBLE rejects the schema without comparing it";
     Description::new(message, "choose another strategy")

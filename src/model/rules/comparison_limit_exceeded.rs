@@ -1,7 +1,7 @@
 //! A comparison takes too much work.
 
 use crate::model::finding::described::Description;
-use crate::model::question::rule::{Rule, rule};
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(

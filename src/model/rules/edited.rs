@@ -2,7 +2,7 @@
 
 use crate::model::finding::change::Change;
 use crate::model::finding::described::Description;
-use crate::model::question::rule::{Rule, rule};
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(EDITED, Info, "something changed that hurts nobody");

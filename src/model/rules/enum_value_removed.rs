@@ -1,6 +1,6 @@
 //! An enum value was removed.
 
-use crate::model::question::rule::{Rule, rule};
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Api, "an enum value was removed");

@@ -1,7 +1,7 @@
 //! A field was removed.
 
 use crate::model::finding::described::Description;
-use crate::model::question::rule::{Rule, rule};
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(FIELD_REMOVED, Api, "a field was removed");

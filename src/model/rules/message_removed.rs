@@ -1,7 +1,7 @@
 //! A message was removed or renamed.
 
 use crate::model::finding::described::Description;
-use crate::model::question::rule::{Rule, rule};
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");

@@ -17,7 +17,7 @@ pub mod schema_reconstruction_failed;
 pub mod settings_changed;
 pub mod unknown_strategy;
 
-use super::question::rule::Rule;
+use super::options::rule::Rule;
 
 /// The rules about whole files. Languages and registries list the other rules among their own.
 pub static FILE_RULES: &[&Rule] = &[&file_skipped::RULE, &settings_changed::RULE];

@@ -1,8 +1,8 @@
 //! Something changed, but cannot be compared.
 
 use crate::model::finding::described::Description;
-use crate::model::finding::stated::StatedClaim;
-use crate::model::question::rule::{Rule, rule};
+use crate::model::finding::file_level::FileViolation;
+use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -11,7 +11,11 @@ pub static RULE: Rule = rule!(
     "something changed, but cannot be compared"
 );
 
-/// Claims something other than a pair of declarations, such as a submodule.
-pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> StatedClaim {
-    StatedClaim::stated(&RULE, element, Description::new(message, help))
+/// Reports something other than a pair of declarations, such as a submodule.
+pub fn change(
+    element: impl Into<String>,
+    message: String,
+    help: impl Into<String>,
+) -> FileViolation {
+    FileViolation::file_level(&RULE, element, Description::new(message, help))
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use itertools::Itertools;
 
-use crate::model::{Description, Location, OldNew, Origin, Rule, StatedClaim, rule};
+use crate::model::{Description, FileViolation, Location, OldNew, Origin, Rule, rule};
 use crate::wording;
 
 /// The rule.
@@ -28,7 +28,7 @@ pub fn compare(
     role: SettingsRole,
     commit: &str,
     texts: OldNew<Option<&[u8]>>,
-) -> Option<StatedClaim> {
+) -> Option<FileViolation> {
     let old_text = String::from_utf8_lossy(texts.old.unwrap_or_default());
     let new_text = String::from_utf8_lossy(texts.new.unwrap_or_default());
 
@@ -45,14 +45,15 @@ pub fn compare(
         message.push_str(", and this check already follows that");
     }
     let help = "review it together with the schemas: settings can hide a break";
-    let mut claim = StatedClaim::stated(&RULE, file.path(), Description::new(message, help))
-        .in_file(file)
-        .with_content(texts.map(fingerprint));
+    let mut violation =
+        FileViolation::file_level(&RULE, file.path(), Description::new(message, help))
+            .in_file(file)
+            .with_content(texts.map(fingerprint));
 
     if let Some(line) = first_changed_line(&old_text, &new_text) {
-        claim.site.location = Some(Location::in_text(file, new_text.as_bytes(), line));
+        violation.node.location = Some(Location::in_text(file, new_text.as_bytes(), line));
     }
-    Some(claim)
+    Some(violation)
 }
 
 /// Returns what stands for the lines of a text, so that accepting one edit accepts no other.

@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(
     "the broker's checker does not know the strategy"
 );
 
-/// Puts the refusal into words.
+/// Puts the rejection into words.
 pub fn describe() -> Description {
     let help = "use the strategy that the topic inherits from its namespace or the broker";
     Description::new("UNDEFINED is not a strategy", help)

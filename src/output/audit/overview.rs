@@ -4,9 +4,9 @@
 
 use itertools::Itertools;
 
-use super::admission;
+use super::rejected_clients;
 use super::table::TableLayout;
-use crate::model::{Admission, AuditReport, AuditResult, Summary, Verdict};
+use crate::model::{AuditReport, AuditResult, RejectedClients, Summary, Verdict};
 use crate::output::parts::entry::Severity;
 use crate::output::parts::printer::Printer;
 use crate::output::parts::verdict::verdict_color;
@@ -17,7 +17,7 @@ use crate::output::text;
 /// What a cell shows if its column does not apply.
 const NO_VALUE: &str = "-";
 
-/// Prints the table and, unless the style is quiet, the notices and a summary.
+/// Prints the table and, unless the style is quiet, the notes and a summary.
 ///
 /// ```text
 /// subject  strategy  versions  cause
@@ -38,7 +38,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     }
 
     if !out.style.is_quiet() && !report.histories.is_empty() {
-        text::print_notices(out, ReportView::Audit(report, AuditLayout::Overview));
+        text::print_notes(out, ReportView::Audit(report, AuditLayout::Overview));
         out.line(table.summary);
     }
 }
@@ -89,7 +89,7 @@ impl<'a> OverviewTable<'a> {
 }
 
 impl<'a> OverviewRow<'a> {
-    /// Makes the row of a result: its name, strategy and versions, for a topic also the refused
+    /// Makes the row of a result: its name, strategy and versions, for a topic also the rejected
     /// consumers and whether new versions are possible, and finally the cause of its problem.
     ///
     /// The cells must be in the order of [`OverviewKind::head`].
@@ -105,9 +105,9 @@ impl<'a> OverviewRow<'a> {
         }
 
         if kind == OverviewKind::Topics {
-            if let Some(admission) = &result.admission {
-                cells.push(describe_refused_consumers(admission));
-                cells.push(describe_new_versions(admission));
+            if let Some(rejected_clients) = &result.rejected_clients {
+                cells.push(describe_rejected_consumers(rejected_clients));
+                cells.push(describe_new_versions(rejected_clients));
             } else {
                 cells.push(NO_VALUE.to_owned());
                 cells.push(NO_VALUE.to_owned());
@@ -124,7 +124,7 @@ impl<'a> OverviewRow<'a> {
 /// What an overview lists, which decides its columns.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OverviewKind {
-    /// Pulsar's topics, of which the broker may refuse consumers and new versions.
+    /// Pulsar's topics, of which the broker may reject consumers and new versions.
     Topics,
     /// The subjects of another registry.
     Subjects,
@@ -135,7 +135,7 @@ impl OverviewKind {
         let has_topics = report
             .histories
             .iter()
-            .any(|result| result.admission.is_some() || result.subject.broker.is_some());
+            .any(|result| result.rejected_clients.is_some() || result.subject.broker.is_some());
         if has_topics {
             Self::Topics
         } else {
@@ -169,9 +169,9 @@ impl OverviewKind {
 /// How a topic or subject is doing. The most urgent state sorts first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum SubjectHealth {
-    /// The broker refuses something or, if there is no broker to ask, the history has a break.
+    /// The broker rejects something or, if there is no broker to ask, the history has a break.
     Affected,
-    /// The history has a break, but the broker refuses nothing.
+    /// The history has a break, but the broker rejects nothing.
     BrokenEarlier,
     /// Something could not be read or compared.
     Unchecked,
@@ -186,7 +186,7 @@ impl SubjectHealth {
             return Self::Affected;
         }
         match result.verdict() {
-            Verdict::Incompatible if result.admission.is_some() => Self::BrokenEarlier,
+            Verdict::Incompatible if result.rejected_clients.is_some() => Self::BrokenEarlier,
             Verdict::Incompatible => Self::Affected,
             Verdict::Invalid | Verdict::Undecided => Self::Unchecked,
             Verdict::Compatible if result.subject.summary == Some(Summary::RegistryAcceptsAll) => {
@@ -254,26 +254,26 @@ fn describe_version_range(result: &AuditResult) -> Option<String> {
 }
 
 /// Lists the versions with which a consumer cannot connect, or says `none`.
-fn describe_refused_consumers(admission: &Admission) -> String {
-    if admission.refused_consumers.is_empty() {
+fn describe_rejected_consumers(rejected_clients: &RejectedClients) -> String {
+    if rejected_clients.rejected_consumers.is_empty() {
         return "none".to_owned();
     }
-    admission::list_consumers(&admission.refused_consumers)
+    rejected_clients::list_consumers(&rejected_clients.rejected_consumers)
 }
 
 /// Says whether new versions are `possible` or `blocked`.
-fn describe_new_versions(admission: &Admission) -> String {
-    match &admission.blocked {
-        Some(rejection) => format!("blocked{}", admission::not_new_marker(rejection)),
+fn describe_new_versions(rejected_clients: &RejectedClients) -> String {
+    match &rejected_clients.blocked {
+        Some(rejection) => format!("blocked{}", rejected_clients::not_new_marker(rejection)),
         None => "possible".to_owned(),
     }
 }
 
-/// Says why a result has a row: the first thing that the broker refuses, or else the first input
+/// Says why a result has a row: the first thing that the broker rejects, or else the first input
 /// error, or else the most serious finding. Returns `None` if it has no problem.
 fn describe_cause(result: &AuditResult) -> Option<String> {
     if let Some(rejection) = result.rejections().next() {
-        return Some(admission::describe_cause(rejection));
+        return Some(rejected_clients::describe_cause(rejection));
     }
     if let Some(error) = result.subject.diagnostics.errors().next() {
         return Some(error.message.clone());

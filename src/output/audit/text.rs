@@ -10,7 +10,7 @@ use super::answer::{self, AuditAnswer, VersionPositions};
 use super::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
 use super::history::AuditedHistory;
 use super::table::TableLayout;
-use super::{admission, grid};
+use super::{grid, rejected_clients};
 use crate::model::{AuditReport, AuditResult, Level, Verdict};
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::listing::SEE_VERBOSE;
@@ -40,7 +40,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     let findings = entry::distinct_findings(view);
     if out.style.is_quiet() {
         text::print_findings(out, &findings);
-        print_refusals(out, report);
+        print_rejections(out, report);
         return;
     }
 
@@ -73,7 +73,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     if let Some(answer) = AuditAnswer::new(report) {
         print_answer(out, &answer, room);
     }
-    text::print_notices(out, view);
+    text::print_notes(out, view);
     print_summary(out, report);
 }
 
@@ -141,10 +141,10 @@ fn print_summary(out: &mut Printer, report: &AuditReport) {
         .line(format!(" ({scope})"));
 }
 
-/// Prints the consumers and new versions that Pulsar's broker refuses. Prints nothing for a topic
+/// Prints the consumers and new versions that Pulsar's broker rejects. Prints nothing for a topic
 /// of which it accepts everything.
-fn print_refusals(out: &mut Printer, report: &AuditReport) {
-    for sentence in report.histories.iter().flat_map(admission::describe) {
+fn print_rejections(out: &mut Printer, report: &AuditReport) {
+    for sentence in report.histories.iter().flat_map(rejected_clients::describe) {
         if sentence.verdict != Verdict::Compatible {
             print_sentence(out, &sentence);
         }
@@ -225,7 +225,7 @@ fn print_findings_in_full(out: &mut Printer, report: &AuditReport, findings: &[E
     text::print_findings(out, &outside_timeline);
 }
 
-/// Prints which strategies a history satisfies and whom the broker refuses, followed by an empty
+/// Prints which strategies a history satisfies and whom the broker rejects, followed by an empty
 /// line. Prints nothing if neither is known.
 fn print_conclusions(
     out: &mut Printer,
@@ -236,7 +236,7 @@ fn print_conclusions(
         Some(history) => history.describe_strategies(),
         None => Vec::new(),
     };
-    sentences.extend(admission::describe(result));
+    sentences.extend(rejected_clients::describe(result));
     if sentences.is_empty() {
         return;
     }

@@ -24,8 +24,8 @@ pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
             print_annotation(out, &finding, paths);
         }
     }
-    for notice in entry::notices(&report.all_notes()) {
-        print_annotation(out, &notice, paths);
+    for note in entry::notes(&report.all_notes()) {
+        print_annotation(out, &note, paths);
     }
 
     // Put the worst verdict last, so that the log of a failed step does not end with "compatible".

@@ -62,6 +62,6 @@ fn severity_name(severity: Severity) -> &'static str {
         Severity::Invalid => "blocker",
         Severity::Error | Severity::Undecided => "critical",
         Severity::Warning => "minor",
-        Severity::Accepted | Severity::Info | Severity::Notice => "info",
+        Severity::Accepted | Severity::Info | Severity::Note => "info",
     }
 }

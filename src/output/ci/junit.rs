@@ -103,8 +103,8 @@ impl<'a> TestSuite<'a> {
         for error in diagnostics.errors() {
             self.add(Entry::from_error(error));
         }
-        for notice in diagnostics.notes() {
-            self.add_output(&Entry::from_notice(&notice));
+        for note in diagnostics.notes() {
+            self.add_output(&Entry::from_note(&note));
         }
     }
 
@@ -115,7 +115,7 @@ impl<'a> TestSuite<'a> {
             Severity::Error => self.add_case(TestStatus::Failure, entry),
             Severity::Invalid | Severity::Undecided => self.add_case(TestStatus::Error, entry),
             Severity::Accepted => self.add_case(TestStatus::Skipped, entry),
-            Severity::Warning | Severity::Notice => self.add_output(&entry),
+            Severity::Warning | Severity::Note => self.add_output(&entry),
             Severity::Info => {}
         }
     }

@@ -1,6 +1,6 @@
 //! SARIF 2.1.0, for code scanning.
 //!
-//! Findings are results, and accepted ones are suppressed. Input errors and notices are
+//! Findings are results, and accepted ones are suppressed. Input errors and notes are
 //! notifications.
 
 use itertools::Itertools;
@@ -146,7 +146,7 @@ fn proposed_fix(fix: &Fix, path: &str) -> Value {
     })
 }
 
-/// Converts an input error or a notice to a SARIF notification.
+/// Converts an input error or a note to a SARIF notification.
 fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
     let mut locations = Vec::new();
     if let Some(path) = entry.annotated_path(paths) {

@@ -21,7 +21,7 @@ pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<T
     let entries = entry::all_findings(report)
         .filter(|entry| entry.severity != Severity::Info)
         .chain(entry::errors(report))
-        .chain(entry::notices(notes));
+        .chain(entry::notes(notes));
 
     let mut uses_by_key: HashMap<String, usize> = HashMap::default();
     let mut tracked = Vec::new();

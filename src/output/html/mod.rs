@@ -8,12 +8,12 @@ use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::model::{AuditReport, AuditResult, Level, Matrix, Obstacle, WriterReader};
-use crate::output::audit::admission;
+use crate::model::{AuditReport, AuditResult, Incompatibility, Level, Matrix, WriterReader};
 use crate::output::audit::answer::{self, AuditAnswer};
 use crate::output::audit::excerpt::AuditExcerpt;
 use crate::output::audit::history::{AuditedHistory, GridSign};
 use crate::output::audit::overview::OverviewTable;
+use crate::output::audit::rejected_clients;
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
 use crate::output::parts::summary::{self, UpgradeAdvice};
@@ -27,10 +27,10 @@ pub const MAX_HTML_VERSIONS: usize = 150;
 const DENSE_GRID_VERSIONS: usize = 16;
 /// A history with more versions than this gets even smaller cells, and the whole window.
 const DENSER_GRID_VERSIONS: usize = 45;
-/// A cell with more obstacles than this gets a stronger color.
-const SOME_OBSTACLES: usize = 2;
-/// A cell with more obstacles than this gets the strongest color.
-const MANY_OBSTACLES: usize = 9;
+/// A cell with more incompatibilities than this gets a stronger color.
+const SOME_INCOMPATIBILITIES: usize = 2;
+/// A cell with more incompatibilities than this gets the strongest color.
+const MANY_INCOMPATIBILITIES: usize = 9;
 /// How many packages the table of breaks has.
 const MAX_PACKAGES: usize = 50;
 /// How many versions a row of that table names.
@@ -61,7 +61,7 @@ pub(super) fn render(report: &AuditReport, layout: AuditLayout, paths: &RepoPath
             AuditLayout::Detailed => AuditAnswer::new(report),
             AuditLayout::Overview => None,
         },
-        errors_and_notices: entry::errors(view).chain(entry::notices(&notes)).collect(),
+        errors_and_notes: entry::errors(view).chain(entry::notes(&notes)).collect(),
         table,
         sections,
         excerpt,
@@ -99,7 +99,7 @@ struct HtmlPage<'a> {
     repository: Option<String>,
     sources: String,
     answer: Option<AuditAnswer<'a>>,
-    errors_and_notices: Vec<Entry<'a>>,
+    errors_and_notes: Vec<Entry<'a>>,
     /// The overview, if there are many topics or subjects. Its rows link to the sections.
     table: Option<OverviewTable<'a>>,
     sections: Vec<HtmlSection<'a>>,
@@ -122,8 +122,8 @@ impl<'a> HtmlSection<'a> {
     }
 }
 
-/// The grid of who can read whom. Selecting a cell shows its obstacles: the reasons why its reader
-/// cannot read its writer.
+/// The grid of who can read whom. Selecting a cell shows its incompatibilities: the reasons why its
+/// reader cannot read its writer.
 struct HtmlGrid<'a> {
     history: AuditedHistory<'a>,
     /// The index of the oldest version in the grid.
@@ -133,10 +133,10 @@ struct HtmlGrid<'a> {
     /// The index of the version that is expanded in the timeline: the latest one with an error, or
     /// else the latest one of all.
     opening_step: usize,
-    /// The obstacles of all cells. Most cells share them with their neighbors, so the page lists
-    /// each one once, and the cells refer to it by its index.
-    obstacles: Vec<&'a Obstacle>,
-    obstacle_indices: HashMap<&'a Obstacle, usize>,
+    /// The incompatibilities of all cells. Most cells share them with their neighbors, so the page
+    /// lists each one once, and the cells refer to it by its index.
+    incompatibilities: Vec<&'a Incompatibility>,
+    incompatibility_indices: HashMap<&'a Incompatibility, usize>,
 }
 
 /// What the grid says about one writer and one reader.
@@ -144,17 +144,17 @@ struct HtmlCell {
     sign: GridSign,
     /// Whether it is selected when the page opens.
     is_opening: bool,
-    /// Its obstacles, as indices into [`HtmlGrid::obstacles`].
-    obstacles: Vec<usize>,
+    /// Its incompatibilities, as indices into [`HtmlGrid::incompatibilities`].
+    incompatibilities: Vec<usize>,
 }
 
-/// Returns the obstacles of all cells, each once.
-fn distinct_obstacles(matrix: &Matrix) -> Vec<&Obstacle> {
+/// Returns the incompatibilities of all cells, each once.
+fn distinct_incompatibilities(matrix: &Matrix) -> Vec<&Incompatibility> {
     // The cells come from a hash map, so sort them to get the same page in each run.
-    let cells = matrix.obstacles.iter();
+    let cells = matrix.incompatibilities.iter();
     cells
         .sorted_unstable_by_key(|(pair, _)| (pair.writer, pair.reader))
-        .flat_map(|(_, obstacles)| obstacles)
+        .flat_map(|(_, incompatibilities)| incompatibilities)
         .unique()
         .collect()
 }
@@ -170,11 +170,11 @@ fn latest_step_with_error(history: &AuditedHistory<'_>) -> Option<usize> {
 impl<'a> HtmlGrid<'a> {
     /// Lays out the latest versions of a history, and opens on its latest break.
     fn new(history: AuditedHistory<'a>) -> Self {
-        let obstacles = distinct_obstacles(history.matrix);
-        let obstacle_indices = obstacles
+        let incompatibilities = distinct_incompatibilities(history.matrix);
+        let incompatibility_indices = incompatibilities
             .iter()
             .enumerate()
-            .map(|(index, obstacle)| (*obstacle, index))
+            .map(|(index, incompatibility)| (*incompatibility, index))
             .collect();
 
         let first_shown = history.steps.len().saturating_sub(MAX_HTML_VERSIONS);
@@ -189,8 +189,8 @@ impl<'a> HtmlGrid<'a> {
             first_shown,
             opening_cell,
             opening_step,
-            obstacles,
-            obstacle_indices,
+            incompatibilities,
+            incompatibility_indices,
         }
     }
 
@@ -203,19 +203,19 @@ impl<'a> HtmlGrid<'a> {
             .map(move |(reader, cell)| HtmlCell {
                 sign: GridSign::from_cell(cell),
                 is_opening: self.opening_cell == Some(WriterReader { writer, reader }),
-                obstacles: self.obstacles_between(writer, reader),
+                incompatibilities: self.incompatibilities_between(writer, reader),
             })
     }
 
-    /// Returns why a reader cannot read a writer, as indices into [`Self::obstacles`].
-    fn obstacles_between(&self, writer: usize, reader: usize) -> Vec<usize> {
+    /// Returns why a reader cannot read a writer, as indices into [`Self::incompatibilities`].
+    fn incompatibilities_between(&self, writer: usize, reader: usize) -> Vec<usize> {
         let pair = WriterReader { writer, reader };
-        let Some(obstacles) = self.history.matrix.obstacles.get(&pair) else {
+        let Some(incompatibilities) = self.history.matrix.incompatibilities.get(&pair) else {
             return Vec::new();
         };
-        obstacles
+        incompatibilities
             .iter()
-            .map(|obstacle| self.obstacle_indices[obstacle])
+            .map(|incompatibility| self.incompatibility_indices[incompatibility])
             .collect()
     }
 }

@@ -1,6 +1,6 @@
 
 for (const history of document.querySelectorAll(".history:has(.pairs)")) {
-  const [grid, panel, obstacles, timeline] = ["table", ".panel", ".obstacles", ".timeline"].map((it) => history.querySelector(it));
+  const [grid, panel, incompatibilities, timeline] = ["table", ".panel", ".incompatibilities", ".timeline"].map((it) => history.querySelector(it));
   const rows = grid.tBodies[0].rows;
   const cell = (writer, reader) => rows[writer]?.cells[reader + 1];
   const place = (td) => [td.parentNode.sectionRowIndex, td.cellIndex - 1];
@@ -39,7 +39,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     const [list, about] = [make("ul", ""), changes(writer, reader)];
     const ids = td.dataset.why?.split(" ") ?? [];
     for (const id of ids) {
-      const item = list.appendChild(obstacles.children[id].cloneNode(true));
+      const item = list.appendChild(incompatibilities.children[id].cloneNode(true));
       for (const [step, finding] of about(item.dataset)) {
         const copy = item.appendChild(finding.cloneNode(true));
         copy.open = id === ids[0];

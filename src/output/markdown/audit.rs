@@ -5,11 +5,11 @@ use super::markup::{
     LINE_BREAK, code, prose, prose_row, severity_prefix, table_head, table_row, verdict_icon,
 };
 use crate::model::{AuditReport, Cell};
-use crate::output::audit::admission;
 use crate::output::audit::answer::AuditAnswer;
 use crate::output::audit::excerpt::{self, AuditExcerpt, AuditRoom, TimelineRow};
 use crate::output::audit::history::{AuditedHistory, GridSign, TimelineStep};
 use crate::output::audit::overview::OverviewTable;
+use crate::output::audit::rejected_clients;
 use crate::output::parts::entry::Entry;
 use crate::output::parts::printer::Style;
 use crate::output::parts::verdict::VerdictSentence;
@@ -67,8 +67,11 @@ pub(super) fn add_histories(comment: &mut MarkdownComment, report: &AuditReport,
             comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
         }
 
-        let admission = admission::describe(result);
-        comment.add_block("#### Pulsar\n\n", admission.iter().map(sentence_item));
+        let rejected_clients = rejected_clients::describe(result);
+        comment.add_block(
+            "#### Pulsar\n\n",
+            rejected_clients.iter().map(sentence_item),
+        );
     }
 
     let others = excerpt.describe_others().into_iter();

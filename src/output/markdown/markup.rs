@@ -26,7 +26,7 @@ pub(super) fn severity_prefix(severity: Severity) -> &'static str {
         Severity::Undecided => "❓&nbsp;",
         Severity::Warning => "⚠️&nbsp;",
         Severity::Accepted => "☑️&nbsp;",
-        Severity::Info | Severity::Notice => "",
+        Severity::Info | Severity::Note => "",
     }
 }
 

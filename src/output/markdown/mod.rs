@@ -44,7 +44,7 @@ pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) ->
         }
     }
 
-    add_notices_and_hints(&mut comment, report, style);
+    add_notes_and_hints(&mut comment, report, style);
     findings::add_harmless_changes(&mut comment, &sections);
     comment.finish()
 }
@@ -80,14 +80,14 @@ fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: S
     );
 }
 
-/// Adds a block quote with the notices and, for a check, the ways to make it pass.
-fn add_notices_and_hints(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
+/// Adds a block quote with the notes and, for a check, the ways to make it pass.
+fn add_notes_and_hints(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
     let hints = match report {
         ReportView::Check(check) => text::hints(check),
         ReportView::Audit(..) => Vec::new(),
     };
 
-    let lines = text::notices(report, style)
+    let lines = text::notes(report, style)
         .into_iter()
         .chain(hints)
         .map(|text| format!("> {}{LINE_BREAK}", prose(&text)));

@@ -204,7 +204,7 @@ fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
     targets
 }
 
-/// Returns the target in the proposed schema, or in the input with an error. A notice has none, and
+/// Returns the target in the proposed schema, or in the input with an error. A note has none, and
 /// neither has a finding in a deleted file.
 fn proposed_target<'a>(entry: &Entry<'a>) -> Option<DiagnosticTarget<'a>> {
     if entry.is_in_deleted_file() {

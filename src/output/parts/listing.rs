@@ -19,8 +19,8 @@ pub const ROOM_FOR_FINDINGS: usize = 150;
 pub const ROOM_FOR_ERRORS: usize = 26;
 /// How many of its results get a summary.
 pub const MAX_SUMMARIES: usize = 10;
-/// How many of its notices are shown.
-pub const MAX_NOTICES: usize = 8;
+/// How many of its notes are shown.
+pub const MAX_NOTES: usize = 8;
 
 /// How many findings of a rule are shown in full.
 const MAX_IN_FULL: usize = 2;

@@ -395,7 +395,7 @@ pub fn describe_summary(summary: Summary) -> &'static str {
     match summary {
         Summary::BrokerRejects => "the broker still rejects it",
         Summary::RegistryRejects => "the registry still rejects it",
-        Summary::ConsumerRefused => "only for producers: consumers are refused",
+        Summary::ConsumerRejected => "only for producers: consumers are refused",
         Summary::RegistryAcceptsAll => {
             "nothing was compared, because the registry accepts everything: set `--strategy`"
         }

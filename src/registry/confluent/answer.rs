@@ -15,7 +15,7 @@ use itertools::Itertools;
 use regex_lite::Regex;
 
 use super::words::{INVALID_SCHEMA, describe_live};
-use crate::model::{Change, Property, StatedClaim};
+use crate::model::{Change, FileViolation, Property};
 use crate::registry::pulsar::rules::registry_rejects;
 use crate::wording;
 
@@ -44,13 +44,13 @@ pub enum LiveResponse {
     Accepted,
     /// It is not compatible, but equals the version with this number, so nobody checks that.
     Registered(u64),
-    /// It is refused.
-    Refused(LiveRefusal),
+    /// It is rejected.
+    Rejected(LiveRejection),
 }
 
-/// A schema that a live registry refuses.
+/// A schema that a live registry rejects.
 #[derive(Clone, Debug)]
-pub struct LiveRefusal {
+pub struct LiveRejection {
     /// The name of the subject.
     pub subject: String,
     /// The text that the registry was shown.
@@ -59,12 +59,13 @@ pub struct LiveRefusal {
     pub reasons: Vec<LiveReason>,
 }
 
-impl LiveRefusal {
-    /// Makes a claim about the whole subject, for those of the `reasons` that name no declaration.
+impl LiveRejection {
+    /// Makes a violation about the whole subject, for those of the `reasons` that name no
+    /// declaration.
     ///
-    /// Nothing tells such a refusal from the next one, except the text of the schema. So whoever
+    /// Nothing tells such a rejection from the next one, except the text of the schema. So whoever
     /// accepts it does so for this text only.
-    pub fn claim_about_subject(&self, reasons: &[&LiveReason]) -> StatedClaim {
+    pub fn violation_about_subject(&self, reasons: &[&LiveReason]) -> FileViolation {
         let sentences = reasons.iter().map(|reason| match &reason.name {
             Some(name) => format!("{} ({name})", reason.sentence),
             None => reason.sentence.clone(),
@@ -76,10 +77,13 @@ impl LiveRefusal {
         };
 
         let description = describe_live(&format!("this schema for `{}`", self.subject), &why);
-        let mut claim = StatedClaim::stated(&registry_rejects::RULE, &self.subject, description);
+        let mut violation =
+            FileViolation::file_level(&registry_rejects::RULE, &self.subject, description);
         let hash = wording::short_hash(&self.schema);
-        claim.changes.push(Change::added(Property::Content, hash));
-        claim.refused_as(None)
+        violation
+            .changes
+            .push(Change::added(Property::Content, hash));
+        violation.rejected_as(None)
     }
 }
 
@@ -95,7 +99,7 @@ pub struct LiveReason {
 }
 
 impl LiveReason {
-    /// Parses the messages of a refusal, each of which has one line of a limited length.
+    /// Parses the messages of a rejection, each of which has one line of a limited length.
     pub fn parse_all(messages: impl Iterator<Item = String>) -> Vec<Self> {
         messages
             .filter(|message| !is_context(message))

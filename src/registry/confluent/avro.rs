@@ -1,35 +1,35 @@
-//! What the registry refuses in Avro: an invalid schema, and whatever Avro's own check of a reader
+//! What the registry rejects in Avro: an invalid schema, and whatever Avro's own check of a reader
 //! and a writer finds. Logical types mean nothing to either.
 
 use super::words::{INVALID_SCHEMA, describe_edit, describe_invalid};
 use crate::lang::avro::{
-    self, AvroSchema, AvroSite, Incompatibility, IncompatibilityKind, InvalidPart, InvalidPartKind,
+    self, AvroNode, AvroSchema, Incompatibility, IncompatibilityKind, InvalidPart, InvalidPartKind,
 };
-use crate::model::{Change, Claim, Concern, Description, Direction, OldNew, Property};
+use crate::model::{Change, DedupKey, Description, Direction, OldNew, Property, Violation};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Returns a claim for each part of a schema that keeps the registry from parsing it.
-pub fn invalid_parts(schema: &AvroSchema) -> Vec<Claim<AvroSite>> {
+/// Returns a violation for each part of a schema that keeps the registry from parsing it.
+pub fn invalid_parts(schema: &AvroSchema) -> Vec<Violation<AvroNode>> {
     schema
         .invalid_parts()
         .into_iter()
-        .map(claim_invalid)
+        .map(invalid_violation)
         .collect()
 }
 
-/// Returns what the registry refuses in each direction.
-pub fn refusals(schemas: OldNew<&AvroSchema>) -> Vec<Claim<AvroSite>> {
-    let mut claims = Vec::new();
+/// Returns what the registry rejects in each direction.
+pub fn rejections(schemas: OldNew<&AvroSchema>) -> Vec<Violation<AvroNode>> {
+    let mut violations = Vec::new();
     for direction in Direction::BOTH {
         let Some(incompatibilities) = avro::incompatibilities(schemas, direction) else {
-            claims.push(avro::limit_exceeded(schemas.new, Some(direction)));
+            violations.push(avro::limit_exceeded(schemas.new, Some(direction)));
             continue;
         };
         for incompatibility in incompatibilities {
-            claims.push(claim_incompatible(incompatibility).in_direction(direction));
+            violations.push(incompatible_violation(incompatibility).in_direction(direction));
         }
     }
-    claims
+    violations
 }
 
 /// Whether the registry takes two schemas for the same one.
@@ -37,7 +37,7 @@ pub fn are_same(schemas: OldNew<&AvroSchema>) -> bool {
     schemas.old.to_json() == schemas.new.to_json()
 }
 
-fn claim_invalid(part: InvalidPart) -> Claim<AvroSite> {
+fn invalid_violation(part: InvalidPart) -> Violation<AvroNode> {
     let InvalidPart {
         kind,
         element,
@@ -57,17 +57,17 @@ fn claim_invalid(part: InvalidPart) -> Claim<AvroSite> {
         ),
     };
 
-    let site = AvroSite::described(OldNew::only_new(offset), describe_invalid(&why, help));
+    let node = AvroNode::described(OldNew::only_new(offset), describe_invalid(&why, help));
     let changes = vec![Change::added(property, value)];
-    let mut claim = Claim::new(&registry_rejects::RULE, element, changes, site);
-    // That is also the concern of our own rules for a default that a reader cannot use.
-    claim.concern = Concern::Identity;
-    claim.refused_as(Some(INVALID_SCHEMA))
+    let mut violation = Violation::new(&registry_rejects::RULE, element, changes, node);
+    // That is also the deduplication key of our own rules for a default that a reader cannot use.
+    violation.dedup_key = DedupKey::Identity;
+    violation.rejected_as(Some(INVALID_SCHEMA))
 }
 
-fn claim_incompatible(incompatibility: Incompatibility) -> Claim<AvroSite> {
+fn incompatible_violation(incompatibility: Incompatibility) -> Violation<AvroNode> {
     let name = incompatibility.name().unwrap_or(INVALID_SCHEMA);
-    let site = AvroSite::described(incompatibility.offsets, describe(&incompatibility));
+    let node = AvroNode::described(incompatibility.offsets, describe(&incompatibility));
     let Incompatibility {
         kind,
         element,
@@ -75,14 +75,14 @@ fn claim_incompatible(incompatibility: Incompatibility) -> Claim<AvroSite> {
         ..
     } = incompatibility;
 
-    let mut claim = Claim::new(&registry_rejects::RULE, element, vec![change], site);
-    claim.concern = match kind {
+    let mut violation = Violation::new(&registry_rejects::RULE, element, vec![change], node);
+    violation.dedup_key = match kind {
         IncompatibilityKind::Type
         | IncompatibilityKind::UnionMember
-        | IncompatibilityKind::Size => Concern::Property(Property::Type),
-        _ => Concern::Identity,
+        | IncompatibilityKind::Size => DedupKey::Property(Property::Type),
+        _ => DedupKey::Identity,
     };
-    claim.refused_as(Some(name))
+    violation.rejected_as(Some(name))
 }
 
 fn describe(incompatibility: &Incompatibility) -> Description {

@@ -1,81 +1,82 @@
-//! Turns the reasons of a live registry into claims, each as close to the edit as possible.
+//! Turns the reasons of a live registry into violations, each as close to the edit as possible.
 //!
-//! 1. If our copy of the rules refuses the same, its claim is taken. It knows most about the edit.
+//! 1. If our copy of the rules rejects the same, its violation is taken. It knows most about the
+//!    edit.
 //! 2. Otherwise, the path in the reason leads to a declaration.
 //! 3. What is left is about the whole subject.
 
 use std::sync::Arc;
 
-use super::protobuf::claim_at_path;
+use super::protobuf::violation_at_path;
 use super::subjects;
 use super::subjects::KnownSubjects;
-use crate::lang::{AnyClaim, Engines, Pair};
+use crate::lang::{AnyViolation, Engines, Pair};
 use crate::model::{Level, OldNew};
-use crate::registry::confluent::{LiveReason, LiveRefusal};
-use crate::registry::question::Question;
+use crate::registry::confluent::{LiveReason, LiveRejection};
+use crate::registry::request::CheckRequest;
 
-/// Returns the claims for a live registry's refusal, by the three steps above. `compared` are the
-/// results of our own comparisons.
-pub(super) fn refusals(
+/// Returns the violations for a live registry's rejection, by the three steps above. `compared` are
+/// the results of our own comparisons.
+pub(super) fn rejections(
     engines: &Engines,
-    question: &Question,
-    refusal: &LiveRefusal,
+    request: &CheckRequest,
+    rejection: &LiveRejection,
     compared: &[Pair],
 ) -> Vec<Pair> {
-    let proposed = question.proposed;
-    let latest = question.existing.clone().next_back();
+    let proposed = request.proposed;
+    let latest = request.existing.clone().next_back();
     let indices = latest.map(|old| OldNew { old, new: proposed });
-    let reasons = place_reasons(engines, indices, &refusal.reasons);
+    let reasons = place_reasons(engines, indices, &rejection.reasons);
 
-    let mut pairs = confirmed_refusals(engines, question, &reasons);
+    let mut pairs = confirmed_rejections(engines, request, &reasons);
     let (at_paths, unplaced) = split_unconfirmed(reasons, &pairs);
     pairs.push(Pair {
         existing: latest,
         proposed,
-        claims: at_paths,
+        violations: at_paths,
         ..Pair::default()
     });
 
-    // A refusal must never go unreported. But if there is an error anyway, a reason without a name
-    // is probably about the same edit, and is left out.
+    // A rejection must never go unreported. But if there is an error anyway, a reason without a
+    // name is probably about the same edit, and is left out.
     let is_explained =
-        has_error(engines, compared) || pairs.iter().any(|pair| !pair.claims.is_empty());
+        has_error(engines, compared) || pairs.iter().any(|pair| !pair.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
-        let claim = refusal.claim_about_subject(&unplaced);
-        pairs.push(Pair::stated(None, proposed, claim));
+        let violation = rejection.violation_about_subject(&unplaced);
+        pairs.push(Pair::file_level(None, proposed, violation));
     }
     pairs
 }
 
-/// Returns what both our copy of the rules and the registry refuse.
-fn confirmed_refusals(
+/// Returns what both our copy of the rules and the registry reject.
+fn confirmed_rejections(
     engines: &Engines,
-    question: &Question,
+    request: &CheckRequest,
     reasons: &[PlacedReason<'_>],
 ) -> Vec<Pair> {
-    let mut pairs = subjects::refusals(engines, question, &KnownSubjects::default());
+    let mut pairs = subjects::rejections(engines, request, &KnownSubjects::default());
     for pair in &mut pairs {
-        pair.claims
-            .retain(|claim| reasons.iter().any(|reason| reason.confirms(claim)));
+        pair.violations
+            .retain(|violation| reasons.iter().any(|reason| reason.confirms(violation)));
     }
     pairs
 }
 
-/// Takes the reasons that are not among the `confirmed` refusals. Returns the claims of those that
-/// name a declaration, and the others.
+/// Takes the reasons that are not among the `confirmed` rejections. Returns the violations of those
+/// that name a declaration, and the others.
 fn split_unconfirmed<'r>(
     reasons: Vec<PlacedReason<'r>>,
     confirmed: &[Pair],
-) -> (Vec<AnyClaim>, Vec<&'r LiveReason>) {
+) -> (Vec<AnyViolation>, Vec<&'r LiveReason>) {
     let mut at_paths = Vec::new();
     let mut unplaced = Vec::new();
     for placed in reasons {
-        let mut claims = confirmed.iter().flat_map(|pair| &pair.claims);
-        if claims.any(|claim| placed.confirms(claim)) {
+        let mut violations = confirmed.iter().flat_map(|pair| &pair.violations);
+        if violations.any(|violation| placed.confirms(violation)) {
             continue;
         }
         match placed.at_path {
-            Some(claim) => at_paths.push(claim),
+            Some(violation) => at_paths.push(violation),
             None => unplaced.push(placed.reason),
         }
     }
@@ -92,8 +93,8 @@ fn place_reasons<'r>(
     let files = indices.and_then(|indices| engine.matching_files(indices).first().copied());
     let at_path = |reason| {
         let pools = engine.pools(indices?)?;
-        let claim = claim_at_path(reason, pools.as_ref().map(Arc::as_ref), files?)?;
-        Some(engine.attach(indices?, claim))
+        let violation = violation_at_path(reason, pools.as_ref().map(Arc::as_ref), files?)?;
+        Some(engine.attach(indices?, violation))
     };
     reasons
         .iter()
@@ -107,27 +108,30 @@ fn place_reasons<'r>(
 /// A reason, and the declaration that it names.
 struct PlacedReason<'r> {
     reason: &'r LiveReason,
-    /// The claim about that declaration, if there is one.
-    at_path: Option<AnyClaim>,
+    /// The violation about that declaration, if there is one.
+    at_path: Option<AnyViolation>,
 }
 
 impl PlacedReason<'_> {
-    /// Whether it says the same as a claim of our rules.
-    fn confirms(&self, claim: &AnyClaim) -> bool {
-        let name = claim
-            .registry_refusal
+    /// Whether it says the same as a violation of our rules.
+    fn confirms(&self, violation: &AnyViolation) -> bool {
+        let name = violation
+            .registry_rejection
             .as_ref()
-            .and_then(|refusal| refusal.name.as_ref());
+            .and_then(|rejection| rejection.name.as_ref());
         let at_path = self.at_path.as_ref();
         name.is_some()
             && name == self.reason.name.as_ref()
-            && at_path.is_none_or(|named| named.element == claim.element)
+            && at_path.is_none_or(|named| named.element == violation.element)
     }
 }
 
 fn has_error(engines: &Engines, pairs: &[Pair]) -> bool {
     pairs.iter().any(|pair| {
-        let mut decided = pair.claims.iter().filter(|claim| !claim.is_undecided);
-        decided.any(|claim| pair.level(&engines.options.levels, claim) == Level::Error)
+        let mut decided = pair
+            .violations
+            .iter()
+            .filter(|violation| !violation.is_undecided);
+        decided.any(|violation| pair.level(&engines.options.levels, violation) == Level::Error)
     })
 }

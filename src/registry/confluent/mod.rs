@@ -1,11 +1,11 @@
-//! What Confluent's Schema Registry refuses, as version 8.3.1 does with its default settings.
+//! What Confluent's Schema Registry rejects, as version 8.3.1 does with its default settings.
 //!
 //! The registry does not ask who can read whom, but has rules of its own: it accepts a renumbered
 //! field, and refuses to lose a message that nobody uses. `docs/contributing/confluent-contract.md`
 //! lists them. They are in [`protobuf`] and [`avro`], and `answer` reads what a live registry says.
 //!
-//! Each refusal is a claim of `REGISTRY_REJECTS`. It has the element and the concern that our own
-//! rules give to the same edit, so that users get one finding for both.
+//! Each rejection is a violation of `REGISTRY_REJECTS`. It has the element and the deduplication
+//! key that our own rules give to the same edit, so that users get one finding for both.
 
 mod words;
 mod answer;
@@ -16,11 +16,11 @@ mod live;
 
 use std::sync::{Arc, Mutex};
 
-pub use answer::{LiveReason, LiveRefusal, LiveResponse};
+pub use answer::{LiveReason, LiveRejection, LiveResponse};
 use foldhash::HashMap;
 use subjects::KnownSubjects;
 
-use super::question::{Comparisons, Question};
+use super::request::{CheckRequest, Comparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{Registry, Scope};
 use crate::lang::{Engines, Mode, Pair};
@@ -53,17 +53,17 @@ impl<'a> Confluent<'a> {
     }
 
     /// Applies our copy of the rules to the subjects that are not registered yet.
-    fn apply_rules(&self, engines: &Engines, question: &Question) -> Evaluation {
+    fn apply_rules(&self, engines: &Engines, request: &CheckRequest) -> Evaluation {
         // Most edits are accepted anyway, and checking that is faster than searching all versions.
-        let mut rejections = subjects::refusals(engines, question, &KnownSubjects::default());
+        let mut rejections = subjects::rejections(engines, request, &KnownSubjects::default());
         if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Rejected {
-            let known = self.known_subjects(engines, question.proposed);
-            rejections = subjects::refusals(engines, question, &known);
+            let known = self.known_subjects(engines, request.proposed);
+            rejections = subjects::rejections(engines, request, &known);
 
             // A file that has not changed since the latest version needs no note.
             if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Accepted
                 && let Some(index) = known.since
-                && index + 1 < question.proposed
+                && index + 1 < request.proposed
                 && engines.options.mode == Mode::Check
             {
                 return Evaluation {
@@ -82,15 +82,20 @@ impl<'a> Confluent<'a> {
 }
 
 impl Registry for Confluent<'_> {
-    fn evaluate(&self, scope: &Scope, question: &Question, compared: &Comparisons) -> Evaluation {
+    fn evaluate(
+        &self,
+        scope: &Scope,
+        request: &CheckRequest,
+        compared: &Comparisons,
+    ) -> Evaluation {
         match self.live {
-            None if !is_registered(scope, question.proposed) => {
-                self.apply_rules(scope.engines(), question)
+            None if !is_registered(scope, request.proposed) => {
+                self.apply_rules(scope.engines(), request)
             }
             None | Some(LiveResponse::Accepted) => RegistryVerdict::Accepted.into(),
             Some(LiveResponse::Registered(number)) => reused(&format!("v{number}")),
-            Some(LiveResponse::Refused(refusal)) => Evaluation {
-                rejections: live::refusals(scope.engines(), question, refusal, &compared.pairs),
+            Some(LiveResponse::Rejected(rejection)) => Evaluation {
+                rejections: live::rejections(scope.engines(), request, rejection, &compared.pairs),
                 ..RegistryVerdict::Rejected.into()
             },
         }
@@ -101,11 +106,11 @@ impl Registry for Confluent<'_> {
             return Vec::new();
         }
         let engines = scope.engines();
-        let question =
-            Question::new(Strategy::Full, Broker::default(), indices.new).only_against(indices.old);
-        subjects::refusals(
+        let request = CheckRequest::new(Strategy::Full, Broker::default(), indices.new)
+            .only_against(indices.old);
+        subjects::rejections(
             engines,
-            &question,
+            &request,
             &self.known_subjects(engines, indices.new),
         )
     }

@@ -8,9 +8,9 @@ use itertools::Itertools;
 use super::{avro, protobuf};
 use crate::lang::avro::{AvroPlan, AvroSchema};
 use crate::lang::protobuf::schema::FileId;
-use crate::lang::{AnyClaim, Engines, Pair};
+use crate::lang::{AnyViolation, Engines, Pair};
 use crate::model::OldNew;
-use crate::registry::question::Question;
+use crate::registry::request::CheckRequest;
 
 /// The proposed subjects that equal an existing version, and are accepted without a check.
 #[derive(Default)]
@@ -75,26 +75,30 @@ fn different_schemas(plan: &AvroPlan) -> HashSet<String> {
 
 /// Returns the rejections of the subjects that are not `known`: one pair for those that the
 /// registry cannot parse, and one for each compared version.
-pub(super) fn refusals(engines: &Engines, question: &Question, known: &KnownSubjects) -> Vec<Pair> {
-    let proposed = question.proposed;
+pub(super) fn rejections(
+    engines: &Engines,
+    request: &CheckRequest,
+    known: &KnownSubjects,
+) -> Vec<Pair> {
+    let proposed = request.proposed;
     let mut pairs = vec![Pair {
         proposed,
-        claims: invalid_parts(engines, question, known),
+        violations: invalid_parts(engines, request, known),
         ..Pair::default()
     }];
 
-    for existing in question.compared() {
+    for existing in request.compared() {
         let indices = OldNew {
             old: existing,
             new: proposed,
         };
-        let (claims, opposite) = refusals_between(engines, indices, known)
+        let (violations, opposite) = rejections_between(engines, indices, known)
             .into_iter()
-            .partition(|claim| claim.counts_for_any(question.strategy.directions()));
+            .partition(|violation| violation.counts_for_any(request.strategy.directions()));
         pairs.push(Pair {
             existing: Some(existing),
             proposed,
-            claims,
+            violations,
             opposite,
             ..Pair::default()
         });
@@ -102,53 +106,57 @@ pub(super) fn refusals(engines: &Engines, question: &Question, known: &KnownSubj
     pairs
 }
 
-fn invalid_parts(engines: &Engines, question: &Question, known: &KnownSubjects) -> Vec<AnyClaim> {
-    let mut claims = Vec::new();
-    let latest = question.existing.clone().next_back();
-    for pair in &engines.avro.plan(latest, question.proposed).pairs {
+fn invalid_parts(
+    engines: &Engines,
+    request: &CheckRequest,
+    known: &KnownSubjects,
+) -> Vec<AnyViolation> {
+    let mut violations = Vec::new();
+    let latest = request.existing.clone().next_back();
+    for pair in &engines.avro.plan(latest, request.proposed).pairs {
         if !known.has_schema(&pair.new.schema) {
-            claims.extend(
+            violations.extend(
                 avro::invalid_parts(&pair.new.schema)
                     .into_iter()
-                    .map(|claim| pair.attach(claim)),
+                    .map(|violation| pair.attach(violation)),
             );
         }
     }
 
-    if let Some(files) = engines.protobuf.sources(question.proposed) {
+    if let Some(files) = engines.protobuf.sources(request.proposed) {
         let uploaded = files
             .own_files()
             .iter()
             .copied()
             .filter(|id| !known.files.contains(id));
-        claims.extend(
+        violations.extend(
             protobuf::invalid_files(files, uploaded)
                 .into_iter()
-                .map(AnyClaim::from),
+                .map(AnyViolation::from),
         );
     }
-    claims
+    violations
 }
 
 /// Returns the rejections between two versions, in both directions.
-fn refusals_between(
+fn rejections_between(
     engines: &Engines,
     indices: OldNew<usize>,
     known: &KnownSubjects,
-) -> Vec<AnyClaim> {
+) -> Vec<AnyViolation> {
     if let Err(language_change) = engines.languages(indices) {
-        return vec![language_change.refused_as(None).into()];
+        return vec![language_change.rejected_as(None).into()];
     }
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for pair in &engines.avro.plan(Some(indices.old), indices.new).pairs {
         if let Some(schemas) = pair.schemas()
             && !known.has_schema(schemas.new)
         {
-            claims.extend(
-                avro::refusals(schemas)
+            violations.extend(
+                avro::rejections(schemas)
                     .into_iter()
-                    .map(|claim| pair.attach(claim)),
+                    .map(|violation| pair.attach(violation)),
             );
         }
     }
@@ -156,9 +164,9 @@ fn refusals_between(
     if let Some(pools) = engines.protobuf.pools(indices) {
         let mut files = engines.protobuf.matching_files(indices);
         files.retain(|ids| !known.files.contains(&ids.new));
-        for claim in protobuf::refusals(pools.as_ref().map(Arc::as_ref), &files) {
-            claims.push(engines.protobuf.attach(indices, claim));
+        for violation in protobuf::rejections(pools.as_ref().map(Arc::as_ref), &files) {
+            violations.push(engines.protobuf.attach(indices, violation));
         }
     }
-    claims
+    violations
 }

@@ -1,11 +1,11 @@
-//! The words that all refusals have in common.
+//! The words that all rejections have in common.
 
 use crate::model::Description;
 
 /// The name that we give to the registry's error 42201, "Invalid schema".
 pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
 
-/// Describes an `edit` that the registry refuses.
+/// Describes an `edit` that the registry rejects.
 pub(super) fn describe_edit(edit: &str, help: &str) -> Description {
     Description::new(format!("{edit}, which the registry refuses"), help)
 }
@@ -18,7 +18,7 @@ pub(super) fn describe_invalid(why: &str, help: &str) -> Description {
     )
 }
 
-/// Says that a live registry refuses `what`, and `why` in its own words.
+/// Says that a live registry rejects `what`, and `why` in its own words.
 pub(super) fn describe_live(what: &str, why: &str) -> Description {
     Description::new(
         format!("the registry refuses {what}: {why}"),

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use super::topic::TopicHistory;
-use crate::lang::AnyClaim;
+use crate::lang::AnyViolation;
 use crate::model::{
-    ASSUMES_PIP_246, Admission, BrokerFacts, Checker, Diagnostic, Diagnostics, Direction, Finding,
-    Level, LineForm, Matrix, OldNew, Operation, Rejection, Verdict, WriterReader,
+    ASSUMES_PIP_246, BrokerFacts, Checker, Diagnostic, Diagnostics, Direction, Finding, Level,
+    LineForm, Matrix, OldNew, Operation, RejectedClients, Rejection, Verdict, WriterReader,
 };
 use crate::parallel;
 use crate::registry::pulsar::{Action, PlannedStep, ReturningClient};
-use crate::registry::question::{Comparisons, Question};
+use crate::registry::request::{CheckRequest, Comparisons};
 
 /// With fewer versions than this, starting threads takes longer than asking about their consumers.
 const MIN_PARALLEL_VERSIONS: usize = 16;
@@ -19,16 +19,16 @@ const MIN_PARALLEL_VERSIONS: usize = 16;
 /// that is accepted from a producer. `topic` is `None` if whole files are compared.
 pub(super) fn advice(
     topic: Option<&TopicHistory>,
-    question: &Question,
+    request: &CheckRequest,
     compared: &Comparisons,
 ) -> (Diagnostics, Option<Rejection>) {
-    let claims = compared.pairs.iter().flat_map(|pair| &pair.claims);
-    let rejected: Vec<&BrokerFacts> = claims
-        .filter_map(|claim| claim.broker_rejection.as_deref())
+    let violations = compared.pairs.iter().flat_map(|pair| &pair.violations);
+    let rejected: Vec<&BrokerFacts> = violations
+        .filter_map(|violation| violation.broker_rejection.as_deref())
         .collect();
 
     let mut notes = Diagnostics::default();
-    if needs_pip_246(topic, question, &rejected) {
+    if needs_pip_246(topic, request, &rejected) {
         notes.note(ASSUMES_PIP_246);
     }
     let Some(topic) = topic.filter(|_| rejected.is_empty()) else {
@@ -36,9 +36,9 @@ pub(super) fn advice(
     };
 
     if compared.reused.is_some() {
-        notes.extend(with_other_bytes(topic, question).map(Diagnostic::Note));
+        notes.extend(with_other_bytes(topic, request).map(Diagnostic::Note));
     }
-    let consumer = refused_consumer(topic, question, compared.reused);
+    let consumer = rejected_consumer(topic, request, compared.reused);
     if let Some(rejection) = &consumer {
         let until = match compared.reused {
             Some(_) => "",
@@ -54,22 +54,22 @@ pub(super) fn advice(
     (notes, consumer)
 }
 
-/// The claim at which the broker stops.
-struct RejectedClaim {
-    claim: AnyClaim,
+/// The violation at which the broker stops.
+struct RejectedViolation {
+    violation: AnyViolation,
     broker_line: String,
 }
 
-/// Finds out which clients the broker would refuse on a topic with this history: a consumer with any
-/// of its versions, or a producer that sends the latest schema in other bytes.
+/// Finds out which clients the broker would reject on a topic with this history: a consumer with
+/// any of its versions, or a producer that sends the latest schema in other bytes.
 ///
 /// Returns `None` unless all versions could be read. The `matrix`
 /// only saves work.
-pub fn admission(
+pub fn rejected_clients(
     topic: &TopicHistory,
     matrix: Option<&Matrix>,
     findings: &[Finding],
-) -> Option<Admission> {
+) -> Option<RejectedClients> {
     let last = topic.options().versions.len() - 1;
     let versions: Vec<usize> = (0..=last).collect();
     let is_stored = |&index: &usize| topic.stored(index, None).is_some();
@@ -78,8 +78,8 @@ pub fn admission(
     }
 
     let rejection_of = |client, index| {
-        let question = returning(topic, client, index, Checker::Advanced);
-        rejection(topic, &question, matrix, findings)
+        let request = returning(topic, client, index, Checker::Advanced);
+        rejection(topic, &request, matrix, findings)
     };
     let consumers = parallel::map(versions, MIN_PARALLEL_VERSIONS, |index| {
         rejection_of(ReturningClient::Consumer, index)
@@ -91,16 +91,16 @@ pub fn admission(
     } else {
         rejection_of(ReturningClient::ProducerWithOtherBytes, last)
     };
-    Some(Admission {
-        refused_consumers: consumers.into_iter().flatten().collect(),
+    Some(RejectedClients {
+        rejected_consumers: consumers.into_iter().flatten().collect(),
         blocked,
     })
 }
 
-/// Whether something is `rejected` in the answer to a question, but nothing without PIP-246.
+/// Whether something is `rejected` in the answer to a request, but nothing without PIP-246.
 fn needs_pip_246(
     topic: Option<&TopicHistory>,
-    question: &Question,
+    request: &CheckRequest,
     rejected: &[&BrokerFacts],
 ) -> bool {
     let has_line_in = |form: LineForm| rejected.iter().any(|facts| facts.form == form);
@@ -111,26 +111,26 @@ fn needs_pip_246(
     // The root-name checker compares no declarations, so all that it rejects is in its plan.
     topic.is_none_or(|topic| {
         !topic
-            .plan(&question.with_checker(Checker::RootName))
-            .has_refusal()
+            .plan(&request.with_checker(Checker::RootName))
+            .has_rejection()
     })
 }
 
-/// Returns a notice if a client would be refused for sending other bytes for Protobuf files that
+/// Returns a note if a client would be rejected for sending other bytes for Protobuf files that
 /// count as a registered version. We cannot know which bytes a client makes of them.
-fn with_other_bytes(topic: &TopicHistory, question: &Question) -> Option<String> {
-    let proposed = topic.stored(question.proposed, None)?;
+fn with_other_bytes(topic: &TopicHistory, request: &CheckRequest) -> Option<String> {
+    let proposed = topic.stored(request.proposed, None)?;
     // The registry recognizes an Avro schema by its meaning, not by its bytes.
     if !proposed.is_from_files() || proposed.schema_type().is_avro() {
         return None;
     }
 
-    let question = Question {
+    let request = CheckRequest {
         is_about_edits: false,
         has_other_bytes: true,
-        ..question.clone()
+        ..request.clone()
     };
-    let rejection = rejection(topic, &question, None, &[])?;
+    let rejection = rejection(topic, &request, None, &[])?;
     Some(format!(
         "{} refuses a client that sends other bytes for this schema, as one in another language \
          may: {}",
@@ -139,16 +139,16 @@ fn with_other_bytes(topic: &TopicHistory, question: &Question) -> Option<String>
     ))
 }
 
-/// Returns why the broker refuses a consumer with the proposed schema of a question, although it
+/// Returns why the broker rejects a consumer with the proposed schema of a request, although it
 /// has accepted that from a producer. `reused` is the index of the version that it counts as.
-fn refused_consumer(
+fn rejected_consumer(
     topic: &TopicHistory,
-    question: &Question,
+    request: &CheckRequest,
     reused: Option<usize>,
 ) -> Option<Rejection> {
-    let proposed = topic.stored(question.proposed, None)?;
-    let is_consumer = question.broker.operation == Some(Operation::Consume);
-    if is_consumer || question.existing.is_empty() {
+    let proposed = topic.stored(request.proposed, None)?;
+    let is_consumer = request.broker.operation == Some(Operation::Consume);
+    if is_consumer || request.existing.is_empty() {
         return None;
     }
 
@@ -156,22 +156,18 @@ fn refused_consumer(
         // Protobuf files have no bytes of their own, so they come with those of that version.
         Some(index) if !proposed.schema_type().is_avro() => index,
         // Such a strategy has already asked all that a consumer is asked.
-        None if question
-            .strategy
-            .directions()
-            .contains(&Direction::Backward) =>
-        {
+        None if request.strategy.directions().contains(&Direction::Backward) => {
             return None;
         }
-        _ => question.proposed,
+        _ => request.proposed,
     };
-    let consumer = Question {
-        existing: question.existing.clone(),
+    let consumer = CheckRequest {
+        existing: request.existing.clone(),
         ..returning(
             topic,
             ReturningClient::Consumer,
             index,
-            question.broker.checker,
+            request.broker.checker,
         )
     };
     rejection(topic, &consumer, None, &[])
@@ -183,8 +179,8 @@ fn returning(
     client: ReturningClient,
     index: usize,
     checker: Checker,
-) -> Question {
-    Question {
+) -> CheckRequest {
+    CheckRequest {
         existing: client
             .relevant_versions(topic.options().strategy, topic.options().versions.len()),
         proposed: index,
@@ -195,42 +191,48 @@ fn returning(
     }
 }
 
-/// Returns why the broker refuses the proposed version of a question, if it does.
+/// Returns why the broker rejects the proposed version of a request, if it does.
 fn rejection(
     topic: &TopicHistory,
-    question: &Question,
+    request: &CheckRequest,
     matrix: Option<&Matrix>,
     findings: &[Finding],
 ) -> Option<Rejection> {
-    let RejectedClaim { claim, broker_line } = first_rejected(topic, question, matrix)?;
+    let RejectedViolation {
+        violation,
+        broker_line,
+    } = first_rejected(topic, request, matrix)?;
 
-    let without_pip_246 = question.with_checker(Checker::RootName);
+    let without_pip_246 = request.with_checker(Checker::RootName);
     let is_new = first_rejected(topic, &without_pip_246, matrix).is_none();
 
     Some(Rejection {
-        version: Arc::clone(&topic.options().versions[question.proposed]),
-        verdict: verdict(topic, &claim, findings),
-        rule: claim.rule,
-        element: claim.element,
+        version: Arc::clone(&topic.options().versions[request.proposed]),
+        verdict: verdict(topic, &violation, findings),
+        rule: violation.rule,
+        element: violation.element,
         broker_line,
         is_new,
     })
 }
 
-/// Carries out the plan for a question one step at a time, until the broker rejects something.
+/// Carries out the plan for a request one step at a time, until the broker rejects something.
 fn first_rejected(
     topic: &TopicHistory,
-    question: &Question,
+    request: &CheckRequest,
     matrix: Option<&Matrix>,
-) -> Option<RejectedClaim> {
-    for step in topic.plan(question).steps {
-        if matrix.is_some_and(|matrix| is_known_to_pass(&step, question, matrix)) {
+) -> Option<RejectedViolation> {
+    for step in topic.plan(request).steps {
+        if matrix.is_some_and(|matrix| is_known_to_pass(&step, request, matrix)) {
             continue;
         }
-        let mut pair = topic.run(question, step);
-        for claim in std::mem::take(&mut pair.claims) {
-            if let Some(broker_line) = topic.broker_line(&pair, &claim) {
-                return Some(RejectedClaim { claim, broker_line });
+        let mut pair = topic.run(request, step);
+        for violation in std::mem::take(&mut pair.violations) {
+            if let Some(broker_line) = topic.broker_line(&pair, &violation) {
+                return Some(RejectedViolation {
+                    violation,
+                    broker_line,
+                });
             }
         }
     }
@@ -238,9 +240,9 @@ fn first_rejected(
 }
 
 /// Whether a step compares two versions that the matrix shows as compatible.
-fn is_known_to_pass(step: &PlannedStep, question: &Question, matrix: &Matrix) -> bool {
+fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix) -> bool {
     // The matrix does not compare identical versions. With other bytes, the broker does.
-    if question.has_other_bytes {
+    if request.has_other_bytes {
         return false;
     }
     let (Action::Compare(strategy), Some(old)) = (&step.action, step.existing) else {
@@ -249,7 +251,7 @@ fn is_known_to_pass(step: &PlannedStep, question: &Question, matrix: &Matrix) ->
 
     let versions = OldNew {
         old,
-        new: question.proposed,
+        new: request.proposed,
     };
     strategy.directions().iter().all(|&direction| {
         let WriterReader { writer, reader } = WriterReader::from_versions(versions, direction);
@@ -257,23 +259,24 @@ fn is_known_to_pass(step: &PlannedStep, question: &Question, matrix: &Matrix) ->
     })
 }
 
-/// Returns what a refusal means for the audit. It counts like the break that causes it.
-fn verdict(topic: &TopicHistory, claim: &AnyClaim, findings: &[Finding]) -> Verdict {
-    if is_accepted(claim, findings) || topic.options().levels.level(claim) < Level::Error {
+/// Returns what a rejection means for the audit. It counts like the break that causes it.
+fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding]) -> Verdict {
+    if is_accepted(violation, findings) || topic.options().levels.level(violation) < Level::Error {
         Verdict::Compatible
-    } else if claim.is_undecided {
+    } else if violation.is_undecided {
         Verdict::Undecided
     } else {
         Verdict::Incompatible
     }
 }
 
-/// Whether the breaks of the declaration that a claim is about are all accepted.
+/// Whether the breaks of the declaration that a violation is about are all accepted.
 ///
-/// The claim itself may be none of them: a consumer with an old version proposes to undo a change.
-fn is_accepted(claim: &AnyClaim, findings: &[Finding]) -> bool {
+/// The violation itself may be none of them: a consumer with an old version proposes to undo a
+/// change.
+fn is_accepted(violation: &AnyViolation, findings: &[Finding]) -> bool {
     let mut about_it = findings
         .iter()
-        .filter(|finding| finding.element == claim.element);
+        .filter(|finding| finding.element == violation.element);
     about_it.clone().any(|finding| finding.accepted().is_some()) && !about_it.any(Finding::fails)
 }

@@ -4,13 +4,13 @@
 
 use std::fmt::Display;
 
-use crate::model::{BrokerFacts, Claim, Fingerprint, LineForm, Rule, Strategy};
+use crate::model::{BrokerFacts, Fingerprint, LineForm, Rule, Strategy, Violation};
 use crate::wording::cut_utf16;
 
 /// The length of the longest line, in UTF-16 units.
 const MAX_LINE_LENGTH: usize = 2_048;
 
-/// The comparison in which the broker rejects a claim.
+/// The comparison in which the broker rejects a violation.
 #[derive(Clone, Copy, Debug)]
 pub struct LineContext {
     /// The strategy that the checker was called with.
@@ -21,15 +21,15 @@ pub struct LineContext {
     pub existing_fingerprint: Option<Fingerprint>,
 }
 
-/// Returns the line for a claim, or `None` if the broker does not reject it.
-pub fn for_claim<S>(claim: &Claim<S>, context: LineContext) -> Option<String> {
-    let facts = claim.broker_rejection.as_deref()?;
+/// Returns the line for a violation, or `None` if the broker does not reject it.
+pub fn for_violation<S>(violation: &Violation<S>, context: LineContext) -> Option<String> {
+    let facts = violation.broker_rejection.as_deref()?;
     match &facts.form {
         LineForm::Native => {
-            let mut line = RuleLine::new(claim.rule);
+            let mut line = RuleLine::new(violation.rule);
             line.add_existing_version(context.existing_version);
             line.add("strategy", context.strategy?);
-            line.add_if_known("direction", claim.direction);
+            line.add_if_known("direction", violation.direction);
             line.add_if_known("existingSchemaSha256", context.existing_fingerprint);
             line.add_facts(facts);
             Some(line.finish())

@@ -5,9 +5,9 @@
 //! same reason. The contract, `docs/contributing/contract.md`, describes how the broker decides.
 //!
 //! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
-//! the `registry`, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
+//! the `registry`, and its [`RegistryPlan`] lists the comparisons and rejections that follow. The
 //! rules for comparisons are those of `protobuf` and `avro`. `native_checker` and `avro_checker`
-//! know which of their claims the broker rejects, and in which order, and `line` what it logs.
+//! know which of their violations the broker rejects, and in which order, and `line` what it logs.
 
 mod stored;
 pub mod rules;
@@ -15,7 +15,7 @@ pub mod line;
 mod registry;
 mod avro_checker;
 pub mod native_checker;
-mod notices;
+mod notes;
 mod topic;
 mod clients;
 
@@ -26,11 +26,11 @@ pub use registry::{Action, PlannedStep, ReturningClient};
 pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
 pub use topic::TopicHistory;
 
-use super::question::{Comparisons, Question};
+use super::request::{CheckRequest, Comparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{Registry, Scope};
 use crate::lang::Mode;
-use crate::model::{Admission, Broker, Checker, Finding, Matrix};
+use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients};
 
 /// Pulsar's registry. Its checkers run as a part of the comparisons.
 pub struct Pulsar {
@@ -38,17 +38,22 @@ pub struct Pulsar {
 }
 
 impl Registry for Pulsar {
-    fn evaluate(&self, scope: &Scope, question: &Question, compared: &Comparisons) -> Evaluation {
+    fn evaluate(
+        &self,
+        scope: &Scope,
+        request: &CheckRequest,
+        compared: &Comparisons,
+    ) -> Evaluation {
         let mut evaluation = Evaluation::from(match RegistryVerdict::from_pairs(&compared.pairs) {
             RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
             verdict => verdict,
         });
 
         if let Scope::Files(engines) = scope {
-            let version = &engines.options.versions[question.proposed];
+            let version = &engines.options.versions[request.proposed];
             let plan = engines
                 .avro
-                .plan(question.existing.clone().next_back(), question.proposed);
+                .plan(request.existing.clone().next_back(), request.proposed);
             let documents = plan
                 .pairs
                 .iter()
@@ -61,9 +66,9 @@ impl Registry for Pulsar {
         }
 
         if scope.options().mode == Mode::Check {
-            let (notes, refused_consumer) = clients::advice(scope.topic(), question, compared);
+            let (notes, rejected_consumer) = clients::advice(scope.topic(), request, compared);
             evaluation.diagnostics.extend(notes);
-            evaluation.refused_consumer = refused_consumer;
+            evaluation.rejected_consumer = rejected_consumer;
         }
         evaluation
     }
@@ -73,9 +78,9 @@ impl Registry for Pulsar {
         scope: &Scope,
         matrix: Option<&Matrix>,
         findings: &[Finding],
-    ) -> Option<Admission> {
+    ) -> Option<RejectedClients> {
         // Clients meet the checker of PIP-246, so the results of another checker do not apply.
         let matrix = matrix.filter(|_| self.broker.checker == Checker::Advanced);
-        clients::admission(scope.topic()?, matrix, findings)
+        clients::rejected_clients(scope.topic()?, matrix, findings)
     }
 }

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use super::line::LineContext;
 use super::registry::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::stored::StoredSchema;
-use super::{line, notices};
+use super::{line, notes};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
 use crate::lang::protobuf::schema::{ElementId, Schema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
-use crate::lang::{AnyClaim, ComparisonJob, EngineOptions, Engines, Language, Pair};
+use crate::lang::{AnyViolation, ComparisonJob, EngineOptions, Engines, Language, Pair};
 use crate::model::{Component, Fingerprint, Location, Profile};
 use crate::registry::compare_language;
-use crate::registry::question::{Comparisons, Question};
+use crate::registry::request::{CheckRequest, Comparisons};
 
 /// The schemas of a topic, oldest first. The key and the value of a `KEY_VALUE` schema can be in
 /// different languages, so each has its own engines.
@@ -58,18 +58,18 @@ impl TopicHistory {
     }
 
     /// Makes all comparisons that the registry would make if none failed.
-    pub fn compare(&self, question: &Question) -> Comparisons {
-        let RegistryPlan { steps, reused } = self.plan(question);
+    pub fn compare(&self, request: &CheckRequest) -> Comparisons {
+        let RegistryPlan { steps, reused } = self.plan(request);
         let pairs = steps
             .into_iter()
-            .map(|step| self.run(question, step))
+            .map(|step| self.run(request, step))
             .collect();
         Comparisons { pairs, reused }
     }
 
     /// Returns notes about changes that the broker overlooks, or that it will reject later.
     pub fn notes(&self) -> Vec<String> {
-        notices::about_topic(&self.schemas.iter().map(Option::as_ref).collect::<Vec<_>>())
+        notes::about_topic(&self.schemas.iter().map(Option::as_ref).collect::<Vec<_>>())
     }
 
     /// Returns the fingerprint of the existing schema of a pair, if the registry stores it.
@@ -78,8 +78,8 @@ impl TopicHistory {
     }
 
     /// Returns the line that the broker logs for a violation, if it rejects that.
-    pub fn broker_line(&self, pair: &Pair, claim: &AnyClaim) -> Option<String> {
-        claim.broker_rejection.as_ref()?;
+    pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
+        violation.broker_rejection.as_ref()?;
         let context = LineContext {
             strategy: pair.strategy,
             existing_version: pair
@@ -87,37 +87,37 @@ impl TopicHistory {
                 .and_then(|index| self.options().versions[index].number),
             existing_fingerprint: self.fingerprint(pair),
         };
-        line::for_claim(claim, context)
+        line::for_violation(violation, context)
     }
 
     /// The plan is empty if the proposed version is unreadable.
-    pub(super) fn plan(&self, question: &Question) -> RegistryPlan {
-        let Some(proposed) = self.stored(question.proposed, None) else {
+    pub(super) fn plan(&self, request: &CheckRequest) -> RegistryPlan {
+        let Some(proposed) = self.stored(request.proposed, None) else {
             return RegistryPlan::default();
         };
         let mut registered = Vec::new();
-        for index in question.existing.clone() {
+        for index in request.existing.clone() {
             if let Some(schema) = self.stored(index, None) {
                 registered.push(ExistingVersion { index, schema });
             }
         }
 
-        let oldest_compared = question.compared().start;
+        let oldest_compared = request.compared().start;
         let too_old = registered.partition_point(|version| version.index < oldest_compared);
         let proposal = SchemaProposal {
-            strategy: question.strategy,
-            broker: question.broker,
+            strategy: request.strategy,
+            broker: request.broker,
             profile: self.options().levels.profile,
             registered: &registered,
             compared: &registered[too_old..],
-            is_first: question.existing.is_empty() && !self.may_lack_versions,
+            is_first: request.existing.is_empty() && !self.may_lack_versions,
             proposed,
-            has_other_bytes: question.has_other_bytes,
+            has_other_bytes: request.has_other_bytes,
         };
         proposal.plan()
     }
 
-    pub(super) fn run(&self, question: &Question, step: PlannedStep) -> Pair {
+    pub(super) fn run(&self, request: &CheckRequest, step: PlannedStep) -> Pair {
         let PlannedStep {
             existing,
             component,
@@ -126,14 +126,14 @@ impl TopicHistory {
         let EngineOptions {
             versions, levels, ..
         } = self.options();
-        let proposed = question.proposed;
+        let proposed = request.proposed;
 
         match (action, existing) {
             (Action::Compare(strategy), Some(existing)) => {
                 let job = ComparisonJob {
                     component,
                     strategy,
-                    ..question.job(levels, existing)
+                    ..request.job(levels, existing)
                 };
                 let avro = job
                     .indices
@@ -147,7 +147,7 @@ impl TopicHistory {
                     self.engines(component),
                     language,
                     &job,
-                    question.broker.checker,
+                    request.broker.checker,
                 )
             }
             (Action::Compare(strategy) | Action::Skip(strategy), _) => Pair {
@@ -158,12 +158,12 @@ impl TopicHistory {
                 is_identical: true,
                 ..Pair::default()
             },
-            (Action::Refuse(refusal), _) => {
+            (Action::Reject(rejection), _) => {
                 let culprit = existing.map(|index| &*versions[index]);
-                let claim = refusal.claim(culprit, &versions[proposed], levels.profile);
+                let violation = rejection.violation(culprit, &versions[proposed], levels.profile);
                 Pair {
                     component,
-                    ..Pair::stated(existing, proposed, claim)
+                    ..Pair::file_level(existing, proposed, violation)
                 }
             }
         }

@@ -213,7 +213,7 @@ fn path_pattern(path: &Path) -> String {
     if path.as_os_str().is_empty() {
         return "*".to_owned();
     }
-    source_text(path)
+    globset::escape(&source_text(path))
 }
 
 /// Returns a path as `exclude` takes it, which is empty for the top of the repository.

@@ -11,7 +11,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::rules::settings_changed::SettingsRole;
 use crate::model::rules::{file_skipped, settings_changed};
 use crate::model::{
-    ErrorKind, Exclusions, OldNew, Result, StatedClaim, Unseen, UnseenPart, with_slashes,
+    ErrorKind, Exclusions, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
 };
 use crate::source::request::{Inputs, Source};
 use crate::source::tracked::TrackedPath;
@@ -44,7 +44,7 @@ pub enum BranchSearch<'a> {
     /// The clone has the commit that the branch builds on.
     Found(Box<Branch<'a>>),
     /// The clone lacks that commit.
-    Hidden(Unseen),
+    Hidden(Incomplete),
     /// There is no repository, or nothing in it to compare with.
     Nothing,
 }
@@ -80,7 +80,7 @@ impl<'a> Branch<'a> {
             Some(revision) => revision.clone(),
             None => match default_base(&new.repository)? {
                 DefaultBase::Commit(name) => Revision::Commit(name),
-                DefaultBase::Hidden(unseen) => return Ok(BranchSearch::Hidden(unseen)),
+                DefaultBase::Hidden(incomplete) => return Ok(BranchSearch::Hidden(incomplete)),
                 DefaultBase::Nothing => return Ok(BranchSearch::Nothing),
             },
         };
@@ -158,7 +158,7 @@ fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<
 enum DefaultBase {
     Commit(String),
     /// The clone lacks that commit.
-    Hidden(Unseen),
+    Hidden(Incomplete),
     Nothing,
 }
 
@@ -166,8 +166,8 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
     let base = match ComparisonBase::find(repository, CheckedRevision::WorkTree) {
         Ok(base) => base,
         Err(error) if error.kind == ErrorKind::NoRevision => {
-            let unseen = ComparisonBase::unseen(repository, UnseenPart::Settings)?;
-            return Ok(unseen.map_or(DefaultBase::Nothing, DefaultBase::Hidden));
+            let incomplete = ComparisonBase::incomplete(repository, MissingData::Settings)?;
+            return Ok(incomplete.map_or(DefaultBase::Nothing, DefaultBase::Hidden));
         }
         Err(error) => return Err(error),
     };
@@ -186,7 +186,7 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
 impl Branch<'_> {
     /// Reports the changes to the settings that the check follows, and to all other files with this
     /// `name` in the `scope`. A file that git does not track is not part of the branch.
-    pub fn changed_settings(&self, name: &str, scope: SettingsScope) -> Result<Vec<StatedClaim>> {
+    pub fn changed_settings(&self, name: &str, scope: SettingsScope) -> Result<Vec<FileViolation>> {
         let repository = &self.new.repository;
         let mut paths = self.changed_files_named(name, scope)?;
 
@@ -197,7 +197,7 @@ impl Branch<'_> {
             .and_then(|file| repository.path_from_top(&file.path));
         paths.extend(followed.clone());
 
-        let mut claims = Vec::new();
+        let mut violations = Vec::new();
         let mut tracked = None;
         for path in &paths {
             let (role, new) = match self.settings {
@@ -224,10 +224,10 @@ impl Branch<'_> {
                 old: old.as_deref(),
                 new: new.as_deref(),
             };
-            let claim = settings_changed::compare(&file, role, &self.old.name, texts);
-            claims.extend(claim);
+            let violation = settings_changed::compare(&file, role, &self.old.name, texts);
+            violations.extend(violation);
         }
-        Ok(claims)
+        Ok(violations)
     }
 
     /// Returns the files with this `name` in the `scope` that the branch has changed.
@@ -255,7 +255,7 @@ impl Branch<'_> {
         }
 
         // The finding quotes a line, so no link is followed. As for git, its target is its text.
-        if let Some(target) = disk::link_target(&on_disk)? {
+        if let Some(target) = disk::symlink_target(&on_disk)? {
             return Ok(Some(with_slashes(&target).into_bytes()));
         }
         // The path is missing, leads through a link to a directory, or is no file.
@@ -277,7 +277,7 @@ fn read_if_present(snapshot: &Snapshot, path: &Path) -> Result<Option<Vec<u8>>> 
 impl Branch<'_> {
     /// Reports the changed schemas below the settings that none of these subjects contains or
     /// excludes. To import a file is not enough: only the types that are used are compared then.
-    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<StatedClaim>> {
+    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<FileViolation>> {
         let repository = &self.new.repository;
 
         // Settings that several repositories share say nothing about all schemas of this one.
@@ -301,14 +301,14 @@ impl Branch<'_> {
                 && !covered.iter().any(|path| file.starts_with(path))
         };
 
-        let mut claims = Vec::new();
+        let mut violations = Vec::new();
         for file in directory.differing_files(&self.old, self.inputs.max_size, is_uncovered)? {
             if !self.is_excluded(&file, &directory, &exclusions) {
                 let origin = repository.origin_on_disk(&file);
-                claims.push(file_skipped::has_no_subject(&origin));
+                violations.push(file_skipped::has_no_subject(&origin));
             }
         }
-        Ok(claims)
+        Ok(violations)
     }
 
     /// Returns the files and directories that subjects name, as proposed or as existing versions.

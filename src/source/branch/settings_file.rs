@@ -9,7 +9,7 @@ use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::request::{Inputs, Source};
 use crate::vfs::{
     FileTree, GitPath, LocatedPath, MaxSize, Repositories, Snapshot, absolute_path, disk,
-    refuse_escaping_links, relative_to_here, repository_top,
+    reject_escaping_symlinks, relative_to_here, repository_top,
 };
 
 /// The settings of a project, not parsed yet.
@@ -20,7 +20,7 @@ pub struct SettingsFile {
     /// The content.
     pub bytes: Vec<u8>,
     /// How the file differs from the one that will be committed.
-    pub notice: Option<String>,
+    pub note: Option<String>,
 }
 
 impl SettingsFile {
@@ -68,24 +68,24 @@ impl SettingsFile {
     /// Reads the file at this path.
     pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
         // Errors and findings quote lines of the file.
-        FileTree::Disk.refuse_links_to_secrets(path)?;
+        FileTree::Disk.reject_symlinks_to_secrets(path)?;
 
         let name = with_slashes(path);
         let target = Repositories::new(&inputs.environment).follow_text_symlinks(path)?;
         let on_disk = disk::read(target.as_deref().unwrap_or(path), MaxSize::default());
-        let mut notice = None;
+        let mut note = None;
 
         let bytes = if !inputs.staged || repository_top(path).is_none() {
             on_disk?
         } else if let Some(staged) = read_staged(path, inputs)? {
             if !on_disk.is_ok_and(|text| have_same_lines(&text, &staged)) {
-                notice = Some(format!(
+                note = Some(format!(
                     "the changes to `{name}` do not count yet: run `git add {name}`"
                 ));
             }
             staged
         } else {
-            notice = Some(format!(
+            note = Some(format!(
                 "`{name}` is used, but will not be committed: run `git add {name}`"
             ));
             on_disk?
@@ -94,7 +94,7 @@ impl SettingsFile {
         Ok(Self {
             path: path.to_owned(),
             bytes,
-            notice,
+            note,
         })
     }
 }
@@ -119,7 +119,7 @@ fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
     };
     for ancestor in absolute.ancestors() {
         if disk::is_dir(ancestor)? {
-            refuse_escaping_links(ancestor)?;
+            reject_escaping_symlinks(ancestor)?;
             return disk::real(ancestor);
         }
     }

@@ -20,8 +20,8 @@ pub struct Input {
     /// one never becomes the latest.
     pub content: Result<Content, Vec<InputError>>,
 
-    /// Its commit, if it is what the checked path was there. The decisions that this commit has are
-    /// about earlier changes.
+    /// Its commit, if it is what the checked path was there. The accept files that this commit has
+    /// are about earlier changes.
     pub commit: Option<SnapshotId>,
 }
 

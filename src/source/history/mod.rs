@@ -2,8 +2,8 @@
 
 mod input;
 mod versions;
-mod decisions;
+mod accept_files;
 
-pub use decisions::{DecisionList, Decisions};
+pub use accept_files::{AcceptFileList, AcceptFiles};
 pub use input::{Content, Input, ProposedSchema, no_sources};
 pub use versions::{Baseline, History, NewSchema};

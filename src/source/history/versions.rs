@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::input::Input;
-use crate::model::{Diagnostics, ErrorKind, InputError, Origin, StatedClaim, Strategy};
+use crate::model::{Diagnostics, ErrorKind, FileViolation, InputError, Origin, Strategy};
 use crate::registry::confluent::LiveResponse;
 use crate::vfs::SnapshotId;
 
@@ -17,14 +17,14 @@ pub struct History {
     /// Diagnostics that belong to no single version.
     pub diagnostics: Diagnostics,
     /// File-level violations, such as a changed submodule.
-    pub claims: Vec<StatedClaim>,
+    pub violations: Vec<FileViolation>,
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
     /// The latest commit in which the checked path was looked up, unless a later version is from
     /// elsewhere.
     pub base: Option<SnapshotId>,
-    /// The baseline and why it was chosen, unless the user named it: `71aa48a, where this branch left
-    /// main`.
+    /// The baseline and why it was chosen, unless the user named it:
+    /// `71aa48a, where this branch left main`.
     pub compared_with: Option<String>,
     pub live: LiveAnswers,
     /// The lines for `--verbose`.
@@ -105,7 +105,7 @@ impl History {
         self.versions.extend(newer.versions);
         self.evidence_of_new = newer.evidence_of_new.or(self.evidence_of_new);
         self.diagnostics.extend(newer.diagnostics);
-        self.claims.extend(newer.claims);
+        self.violations.extend(newer.violations);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
         self.repository = newer.repository.or(self.repository.take());

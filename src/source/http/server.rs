@@ -374,7 +374,7 @@ fn redirect_target(from: &Uri, location: &HeaderValue) -> Result<Uri, &'static s
         location.to_owned()
     };
 
-    // An invalid URL becomes `/`, which has no scheme and is refused below.
+    // An invalid URL becomes `/`, which has no scheme and is rejected below.
     let target: Uri = url.parse().unwrap_or_default();
     match target.scheme_str() {
         Some("https") => Ok(target),

@@ -3,21 +3,21 @@
 use std::mem;
 use std::sync::Arc;
 
-use super::decisions;
+use super::accept_files;
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};
 use crate::source::context::LoadContext;
 use crate::source::history::Input;
 use crate::source::read::proposed;
-use crate::source::request::{Demand, Inputs, Source};
+use crate::source::request::{Inputs, LoadOptions, Source};
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
 /// repository.
-pub fn load_history(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
+pub fn load_history(inputs: &Inputs, load_options: LoadOptions<'_>) -> Loaded {
     Loaded::with(inputs, |context, loaded| {
         let mut history =
-            ExistingReader::without_proposed(context, demand.strategy).read(&inputs.against);
+            ExistingReader::without_proposed(context, load_options.strategy).read(&inputs.against);
 
         // A topic without a schema is not an error, and its audit says so.
         if let [only @ Source::Registry(_)] = &inputs.against[..]
@@ -35,9 +35,9 @@ pub fn load_history(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
             return Ok(());
         }
 
-        refuse_several_topics(&history.versions)?;
+        reject_several_topics(&history.versions)?;
         loaded.histories.push(history);
-        decisions::load(context, demand.find_rule, loaded, None)
+        accept_files::load(context, load_options.find_rule, loaded, None)
     })
 }
 
@@ -68,7 +68,7 @@ fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError
 }
 
 /// Fails if the versions are from several topics, each of which starts with version 0.
-fn refuse_several_topics(versions: &[Input]) -> Result<()> {
+fn reject_several_topics(versions: &[Input]) -> Result<()> {
     let mut firsts = versions
         .iter()
         .filter(|input| input.names_root() && input.version.number == Some(0))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::existing::ExistingReader;
 use super::loaded::Loaded;
-use super::{decisions, json_files};
+use super::{accept_files, json_files};
 use crate::lang::LoadSelection;
 use crate::lang::protobuf::{AffectedFiles, affected_files};
 use crate::model::{ErrorKind, InputError, OldNew, Result};
@@ -13,7 +13,7 @@ use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};
 use crate::source::plan::{FollowedPath, Plan, compared_directories};
 use crate::source::read::proposed;
-use crate::source::request::{Demand, Extent, Inputs, Source};
+use crate::source::request::{Extent, Inputs, LoadOptions, Source};
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{Revision, SnapshotId};
 
@@ -25,13 +25,13 @@ const LARGE_FILE_BYTES: u64 = 100_000;
 const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
 /// Loads one history for each proposed source.
-pub fn load(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
+pub fn load(inputs: &Inputs, load_options: LoadOptions<'_>) -> Loaded {
     Loaded::with(inputs, |context, loaded| {
         let plan = Plan::new(context)?;
         let mut loader = CheckLoader {
             context,
             plan: &plan,
-            demand,
+            load_options,
             shared_existing: None,
             base: None,
             loaded,
@@ -41,9 +41,9 @@ pub fn load(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
                 loader.loaded.diagnostics.push(error);
             }
         }
-        decisions::load(
+        accept_files::load(
             context,
-            demand.find_rule,
+            load_options.find_rule,
             loader.loaded,
             loader.base.as_ref(),
         )
@@ -53,7 +53,7 @@ pub fn load(inputs: &Inputs, demand: Demand<'_>) -> Loaded {
 struct CheckLoader<'a> {
     context: &'a LoadContext<'a>,
     plan: &'a Plan,
-    demand: Demand<'a>,
+    load_options: LoadOptions<'a>,
     /// The existing versions, if they are the same for all proposed schemas and have been read.
     shared_existing: Option<History>,
     /// The latest commit that any proposed schema was compared with.
@@ -89,8 +89,8 @@ impl CheckLoader<'_> {
                 && let Some(old) = followed.snapshots.last()
             {
                 history
-                    .claims
-                    .extend(followed.new.changed_submodules_and_links(
+                    .violations
+                    .extend(followed.new.changed_submodules_and_symlinks(
                         old,
                         proposed.schemas(),
                         self.context,
@@ -103,7 +103,7 @@ impl CheckLoader<'_> {
         let inputs = self.context.inputs;
         let never_had_schemas =
             history.versions.is_empty() && proposed.error_of_kind(ErrorKind::NoSchema).is_some();
-        let proposed = if never_had_schemas && !history.claims.is_empty() {
+        let proposed = if never_had_schemas && !history.violations.is_empty() {
             proposed.emptied()
         } else if never_had_schemas && inputs.proposed.is_empty() && inputs.is_for_commit() {
             return Ok(());
@@ -122,10 +122,10 @@ impl CheckLoader<'_> {
         if let Baseline::New(evidence) = history.baseline() {
             self.loaded.log.push(format!("no baseline: {evidence}"));
         }
-        if self.demand.extent == Extent::Files {
-            history.claims.extend(json_files::skipped(
+        if self.load_options.extent == Extent::Files {
+            history.violations.extend(json_files::skipped(
                 self.context,
-                self.demand.profile,
+                self.load_options.profile,
                 &history,
                 followed.as_ref(),
             )?);
@@ -177,7 +177,7 @@ impl CheckLoader<'_> {
             }
         }
 
-        if missing.is_some() && self.demand.extent == Extent::Files {
+        if missing.is_some() && self.load_options.extent == Extent::Files {
             return Ok(proposed.emptied());
         }
         Ok(proposed)
@@ -215,8 +215,8 @@ impl CheckLoader<'_> {
         // A directory is read in part only if no other schema needs the same existing versions.
         let is_shared = self.plan.shares_existing_versions();
         let mut selection = OldNew::<LoadSelection>::default();
-        let mut unseen = None;
-        if self.demand.extent == Extent::Files && !is_shared {
+        let mut incomplete = None;
+        if self.load_options.extent == Extent::Files && !is_shared {
             if let Some(followed) = followed {
                 selection.new.repository_wide = followed.languages_to_search()?;
                 selection
@@ -227,7 +227,7 @@ impl CheckLoader<'_> {
             if let Some(affected) = self.affected_files(source) {
                 selection.old.affected = Some(affected.chosen.old);
                 selection.new.affected = Some(affected.chosen.new);
-                unseen = affected.unseen;
+                incomplete = affected.incomplete;
             }
         }
 
@@ -241,7 +241,7 @@ impl CheckLoader<'_> {
         };
 
         let existing = &mut sides.existing;
-        existing.diagnostics.extend(unseen);
+        existing.diagnostics.extend(incomplete);
         self.loaded.log.append(&mut existing.log);
         self.loaded.record_files(&existing.versions);
         if is_shared {
@@ -264,11 +264,11 @@ impl CheckLoader<'_> {
         let proposed = proposed::read_one(self.context, source, Some(&selection.new));
         let reader = ExistingReader {
             context: self.context,
-            strategy: self.demand.strategy,
+            strategy: self.load_options.strategy,
             proposed: Some(source),
             proposed_schema: Some(ProposedSchema {
                 input: &proposed,
-                roots: self.demand.roots,
+                roots: self.load_options.roots,
             }),
             chosen: Some(&selection.old),
         };
@@ -279,7 +279,7 @@ impl CheckLoader<'_> {
     fn read_in_parallel(&self, source: &Source, selection: &OldNew<LoadSelection>) -> BothSides {
         let inputs = self.context.inputs;
         let exclusions = Arc::clone(self.context.exclusions());
-        let strategy = self.demand.strategy;
+        let strategy = self.load_options.strategy;
         let against = &self.plan.against;
 
         let read_existing = || {

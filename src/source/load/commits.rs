@@ -91,13 +91,13 @@ impl CommitReader<'_> {
         Ok(self.history)
     }
 
-    /// Adds a notice if the `latest` commit is the checked one itself, or if files seem to have
+    /// Adds a note if the `latest` commit is the checked one itself, or if files seem to have
     /// moved into the path since. The comparison then sees less than the user expects.
     fn warn_if_comparison_misleads(&mut self, latest: &Snapshot) -> Result<()> {
         let tracked = self.tracked;
         let notes = [
-            tracked.notice_if_compared_with_itself(self.revision, latest)?,
-            tracked.notice_if_moved_into(latest)?,
+            tracked.note_if_compared_with_itself(self.revision, latest)?,
+            tracked.note_if_moved_into(latest)?,
         ];
         self.history
             .diagnostics
@@ -161,9 +161,11 @@ impl CommitReader<'_> {
         path.clone_into(&mut next.path);
         next.snapshot = Some(commits.new.clone());
 
-        for claim in next.changed_submodules_and_links(commits.old, last.schemas(), self.context)? {
+        for violation in
+            next.changed_submodules_and_symlinks(commits.old, last.schemas(), self.context)?
+        {
             let existing = Some(Arc::clone(&last.version));
-            self.history.claims.push(claim.against(existing));
+            self.history.violations.push(violation.against(existing));
         }
         Ok(())
     }
@@ -198,8 +200,8 @@ impl CommitReader<'_> {
 
         if age == CommitAge::Latest {
             let revision = self.revision;
-            let notice = format!("all schemas are new: there are none in `git:{revision}`");
-            self.history.diagnostics.note(notice);
+            let note = format!("all schemas are new: there are none in `git:{revision}`");
+            self.history.diagnostics.note(note);
         }
     }
 
@@ -209,16 +211,16 @@ impl CommitReader<'_> {
             Some(location) => &location.file,
             None => &input.version.origin,
         };
-        let claim = file_skipped::had_errors(file.path(), error);
+        let violation = file_skipped::had_errors(file.path(), error);
 
         match age {
             CommitAge::Earlier => {
                 let existing = Some(Arc::clone(&input.version));
-                self.history.claims.push(claim.against(existing));
+                self.history.violations.push(violation.against(existing));
             }
             CommitAge::Latest => {
                 self.history.evidence_of_new = Some(NewSchema::Skipped);
-                self.history.claims.push(claim);
+                self.history.violations.push(violation);
             }
         }
     }
@@ -232,8 +234,8 @@ impl CommitReader<'_> {
 
         if !self.history.versions.is_empty() {
             let names = wording::list(commits.iter().map(|snapshot| &snapshot.name));
-            let notice = format!("not compared with {names}, where `{path}` does not exist");
-            self.history.diagnostics.note(notice);
+            let note = format!("not compared with {names}, where `{path}` does not exist");
+            self.history.diagnostics.note(note);
             return Ok(());
         }
         if self.choice == PathChoice::Named {

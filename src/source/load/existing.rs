@@ -113,10 +113,10 @@ impl<'a> ExistingReader<'a> {
         let commits = tracked.history(revision)?;
         let mut history = History {
             diagnostics: commits
-                .notice
+                .note
                 .map(Diagnostic::Note)
                 .into_iter()
-                .chain(commits.unseen.map(Diagnostic::from))
+                .chain(commits.incomplete.map(Diagnostic::from))
                 .collect(),
             repository: Some(tracked.repository.directory().to_owned()),
             ..History::default()

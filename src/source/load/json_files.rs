@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::lang::Schemas;
 use crate::lang::avro::{AvroForm, AvroOutline, is_avro};
 use crate::model::rules::file_skipped;
-use crate::model::{OldNew, Origin, Profile, Result, SourceFile, StatedClaim, with_slashes};
+use crate::model::{FileViolation, OldNew, Origin, Profile, Result, SourceFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::history::{History, Input};
 use crate::source::plan::FollowedPath;
@@ -20,7 +20,7 @@ pub(super) fn skipped(
     profile: Option<Profile>,
     history: &History,
     followed: Option<&FollowedPath>,
-) -> Result<Vec<StatedClaim>> {
+) -> Result<Vec<FileViolation>> {
     let [.., old, new] = &history.versions[..] else {
         return Ok(Vec::new());
     };
@@ -44,12 +44,12 @@ pub(super) fn skipped(
         old: directories.old.tree.open(&context.repositories)?,
         new: directories.new.tree.open(&context.repositories)?,
     };
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for name in candidates(context, &trees.new, &directories.new.path, followed)? {
         // A file that cannot be read, such as a deleted one, has no schema to check.
         let paths = directories.map(|directory| directory.path.join(&name));
         let texts = trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
-            tree.refuse_escaping_links(path).ok()?;
+            tree.reject_escaping_symlinks(path).ok()?;
             tree.read(path, context.inputs.max_size).ok()
         });
         let Some(text) = texts.new.as_ref().filter(|_| texts.old != texts.new) else {
@@ -60,7 +60,7 @@ pub(super) fn skipped(
             .new
             .editable(paths.new.strip_prefix(".").unwrap_or(&paths.new));
         let outline = AvroOutline::new(AvroForm::Schema, text);
-        let claim = if has_avro && !outline.names.defined.is_empty() {
+        let violation = if has_avro && !outline.names.defined.is_empty() {
             if is_loaded(context, new, &file)
                 || context.exclusions().has_namespace(outline.namespace())
             {
@@ -76,9 +76,9 @@ pub(super) fn skipped(
         } else {
             continue;
         };
-        claims.push(claim.affecting([SourceFile::new(name, outline.namespace())]));
+        violations.push(violation.affecting([SourceFile::new(name, outline.namespace())]));
     }
-    Ok(claims)
+    Ok(violations)
 }
 
 /// Lists the `.json` files in a directory that may have changed and are not excluded.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::model::{Diagnostics, Exclusions, Result};
 use crate::source::context::LoadContext;
-use crate::source::history::{Decisions, History, Input};
+use crate::source::history::{AcceptFiles, History, Input};
 use crate::source::request::{Inputs, Source};
 
 /// Everything that was read for one subject.
@@ -15,7 +15,7 @@ pub struct Loaded {
     /// a hook runs in a repository without schemas.
     pub histories: Vec<History>,
     /// The files in `.protoward/` that apply to the histories.
-    pub decisions: Decisions,
+    pub accept_files: AcceptFiles,
     pub exclusions: Arc<Exclusions>,
     /// Diagnostics that belong to no history.
     pub diagnostics: Diagnostics,

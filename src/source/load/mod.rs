@@ -8,18 +8,18 @@
 //! | `loaded` | the result |
 //! | `commits`, `existing` | read the versions to compare with |
 //! | `json_files` | reports changed schemas in `.json` files |
-//! | `decisions` | finds the accepted breaks that apply |
+//! | `accept_files` | finds the accepted breaks that apply |
 //! | `check`, `audit` | put these together for each command |
 
 mod loaded;
 mod commits;
 mod existing;
 mod json_files;
-mod decisions;
+mod accept_files;
 mod check;
 mod audit;
 
+pub use accept_files::load_accept_files;
 pub use audit::{load_all, load_history};
 pub use check::load;
-pub use decisions::load_decisions;
 pub use loaded::Loaded;

@@ -73,7 +73,7 @@ fn existing_directory(
 
 /// Returns a place unless it has no directory.
 fn if_directory(place: TreePath) -> Result<Option<TreePath>> {
-    place.tree.refuse_escaping_links(&place.path)?;
+    place.tree.reject_escaping_symlinks(&place.path)?;
     if !place.tree.is_dir(&place.path)? {
         return Ok(None);
     }

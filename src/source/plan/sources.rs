@@ -67,7 +67,7 @@ impl Plan {
 
     /// Finds a proposed source in git, if it is compared with its earlier versions there.
     ///
-    /// A mistake in one source does not keep the others from being checked. So the result is then
+    /// An error in one source does not keep the others from being checked. So the result is then
     /// `None`, and reading the source reports it.
     pub fn follow(
         &self,

@@ -148,8 +148,8 @@ impl<'c> DirectoryEntries<'c> {
         let mut history = History::default();
         for child in &self.unnumbered_directories {
             let origin = tree.origin(&child.path);
-            let notice = format!("`{origin}` has no version number, and is left out");
-            history.diagnostics.note(notice);
+            let note = format!("`{origin}` has no version number, and is left out");
+            history.diagnostics.note(note);
         }
         for child in &self.others {
             let reason = "hidden, or neither a schema file nor a numbered directory";
@@ -227,7 +227,7 @@ fn read_version(
 /// Returns the entries of a version like `7/` in order, if it has only directories like `0/` and
 /// `1/`. No package has such a name.
 fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<PathBuf>> {
-    if !version.is_dir || tree.is_link(&version.path)? {
+    if !version.is_dir || tree.is_symlink(&version.path)? {
         return Ok(Vec::new());
     }
 

@@ -1,13 +1,13 @@
 //! Reads a file or directory in any format. Start at [`Reader`].
 //!
 //! `detect` finds out what a file contains, and `directory` whether a directory is one schema or a
-//! list of versions. `decision` is the format of the files in `.protoward/`.
+//! list of versions. `accept_file` is the format of the files in `.protoward/`.
 
 mod detect;
 mod version_name;
 pub mod directory;
 mod reader;
-pub mod decision;
+pub mod accept_file;
 pub mod proposed;
 
 pub use detect::is_json_schema;

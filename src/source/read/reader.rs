@@ -51,7 +51,7 @@ impl<'a> Reader<'a> {
     /// Reads a directory with one version per numbered name, or else as one version. `proposed` are
     /// the names in the proposed directory.
     pub fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
-        self.tree.refuse_escaping_links(directory)?;
+        self.tree.reject_escaping_symlinks(directory)?;
         let read = |path: &Path, kind, number| self.numbered_schema(path, kind, number);
         directory::versions(&self.tree, directory, proposed, &read)
     }
@@ -95,7 +95,7 @@ impl<'a> Reader<'a> {
             return self.file_or_directory(&target, kind, version);
         }
 
-        self.tree.refuse_escaping_links(path)?;
+        self.tree.reject_escaping_symlinks(path)?;
         if self.tree.is_dir(path)? {
             return self.directory(path, version);
         }
@@ -108,12 +108,13 @@ impl<'a> Reader<'a> {
         }
 
         if self.tree.is_confidential(path, is_input_name)? {
-            self.tree.refuse_links_to_secrets(path)?;
+            self.tree.reject_symlinks_to_secrets(path)?;
         }
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
 
-        // Errors in sources quote whole lines, and many secrets are named like a response: `key.json`.
+        // Errors in sources quote whole lines, and many secrets are named like a response:
+        // `key.json`.
         let is_named_like_input = match input_type.language() {
             Some(_) => is_schema,
             None => is_input_name,

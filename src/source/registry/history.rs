@@ -17,7 +17,7 @@ use crate::lang::protobuf::{
     ImportResolver, InputSources, SourceText, is_import_path, load_text, syntax,
 };
 use crate::model::rules::not_compared;
-use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
+use crate::model::{ErrorKind, FileViolation, InputError, Origin, Result, Version};
 use crate::registry::pulsar::envelope;
 use crate::source::history::{Content, History, Input, NewSchema};
 use crate::wording;
@@ -64,8 +64,8 @@ pub fn read<'r>(
     let is_empty = responses.is_empty();
     let mut history = of_stored_schemas(responses, origin);
     if is_empty {
-        let notice = format!("`{origin}` contains no versions; check the name of the topic");
-        history.diagnostics.note(notice);
+        let note = format!("`{origin}` contains no versions; check the name of the topic");
+        history.diagnostics.note(note);
     }
     Ok(history)
 }
@@ -122,7 +122,7 @@ pub(super) fn of_subject(
         // Such a version is left out of the history, which may then be empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
-                history.claims.push(report_missing(reference, &version));
+                history.violations.push(report_missing(reference, &version));
             }
             history.evidence_of_new = Some(NewSchema::Skipped);
             continue;
@@ -130,8 +130,8 @@ pub(super) fn of_subject(
 
         // This version stays in the history, so the findings are tied to it.
         for reference in missing {
-            let claim = report_missing(reference, &version).against(Some(Arc::clone(&version)));
-            history.claims.push(claim);
+            let violation = report_missing(reference, &version).against(Some(Arc::clone(&version)));
+            history.violations.push(violation);
         }
 
         let input = Input::new(version, content);
@@ -161,7 +161,7 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         None => "check the name; or if it is yet to be created, accept this".to_owned(),
     };
     History {
-        claims: vec![not_compared::change(origin.to_string(), message, help)],
+        violations: vec![not_compared::change(origin.to_string(), message, help)],
         evidence_of_new: Some(NewSchema::NotRegistered),
         ..History::default()
     }
@@ -442,7 +442,7 @@ fn origin_of_file(name: &str, version: &Version) -> Origin {
 
 /// Reports that a version references a schema for which there is no response. A file on disk with
 /// the same name is no substitute, because it may have changed since the version was registered.
-fn report_missing(reference: &Reference, version: &Version) -> StatedClaim {
+fn report_missing(reference: &Reference, version: &Version) -> FileViolation {
     let name = wording::cut(&reference.name);
     let message = format!(
         "{} references `{name}`, which it does not contain",

@@ -35,7 +35,7 @@ struct TopicSchemas {
 
 /// Fetches all versions of a topic. Also fetches its strategy, unless the user has chosen one.
 ///
-/// If a schema is `proposed` and producers are not allowed to register it, a notice says so.
+/// If a schema is `proposed` and producers are not allowed to register it, a note says so.
 pub(super) fn fetch_history(
     server: &Server,
     topic: &Topic,
@@ -74,15 +74,15 @@ pub(super) fn fetch_history(
             failure.with_help_if_denied("name the topic's strategy with `--strategy`")
         })?;
         if history.live.strategy.is_none() {
-            let notice = "the broker does not tell its default strategy, so FULL is assumed: \
+            let note = "the broker does not tell its default strategy, so FULL is assumed: \
                           set `--strategy` if it has another one";
-            history.diagnostics.note(notice);
+            history.diagnostics.note(note);
         }
     }
 
     if proposed.is_some() && is_auto_update_off(server, topic)? {
-        let notice = "auto-update is off: upload a new schema before producers use it";
-        history.diagnostics.note(notice);
+        let note = "auto-update is off: upload a new schema before producers use it";
+        history.diagnostics.note(note);
     }
     Ok(history)
 }

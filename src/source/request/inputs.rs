@@ -32,8 +32,8 @@ pub struct Inputs {
     /// The directory of `protoward.toml`; empty for the working directory. Outside of a repository,
     /// the files below it can be imported.
     pub base: PathBuf,
-    /// The folder with the files that `protoward accept` writes. It need not exist.
-    pub decisions: Option<Source>,
+    /// The directory with the files that `protoward accept` writes. It need not exist.
+    pub accept_files: Option<Source>,
     /// The variables of CI systems and hooks.
     pub environment: Environment,
     /// How to reach live registries.

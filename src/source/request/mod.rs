@@ -5,10 +5,10 @@ mod buf_input;
 mod argument;
 mod input_type;
 mod inputs;
-mod demand;
+mod load_options;
 
 pub use argument::Source;
-pub use demand::{Demand, Extent, RuleLookup};
 pub use input_type::{InputType, is_input_name};
 pub use inputs::Inputs;
+pub use load_options::{Extent, LoadOptions, RuleLookup};
 pub use locator::{Locator, Topic, is_name};

@@ -1,9 +1,9 @@
 //! Follows a file or directory through git. A moved schema must not be mistaken for a new one,
 //! which always passes.
 //!
-//! Start at [`TrackedPath`]. `submodules_and_links` reports the changes that it does not follow.
+//! Start at [`TrackedPath`]. `submodules_and_symlinks` reports the changes that it does not follow.
 
-mod submodules_and_links;
+mod submodules_and_symlinks;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
@@ -131,8 +131,8 @@ impl TrackedPath {
         Ok(())
     }
 
-    /// Fails if git ignores the file, or all inputs in the directory. They can never have a baseline
-    /// in git, so they would always pass as new.
+    /// Fails if git ignores the file, or all inputs in the directory. They can never have a
+    /// baseline in git, so they would always pass as new.
     pub fn ensure_not_ignored(&self) -> Result<()> {
         if self.snapshot.is_some() {
             return Ok(());
@@ -275,9 +275,9 @@ impl TrackedPath {
         Ok(None)
     }
 
-    /// Returns a notice if a schema file may have been moved into this directory since `old`: if
+    /// Returns a note if a schema file may have been moved into this directory since `old`: if
     /// one is new here, and one with the same name was deleted elsewhere.
-    pub fn notice_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
+    pub fn note_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
         let directory = &self.path;
         let is_whole_repository = directory.as_os_str().is_empty();
         if is_whole_repository || !old.is_dir(directory)? {
@@ -319,9 +319,9 @@ impl TrackedPath {
         }
     }
 
-    /// Returns a notice if `latest`, the last version that `revision` names, turns out to be the
+    /// Returns a note if `latest`, the last version that `revision` names, turns out to be the
     /// checked commit. Such a comparison always passes.
-    pub fn notice_if_compared_with_itself(
+    pub fn note_if_compared_with_itself(
         &self,
         revision: &Revision,
         latest: &Snapshot,
@@ -387,17 +387,17 @@ fn path_before_renames(renames: &[RenamedFile], path: &Path) -> Option<PathBuf> 
 /// Returns where `directory` was, judging by one renamed file in it. If `old/v1/a.proto` became
 /// `new/v1/b.proto`, then `new` was `old`.
 ///
-/// Returns `None` if the file is not in the directory, or if the folders between the two have
+/// Returns `None` if the file is not in the directory, or if the directories between the two have
 /// changed. The file itself may have a new name.
 fn directory_before_rename<'r>(rename: &'r RenamedFile, directory: &Path) -> Option<&'r Path> {
-    let folders_between = rename.to.strip_prefix(directory).ok()?.parent()?;
-    let old_folder = rename.from.parent()?;
-    if !old_folder.ends_with(folders_between) {
+    let directories_between = rename.to.strip_prefix(directory).ok()?.parent()?;
+    let old_directory = rename.from.parent()?;
+    if !old_directory.ends_with(directories_between) {
         return None;
     }
 
-    let depth = folders_between.components().count();
-    old_folder.ancestors().nth(depth)
+    let depth = directories_between.components().count();
+    old_directory.ancestors().nth(depth)
 }
 
 #[cfg(test)]

@@ -49,8 +49,8 @@ impl ChangedPath {
         self.kinds.old == Some(EntryKind::Submodule)
     }
 
-    /// Whether the path is a symbolic link or a submodule, or was one.
-    pub fn involves_link_or_submodule(&self) -> bool {
+    /// Whether the path is a symlink or a submodule, or was one.
+    pub fn involves_symlink_or_submodule(&self) -> bool {
         let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));
         is_special(self.kinds.old) || is_special(self.kinds.new)
     }

@@ -95,12 +95,15 @@ pub(super) fn failure_reason(reply: &Reply) -> String {
 }
 
 /// Finds a warning with which git succeeds although the list that it printed is incomplete.
-pub(super) fn omission_warning(reply: &Reply) -> Option<&str> {
-    reply.stderr.lines().find(|line| reports_omission(line))
+pub(super) fn incomplete_list_warning(reply: &Reply) -> Option<&str> {
+    reply
+        .stderr
+        .lines()
+        .find(|line| reports_skipped_entry(line))
 }
 
 /// Whether a line on standard error says that git skipped a ref, a file or a directory.
-fn reports_omission(line: &str) -> bool {
+fn reports_skipped_entry(line: &str) -> bool {
     // `refs/remotes/` does not count, because the default branch of a remote often dangles.
     let is_broken_ref = line.contains("broken ref refs/tags/")
         || line.contains("broken ref refs/heads/")

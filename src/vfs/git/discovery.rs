@@ -135,8 +135,8 @@ impl Repositories {
         };
         let top = paths.next();
 
-        // Without an enclosing repository, as in an unpacked archive, nothing shows whether this one
-        // is embedded. Its configuration could run filters on a work tree, so it must be bare.
+        // Without an enclosing repository, as in an unpacked archive, nothing shows whether this
+        // one is embedded. Its configuration could run filters on a work tree, so it must be bare.
         if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
             let origin = Origin::from(&*relative_to_here(&git_dir));
             let message = "this git directory is not trusted: it is neither bare nor named `.git`";
@@ -198,7 +198,7 @@ impl Repositories {
 fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
     let reason = failure_reason(reply);
 
-    // Git refuses the repositories of other users, but their files can still be read from disk.
+    // Git rejects the repositories of other users, but their files can still be read from disk.
     let belongs_to_other_user = reply.stderr.contains("safe.directory");
     let kind = if reason.starts_with("not a git repository") || belongs_to_other_user {
         ErrorKind::NoRepository

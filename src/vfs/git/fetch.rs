@@ -8,7 +8,7 @@ use std::rc::Rc;
 use super::command::shell_quote;
 use super::repository::{REFETCH_HELP, Repository};
 use super::snapshot::Snapshot;
-use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenCause, UnseenPart};
+use crate::model::{ErrorKind, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::wording;
 
 /// The options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone.
@@ -80,21 +80,21 @@ impl Repository {
     }
 
     /// Says that something may be missing, if this is a shallow clone.
-    pub fn unseen_if_shallow(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+    pub fn incomplete_if_shallow(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_shallow()? {
             return Ok(None);
         }
         let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
-        let why = UnseenCause::ShallowClone(command);
-        Ok(Some(Unseen { what, why }))
+        let why = IncompleteCause::ShallowClone(command);
+        Ok(Some(Incomplete { what, why }))
     }
 
     /// Says that something is missing, if this is a partial clone. In any other, that is an error.
-    pub fn unseen_if_partial(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+    pub fn incomplete_if_partial(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_partial()? {
             return Ok(None);
         }
-        Ok(Some(Unseen::in_partial_clone(what)))
+        Ok(Some(Incomplete::in_partial_clone(what)))
     }
 
     /// Builds the error for a revision that git does not know, with help on how to get it.

@@ -12,7 +12,7 @@ use super::snapshot::Snapshot;
 use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::vfs::disk;
-use crate::vfs::file_index::{FileIndex, IndexedLink};
+use crate::vfs::file_index::{FileIndex, IndexedSymlink};
 use crate::vfs::paths::{FileFilter, is_in_git_directory};
 
 /// The letter that `git ls-files -v` prints for an ordinary tracked file.
@@ -24,8 +24,8 @@ const SKIP_WORKTREE: &str = "S";
 /// How the mode of a regular file starts: `100644`, or `100755` if it is executable.
 const FILE_MODE_PREFIX: &str = "100";
 
-/// How the mode of a symbolic link starts.
-const LINK_MODE_PREFIX: &str = "120";
+/// How the mode of a symlink starts.
+const SYMLINK_MODE_PREFIX: &str = "120";
 
 const READ_SYMLINK_SETTING: &[&str] = &["config", "--type=bool", "core.symlinks"];
 
@@ -168,7 +168,7 @@ impl Repository {
     }
 
     /// Builds the index of the schema files in the work tree. Git only provides their paths: the
-    /// disk says which of them exist, and which are symbolic links.
+    /// disk says which of them exist, and which are symlinks.
     pub fn index_files(self: &Rc<Self>, filter: FileFilter) -> Result<FileIndex> {
         let top = self.directory();
         let listing = self.work_tree_files()?;
@@ -190,22 +190,23 @@ impl Repository {
         });
 
         let mut files = Vec::new();
-        let mut links = Vec::new();
+        let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
         for (path, file_type) in file_types {
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
                     // A file that is on disk is not left out, even if git has marked it so.
                     left_out.remove(path);
-                    if let Some(symlink) = text_symlinks.as_ref().and_then(|index| index.link(path))
+                    if let Some(symlink) =
+                        text_symlinks.as_ref().and_then(|index| index.symlink(path))
                     {
-                        links.push(symlink.clone());
+                        symlinks.push(symlink.clone());
                     } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
-                        links.push(IndexedLink {
+                        symlinks.push(IndexedSymlink {
                             path: path.to_owned(),
-                            target: link_target(top, path)?,
+                            target: symlink_target(top, path)?,
                         });
                     }
                 }
@@ -221,7 +222,7 @@ impl Repository {
         // Files whose names are not UTF-8 stay in the list. Reading them leads to an error, which
         // is better than leaving them out silently.
         files.extend(self.without_deleted(&not_utf8)?);
-        Ok(FileIndex::new(files, links, left_out))
+        Ok(FileIndex::new(files, symlinks, left_out))
     }
 
     /// Returns those of `paths` that git does not report as deleted from the work tree.
@@ -237,11 +238,11 @@ impl Repository {
     }
 }
 
-/// Returns the file that a symbolic link in the work tree leads to, as a path from `top`.
+/// Returns the file that a symlink in the work tree leads to, as a path from `top`.
 ///
-/// Returns `None` if the link leads to no file, or to one outside of the work tree.
-fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
-    let Some(real_path) = disk::real(&top.join(link))? else {
+/// Returns `None` if the symlink leads to no file, or to one outside of the work tree.
+fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
+    let Some(real_path) = disk::real(&top.join(symlink))? else {
         return Ok(None);
     };
     if !real_path.is_file() {
@@ -290,26 +291,26 @@ impl Snapshot {
         }
     }
 
-    /// Builds the index of the schema files in this snapshot, and of the symbolic links that are
+    /// Builds the index of the schema files in this snapshot, and of the symlinks that are
     /// named like one.
     pub fn index_files(&self, filter: FileFilter) -> Result<FileIndex> {
         let listing = self.all_files()?;
 
         let mut files = Vec::new();
-        let mut links = Vec::new();
+        let mut symlinks = Vec::new();
         for file in listing.files().filter(|file| filter(file.path.as_ref())) {
             if file.details.starts_with(FILE_MODE_PREFIX) {
                 files.push(file.path.to_owned());
-            } else if file.details.starts_with(LINK_MODE_PREFIX) {
+            } else if file.details.starts_with(SYMLINK_MODE_PREFIX) {
                 let target = self.real_file(Path::new(file.path))?;
 
-                links.push(IndexedLink {
+                symlinks.push(IndexedSymlink {
                     path: file.path.to_owned(),
                     target: target.as_deref().map(with_slashes),
                 });
             }
         }
-        Ok(FileIndex::new(files, links, HashSet::default()))
+        Ok(FileIndex::new(files, symlinks, HashSet::default()))
     }
 
     /// Converts the path of a directory on disk to its path in the repository.

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use super::changes::ChangedPath;
-use super::objects::{EntryKind, Folder, TreeEntry};
+use super::objects::{Directory, EntryKind, TreeEntry};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
@@ -89,8 +89,8 @@ impl Repository {
         let mut path_bytes = 0;
 
         while let Some((prefix, trees)) = pending.pop() {
-            let old = self.folder_or_empty(trees.old.as_ref())?;
-            let new = self.folder_or_empty(trees.new.as_ref())?;
+            let old = self.directory_or_empty(trees.old.as_ref())?;
+            let new = self.directory_or_empty(trees.new.as_ref())?;
 
             for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
                 path_bytes += prefix.len() + name.len() + 1;
@@ -102,7 +102,7 @@ impl Repository {
                     old: old.get(name),
                     new: new.get(name),
                 };
-                if let Some(trees) = differing_ids(entries, EntryKind::Folder) {
+                if let Some(trees) = differing_ids(entries, EntryKind::Directory) {
                     pending.push((format!("{prefix}{name}/"), trees));
                 }
                 if let Some(ids) = differing_ids(entries, EntryKind::File) {
@@ -114,7 +114,7 @@ impl Repository {
         Ok(changed)
     }
 
-    /// Returns the id of what is at a path in the commit with this id, unless that is a folder.
+    /// Returns the id of what is at a path in the commit with this id, unless that is a directory.
     pub fn file_id(self: &Rc<Self>, commit: &str, path: &str) -> Result<Option<Rc<str>>> {
         let snapshot = Snapshot::of_tree(self, commit, &self.tree_of(commit)?);
         let path = Path::new(path);
@@ -134,7 +134,7 @@ impl Repository {
         Ok(self.commit_header(commit, "parent ")?.is_none())
     }
 
-    /// Returns the id of the top folder of the commit with this id.
+    /// Returns the id of the top directory of the commit with this id.
     fn tree_of(&self, commit: &str) -> Result<Rc<str>> {
         match self.commit_header(commit, "tree ")? {
             Some(tree) => Ok(tree.into()),
@@ -157,9 +157,9 @@ impl Repository {
         Ok(value.map(str::to_owned))
     }
 
-    fn folder_or_empty(&self, tree: Option<&Rc<str>>) -> Result<Rc<Folder>> {
+    fn directory_or_empty(&self, tree: Option<&Rc<str>>) -> Result<Rc<Directory>> {
         match tree {
-            Some(id) => self.folder(id, || self.origin()),
+            Some(id) => self.read_tree(id, || self.origin()),
             None => Ok(Rc::default()),
         }
     }

@@ -1,7 +1,7 @@
-//! Reads git's objects, and decodes its trees and its index into folders.
+//! Reads git's objects, and decodes its trees and its index into directories.
 //!
 //! A check can need thousands of objects, so they all come from one process. Trees and the index
-//! become the same kind of [`Folder`], so that other code can treat the index like a commit.
+//! become the same kind of [`Directory`], so that other code can treat the index like a commit.
 
 use std::collections::{BTreeMap, HashMap};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -87,18 +87,18 @@ pub fn short_id(id: &str) -> String {
     format!("{id:.12}")
 }
 
-/// The id of the top folder of the index. The index has no tree objects, so the id of each of its
-/// folders is `:` and the folder's path.
+/// The id of the top directory of the index. The index has no tree objects, so the id of each of
+/// its directories is `:` and the directory's path.
 pub(super) const INDEX_ID: &str = ":";
 
-/// The entries of a folder by name.
-pub(super) type Folder = BTreeMap<String, TreeEntry>;
+/// The entries of a directory by name.
+pub(super) type Directory = BTreeMap<String, TreeEntry>;
 
 /// Anything that has a path in a commit or in the index.
 #[derive(Clone, Debug)]
 pub(super) struct TreeEntry {
     pub(super) kind: EntryKind,
-    /// The id of the object. For a folder of the index, see [`INDEX_ID`].
+    /// The id of the object. For a directory of the index, see [`INDEX_ID`].
     pub(super) id: Rc<str>,
 }
 
@@ -106,9 +106,9 @@ pub(super) struct TreeEntry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EntryKind {
     File,
-    Folder,
-    /// A symbolic link. The content of its object is the target.
-    Link,
+    Directory,
+    /// A symlink. The content of its object is the target.
+    Symlink,
     Submodule,
     /// A file of the index with merge conflicts.
     Unmerged,
@@ -119,8 +119,8 @@ impl EntryKind {
     pub(super) fn from_mode(mode: &[u8]) -> Self {
         match mode {
             // Tree objects have no leading zero, but git's listings do.
-            b"40000" | b"040000" => Self::Folder,
-            b"120000" => Self::Link,
+            b"40000" | b"040000" => Self::Directory,
+            b"120000" => Self::Symlink,
             b"160000" => Self::Submodule,
             _ => Self::File,
         }
@@ -128,8 +128,8 @@ impl EntryKind {
 }
 
 /// Decodes a tree object whose ids are `id_length` bytes long. Returns `None` if it is cut off.
-pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
-    let mut folder = Folder::new();
+pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory> {
+    let mut directory = Directory::new();
     while !bytes.is_empty() {
         // `100644 order.proto\0`, and then the id in binary.
         let mode = take_until(&mut bytes, b' ')?;
@@ -140,9 +140,9 @@ pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
             kind: EntryKind::from_mode(mode),
             id: to_hex(id).into(),
         };
-        folder.insert(String::from_utf8_lossy(name).into_owned(), entry);
+        directory.insert(String::from_utf8_lossy(name).into_owned(), entry);
     }
-    Some(folder)
+    Some(directory)
 }
 
 /// Returns what comes before the first `separator`, and advances `bytes` past it. Returns `None` if
@@ -161,20 +161,20 @@ fn to_hex(bytes: &[u8]) -> String {
         .collect()
 }
 
-/// Decodes what `git ls-files --stage -z` prints, and returns all folders of the index by their
+/// Decodes what `git ls-files --stage -z` prints, and returns all directories of the index by their
 /// ids.
-pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Folder>> {
-    // The top folder exists even if the index is empty.
-    let mut folders_by_path = HashMap::from([(String::new(), Folder::new())]);
+pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Directory>> {
+    // The top directory exists even if the index is empty.
+    let mut directories_by_path = HashMap::from([(String::new(), Directory::new())]);
     for record in output.split('\0') {
         if let Some((path, entry)) = parse_index_record(record) {
-            insert_with_parents(&mut folders_by_path, path, entry);
+            insert_with_parents(&mut directories_by_path, path, entry);
         }
     }
 
-    folders_by_path
+    directories_by_path
         .into_iter()
-        .map(|(path, folder)| (index_folder_id(&path), Rc::new(folder)))
+        .map(|(path, directory)| (index_directory_id(&path), Rc::new(directory)))
         .collect()
 }
 
@@ -197,33 +197,33 @@ fn parse_index_record(record: &str) -> Option<(&str, TreeEntry)> {
     Some((path, entry))
 }
 
-/// Adds the entry at `path` to its folder, and creates the missing folders above it. For
-/// `a/b/c.proto`, this adds `c.proto` to `a/b`, `b` to `a`, and `a` to the top folder.
+/// Adds the entry at `path` to its directory, and creates the missing directories above it. For
+/// `a/b/c.proto`, this adds `c.proto` to `a/b`, `b` to `a`, and `a` to the top directory.
 ///
-/// The top folder, whose path is empty, must exist already.
+/// The top directory, whose path is empty, must exist already.
 fn insert_with_parents(
-    folders_by_path: &mut HashMap<String, Folder>,
+    directories_by_path: &mut HashMap<String, Directory>,
     mut path: &str,
     mut entry: TreeEntry,
 ) {
     loop {
         let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
-        let parent_existed = folders_by_path.contains_key(parent);
-        let folder = folders_by_path.entry(parent.to_owned()).or_default();
-        folder.insert(name.to_owned(), entry);
+        let parent_existed = directories_by_path.contains_key(parent);
+        let directory = directories_by_path.entry(parent.to_owned()).or_default();
+        directory.insert(name.to_owned(), entry);
         if parent_existed {
             return;
         }
 
         path = parent;
         entry = TreeEntry {
-            kind: EntryKind::Folder,
-            id: index_folder_id(parent),
+            kind: EntryKind::Directory,
+            id: index_directory_id(parent),
         };
     }
 }
 
-fn index_folder_id(path: &str) -> Rc<str> {
+fn index_directory_id(path: &str) -> Rc<str> {
     format!("{INDEX_ID}{path}").into()
 }
 
@@ -235,15 +235,15 @@ mod tests {
     fn trees() {
         let bytes = b"100644 a b.proto\0\x01\x02\x03\x04\
                       40000 sub\0\x05\x06\x07\x08";
-        let folder = parse_tree(bytes, 4).expect("a tree");
+        let directory = parse_tree(bytes, 4).expect("a tree");
 
-        let entries: Vec<_> = folder
+        let entries: Vec<_> = directory
             .iter()
             .map(|(name, entry)| (name.as_str(), entry.kind, &*entry.id))
             .collect();
         let expected = [
             ("a b.proto", EntryKind::File, "01020304"),
-            ("sub", EntryKind::Folder, "05060708"),
+            ("sub", EntryKind::Directory, "05060708"),
         ];
         assert_eq!(entries, expected);
 
@@ -260,14 +260,14 @@ mod tests {
                       100644 bb 0\ta/b/c.proto\0\
                       120000 cc 0\ta/link\0\
                       100644 dd 2\ta/x\0";
-        let folders = parse_index(output);
+        let directories = parse_index(output);
 
-        let names = |id: &str| folders[id].keys().cloned().collect::<Vec<_>>();
+        let names = |id: &str| directories[id].keys().cloned().collect::<Vec<_>>();
         assert_eq!(names(":"), ["a", "top.proto"]);
         assert_eq!(names(":a"), ["b", "link", "x"]);
         assert_eq!(names(":a/b"), ["c.proto"]);
-        assert_eq!(folders[":a"]["x"].kind, EntryKind::Unmerged);
-        assert_eq!(folders[":a"]["link"].kind, EntryKind::Link);
+        assert_eq!(directories[":a"]["x"].kind, EntryKind::Unmerged);
+        assert_eq!(directories[":a"]["link"].kind, EntryKind::Symlink);
 
         assert_eq!(parse_index("").len(), 1);
     }

@@ -13,9 +13,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::command::{
-    HOOK_VARIABLES, failure_reason, git_command, needed_unfetched_object, omission_warning,
+    HOOK_VARIABLES, failure_reason, git_command, incomplete_list_warning, needed_unfetched_object,
 };
-use super::objects::{Folder, INDEX_ID, ObjectReader, parse_index, parse_tree};
+use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::cache::{Cache, cached};
 use crate::vfs::commands::Commands;
@@ -54,9 +54,9 @@ pub struct Repository {
     object_reader: RefCell<Option<ObjectReader>>,
     /// Ids of the objects of `HEAD` that a partial clone lacks. Listed after the first failed read.
     unfetched: OnceCell<HashSet<String>>,
-    /// The folders that were read. The key is the id of a tree object or, for a folder of the
-    /// index, `:` followed by its path.
-    folders: Cache<Rc<str>, Rc<Folder>>,
+    /// The directories that were read. The key is the id of a tree object or, for a directory of
+    /// the index, `:` followed by its path.
+    directories: Cache<Rc<str>, Rc<Directory>>,
 }
 
 impl Repository {
@@ -81,7 +81,7 @@ impl Repository {
             commands,
             object_reader: RefCell::default(),
             unfetched: OnceCell::new(),
-            folders: Cache::default(),
+            directories: Cache::default(),
         }
     }
 
@@ -236,28 +236,33 @@ impl Repository {
     }
 
     /// Returns the entries of the tree object with this id. After [`Self::load_index`], `id` can
-    /// also name a folder of the index. `origin` is only called for an error, to say where it is.
-    pub(super) fn folder(&self, id: &Rc<str>, origin: impl Fn() -> Origin) -> Result<Rc<Folder>> {
-        cached(&self.folders, id, || {
+    /// also name a directory of the index. `origin` is only called for an error, to say where it
+    /// is.
+    pub(super) fn read_tree(
+        &self,
+        id: &Rc<str>,
+        origin: impl Fn() -> Origin,
+    ) -> Result<Rc<Directory>> {
+        cached(&self.directories, id, || {
             let tree = self.read_object(id, origin, MaxSize::default())?;
 
             // The length of ids depends on the repository's hash function. The tree stores them in
             // binary, whereas `id` has two hex digits for each byte.
             let bytes_per_id = id.len() / 2;
             match parse_tree(&tree, bytes_per_id) {
-                Some(folder) => Ok(Rc::new(folder)),
+                Some(directory) => Ok(Rc::new(directory)),
                 None => Err(self.error(format!("the tree {id} is corrupt"))),
             }
         })
     }
 
-    /// Adds the folders of the index to those that [`Self::folder`] finds.
+    /// Adds the directories of the index to those that [`Self::read_tree`] finds.
     pub(super) fn load_index(&self) -> Result<()> {
-        if self.folders.borrow().contains_key(INDEX_ID) {
+        if self.directories.borrow().contains_key(INDEX_ID) {
             return Ok(());
         }
         let listing = self.output(LIST_INDEX)?;
-        self.folders.borrow_mut().extend(parse_index(&listing));
+        self.directories.borrow_mut().extend(parse_index(&listing));
         Ok(())
     }
 
@@ -267,7 +272,7 @@ impl Repository {
         let reply = self.commands.run(self.command(args))?;
         let subcommand = args.first().copied().unwrap_or_default();
 
-        if let Some(warning) = omission_warning(&reply) {
+        if let Some(warning) = incomplete_list_warning(&reply) {
             let message = format!("the list from `git {subcommand}` is incomplete: {warning}");
             return Err(self.error(message));
         }
@@ -291,7 +296,7 @@ impl Repository {
         let reply = self.commands.run(self.command(args))?;
         let found_nothing = match reply.status.code() {
             Some(EXIT_NOT_FOUND) => {
-                !reply.stderr.contains("error: ") && omission_warning(&reply).is_none()
+                !reply.stderr.contains("error: ") && incomplete_list_warning(&reply).is_none()
             }
             Some(EXIT_FATAL) => needed_unfetched_object(&reply),
             _ => false,
@@ -334,7 +339,7 @@ impl Repository {
     }
 }
 
-/// Makes a path absolute and resolves its symbolic links. If that fails, the path stays as it is.
+/// Makes a path absolute and resolves its symlinks. If that fails, the path stays as it is.
 pub(super) fn canonical(path: &Path) -> PathBuf {
     dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }

@@ -1,6 +1,6 @@
 //! Looks at the files of a commit or of the index as if they were on disk.
 //!
-//! Paths start at the top of the repository. Symbolic links are followed as on disk, but never out
+//! Paths start at the top of the repository. Symlinks are followed as on disk, but never out
 //! of the repository.
 
 use std::mem;
@@ -8,14 +8,14 @@ use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
 use super::discovery::Repositories;
-use super::objects::{EntryKind, Folder, INDEX_ID, TreeEntry};
+use super::objects::{Directory, EntryKind, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::{Child, MAX_LINKS};
+use crate::vfs::paths::{Child, MAX_SYMLINKS};
 
-/// Symbolic links whose targets have more bytes are broken, as on Linux.
-const MAX_LINK_LENGTH: usize = 4096;
+/// Symlinks whose targets have more bytes are broken, as on Linux.
+const MAX_SYMLINK_LENGTH: usize = 4096;
 
 /// All files of a commit or of the index.
 #[derive(Clone, Debug)]
@@ -23,7 +23,7 @@ pub struct Snapshot {
     pub repository: Rc<Repository>,
     /// What messages call it: a name that git also understands, such as `v1.4`, or "the index".
     pub name: Rc<str>,
-    /// The id of the top folder.
+    /// The id of the top directory.
     root: Rc<str>,
 }
 
@@ -47,9 +47,9 @@ impl SnapshotId {
     }
 }
 
-/// What a path leads to after all symbolic links were followed.
+/// What a path leads to after all symlinks were followed.
 struct ResolvedEntry {
-    /// The path without symbolic links.
+    /// The path without symlinks.
     real_path: PathBuf,
     entry: TreeEntry,
 }
@@ -129,27 +129,27 @@ impl Snapshot {
         InputError::new(ErrorKind::NotFound, &self.origin(path), message)
     }
 
-    /// Whether a path leads to a folder.
+    /// Whether a path leads to a directory.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
-        Ok(self.kind(path)? == Some(EntryKind::Folder))
+        Ok(self.kind(path)? == Some(EntryKind::Directory))
     }
 
-    /// Whether the last part of a path is a symbolic link. Fails if its folder does not exist.
-    pub fn is_link(&self, path: &Path) -> Result<bool> {
+    /// Whether the last part of a path is a symlink. Fails if its directory does not exist.
+    pub fn is_symlink(&self, path: &Path) -> Result<bool> {
         let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
             return Ok(false);
         };
 
-        let folder = self.folder_at(parent)?;
-        let entry = folder.get(&*name.to_string_lossy());
-        Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Link))
+        let directory = self.directory_at(parent)?;
+        let entry = directory.get(&*name.to_string_lossy());
+        Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Symlink))
     }
 
-    /// Returns what a folder contains.
-    pub fn list(&self, folder: &Path) -> Result<Vec<Child>> {
+    /// Returns what a directory contains.
+    pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
         let mut children = Vec::new();
-        for entry in self.folder_at(folder)?.keys() {
-            let path = folder.join(entry);
+        for entry in self.directory_at(directory)?.keys() {
+            let path = directory.join(entry);
             let name = Child::name_of(&path);
             let is_dir = self.is_dir(&path)?;
             children.push(Child { name, path, is_dir });
@@ -167,7 +167,9 @@ impl Snapshot {
         let problem = match entry.kind {
             EntryKind::File => return self.repository.read_object(&entry.id, origin, max_size),
             EntryKind::Unmerged => "has merge conflicts",
-            EntryKind::Folder | EntryKind::Link | EntryKind::Submodule => "is not a regular file",
+            EntryKind::Directory | EntryKind::Symlink | EntryKind::Submodule => {
+                "is not a regular file"
+            }
         };
         Err(InputError::new(ErrorKind::Unreadable, &origin(), problem))
     }
@@ -177,15 +179,15 @@ impl Snapshot {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 
-    /// Returns the path of a file or folder without symbolic links, if it exists.
+    /// Returns the path of a file or directory without symlinks, if it exists.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.real_path))
     }
 
-    /// Like [`Self::real_path`], but returns `None` for a folder.
+    /// Like [`Self::real_path`], but returns `None` for a directory.
     pub fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
         match self.resolve(path)? {
-            Some(file) if file.entry.kind != EntryKind::Folder => Ok(Some(file.real_path)),
+            Some(file) if file.entry.kind != EntryKind::Directory => Ok(Some(file.real_path)),
             _ => Ok(None),
         }
     }
@@ -207,28 +209,29 @@ impl Snapshot {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.kind))
     }
 
-    /// Returns the entries of the folder that a path leads to. Fails if there is no such folder.
-    fn folder_at(&self, path: &Path) -> Result<Rc<Folder>> {
+    /// Returns the entries of the directory that a path leads to. Fails if there is no such
+    /// directory.
+    fn directory_at(&self, path: &Path) -> Result<Rc<Directory>> {
         match self.resolve(path)? {
-            Some(folder) if folder.entry.kind == EntryKind::Folder => {
-                self.read_folder(&folder.entry)
+            Some(directory) if directory.entry.kind == EntryKind::Directory => {
+                self.read_directory(&directory.entry)
             }
             _ => Err(self.missing(path)),
         }
     }
 
-    fn read_folder(&self, folder: &TreeEntry) -> Result<Rc<Folder>> {
+    fn read_directory(&self, directory: &TreeEntry) -> Result<Rc<Directory>> {
         let origin = || self.origin(Path::new(""));
-        self.repository.folder(&folder.id, origin)
+        self.repository.read_tree(&directory.id, origin)
     }
 
-    /// Walks down a path part by part, and follows the symbolic links on the way.
+    /// Walks down a path part by part, and follows the symlinks on the way.
     ///
-    /// Returns `None` if the path does not exist, leaves the repository, or has a broken link.
+    /// Returns `None` if the path does not exist, leaves the repository, or has a broken symlink.
     fn resolve(&self, path: &Path) -> Result<Option<ResolvedEntry>> {
         let mut remaining_parts = parts_in_reverse(path);
         let mut position = TreePosition::at_top(&self.root);
-        let mut links_followed = 0;
+        let mut symlinks_followed = 0;
 
         while let Some(part) = remaining_parts.pop() {
             if part == ".." {
@@ -236,33 +239,37 @@ impl Snapshot {
                     // The path leaves the repository.
                     return Ok(None);
                 }
-                position.leave_folder();
+                position.leave_directory();
                 continue;
             }
-            let Some(entry) = self.read_folder(&position.folder)?.get(&part).cloned() else {
+            let Some(entry) = self
+                .read_directory(&position.directory)?
+                .get(&part)
+                .cloned()
+            else {
                 return Ok(None);
             };
 
             match entry.kind {
-                EntryKind::Folder => position.enter_folder(&part, entry),
-                EntryKind::Link => {
-                    let target = match self.read_link(&entry, path)? {
-                        LinkTarget::Relative(target) => target,
-                        LinkTarget::FromTop(target) => {
+                EntryKind::Directory => position.enter_directory(&part, entry),
+                EntryKind::Symlink => {
+                    let target = match self.read_symlink(&entry, path)? {
+                        SymlinkTarget::Relative(target) => target,
+                        SymlinkTarget::FromTop(target) => {
                             position = TreePosition::at_top(&self.root);
                             target
                         }
-                        LinkTarget::Broken => return Ok(None),
+                        SymlinkTarget::Broken => return Ok(None),
                     };
 
                     // Links can form a loop.
-                    links_followed += 1;
-                    if links_followed > MAX_LINKS {
+                    symlinks_followed += 1;
+                    if symlinks_followed > MAX_SYMLINKS {
                         return Ok(None);
                     }
                     remaining_parts.extend(parts_in_reverse(&target));
                 }
-                // The path goes on below something that is not a folder.
+                // The path goes on below something that is not a directory.
                 _ if !remaining_parts.is_empty() => return Ok(None),
                 _ => {
                     let real_path = position.path.join(part);
@@ -271,37 +278,37 @@ impl Snapshot {
             }
         }
 
-        // The path ends at a folder.
+        // The path ends at a directory.
         Ok(Some(ResolvedEntry {
             real_path: position.path,
-            entry: position.folder,
+            entry: position.directory,
         }))
     }
 
-    /// Reads where a symbolic link points. `path` is what an error names.
-    fn read_link(&self, link: &TreeEntry, path: &Path) -> Result<LinkTarget> {
+    /// Reads where a symlink points. `path` is what an error names.
+    fn read_symlink(&self, symlink: &TreeEntry, path: &Path) -> Result<SymlinkTarget> {
         let origin = || self.origin(path);
         let content = self
             .repository
-            .read_object(&link.id, origin, MaxSize::default())?;
-        if content.len() > MAX_LINK_LENGTH {
-            return Ok(LinkTarget::Broken);
+            .read_object(&symlink.id, origin, MaxSize::default())?;
+        if content.len() > MAX_SYMLINK_LENGTH {
+            return Ok(SymlinkTarget::Broken);
         }
 
         let target = PathBuf::from(String::from_utf8_lossy(&content).into_owned());
         if !target.has_root() {
-            return Ok(LinkTarget::Relative(target));
+            return Ok(SymlinkTarget::Relative(target));
         }
         match self.repository.path_from_top(&target) {
-            Some(from_top) => Ok(LinkTarget::FromTop(from_top)),
-            None => Ok(LinkTarget::Broken),
+            Some(from_top) => Ok(SymlinkTarget::FromTop(from_top)),
+            None => Ok(SymlinkTarget::Broken),
         }
     }
 }
 
-/// Where a symbolic link points.
-enum LinkTarget {
-    /// A path from the folder that contains the link.
+/// Where a symlink points.
+enum SymlinkTarget {
+    /// A path from the directory that contains the symlink.
     Relative(PathBuf),
     /// An absolute path into the work tree, converted to a path from the top of the repository.
     FromTop(PathBuf),
@@ -309,20 +316,20 @@ enum LinkTarget {
     Broken,
 }
 
-/// The folder that [`Snapshot::resolve`] has reached.
+/// The directory that [`Snapshot::resolve`] has reached.
 struct TreePosition {
-    folder: TreeEntry,
-    /// The path of `folder`, without symbolic links.
+    directory: TreeEntry,
+    /// The path of `directory`, without symlinks.
     path: PathBuf,
-    /// The folders above `folder`, starting with the top one.
+    /// The directories above `directory`, starting with the top one.
     ancestors: Vec<TreeEntry>,
 }
 
 impl TreePosition {
     fn at_top(root: &Rc<str>) -> Self {
         Self {
-            folder: TreeEntry {
-                kind: EntryKind::Folder,
+            directory: TreeEntry {
+                kind: EntryKind::Directory,
                 id: Rc::clone(root),
             },
             path: PathBuf::new(),
@@ -334,15 +341,15 @@ impl TreePosition {
         self.ancestors.is_empty()
     }
 
-    fn enter_folder(&mut self, name: &str, folder: TreeEntry) {
-        let parent = mem::replace(&mut self.folder, folder);
+    fn enter_directory(&mut self, name: &str, directory: TreeEntry) {
+        let parent = mem::replace(&mut self.directory, directory);
         self.ancestors.push(parent);
         self.path.push(name);
     }
 
-    fn leave_folder(&mut self) {
+    fn leave_directory(&mut self) {
         if let Some(parent) = self.ancestors.pop() {
-            self.folder = parent;
+            self.directory = parent;
             self.path.pop();
         }
     }

@@ -36,7 +36,7 @@ fn the_page_of_rules_has_what_explain_says() {
         "| rule | `wire` | `standard` | `json` | `api` | `pulsar` | `confluent` |\n\
          |---|---|---|---|---|---|---|\n",
     );
-    let (mut exceptions, mut sections) = (Vec::new(), String::new());
+    let (mut allow_entries, mut sections) = (Vec::new(), String::new());
     for line in protoward(&["explain"]).lines() {
         let Some((id, summary)) = line.strip_prefix("  ").and_then(|it| it.split_once(' ')) else {
             continue;
@@ -57,10 +57,15 @@ fn the_page_of_rules_has_what_explain_says() {
             .lines()
             .filter_map(|line| line.strip_prefix("- ")?.split_once(": "))
         {
-            let (level, exception) = with_exception(level);
-            write!(index, " {level}{} |", footnote(exception, &mut exceptions)).expect("memory");
-            let exception = exception.map_or(String::new(), |it| format!(" (but {it})"));
-            all.push((format!("{level}{exception}"), profile));
+            let (level, allow_entry) = with_allow_entry(level);
+            write!(
+                index,
+                " {level}{} |",
+                footnote(allow_entry, &mut allow_entries)
+            )
+            .expect("memory");
+            let allow_entry = allow_entry.map_or(String::new(), |it| format!(" (but {it})"));
+            all.push((format!("{level}{allow_entry}"), profile));
         }
         assert_eq!(all.len(), 6, "the table needs a column for each profile");
         index.push('\n');
@@ -73,8 +78,8 @@ fn the_page_of_rules_has_what_explain_says() {
         .expect("memory");
     }
     let mut notes = String::new();
-    for (number, exception) in (1..).zip(exceptions) {
-        writeln!(notes, "{number}. But {exception}.").expect("memory");
+    for (number, allow_entry) in (1..).zip(allow_entries) {
+        writeln!(notes, "{number}. But {allow_entry}.").expect("memory");
     }
     generate(
         "docs/reference/rules.md",
@@ -97,7 +102,7 @@ fn by_level(levels: &[(String, &str)]) -> String {
 }
 
 /// Splits `error, but info if …`.
-fn with_exception(level: &str) -> (&str, Option<&str>) {
+fn with_allow_entry(level: &str) -> (&str, Option<&str>) {
     level
         .split_once(", but ")
         .map_or((level, None), |(level, but)| (level, Some(but)))

@@ -18,7 +18,7 @@ fn nesting() {
         format!("@a({}", "{\"a\":".repeat(DEEP)),
     ] {
         scratch.write("a.avdl", &format!("record R {{ {start}"));
-        scratch.run_safely(&CHECK).refuses("more than 200 nested");
+        scratch.run_safely(&CHECK).rejects("more than 200 nested");
     }
 }
 
@@ -31,7 +31,7 @@ fn many_fields_with_one_large_type() {
         "a.avdl",
         &format!("record R {{ {annotation} int {names} b; }}"),
     );
-    scratch.run_safely(&CHECK).refuses("too many fields");
+    scratch.run_safely(&CHECK).rejects("too many fields");
 }
 
 #[test]

@@ -38,9 +38,9 @@ fn symbolic_links() {
     }
     scratch
         .inspect("one.proto")
-        .refuses("Too many levels of symbolic links");
-    scratch.inspect("away.proto").refuses("away.proto");
-    scratch.inspect("zero.proto").refuses("not a regular file");
+        .rejects("Too many levels of symbolic links");
+    scratch.inspect("away.proto").rejects("away.proto");
+    scratch.inspect("zero.proto").rejects("not a regular file");
 
     scratch.write("tree/a.proto", SMALL);
     scratch.write("tree/sub/b.proto", &SMALL.replace('M', "N"));
@@ -74,11 +74,11 @@ fn pipes_and_devices_are_not_read() {
         "/dev/zero",
         "/dev/tty",
     ] {
-        scratch.inspect(arg).refuses(error);
+        scratch.inspect(arg).rejects(error);
     }
     scratch
         .inspect("b.proto")
-        .refuses("cannot import `tree/p.proto`: is not a regular file");
+        .rejects("cannot import `tree/p.proto`: is not a regular file");
     scratch.inspect("tree:tree").lacks("imports");
     scratch
         .run_safely(&["check", "a.proto", "--against", "history"])
@@ -113,7 +113,7 @@ fn import_paths_cannot_leave_the_import_directory() {
         );
         scratch
             .run_safely(&["inspect", "in/a.proto", "-I", "in"])
-            .refuses("import path");
+            .rejects("import path");
     }
 }
 
@@ -154,7 +154,7 @@ fn invalid_utf8_and_unusual_names() {
         (b"\0\0\0\0", "it contains binary data"),
     ] {
         scratch.write_bytes("b.proto", bytes);
-        scratch.inspect("b.proto").refuses(error);
+        scratch.inspect("b.proto").rejects(error);
     }
     for (arg, error) in [
         ("a".repeat(5_000).as_str(), "too long"),
@@ -183,11 +183,11 @@ fn large_directories() {
     }
     scratch
         .run_safely(&["check", "a.proto", "--against", "many"])
-        .refuses("there is no version");
-    scratch.inspect("many/x0.proto").refuses("no such file");
+        .rejects("there is no version");
+    scratch.inspect("many/x0.proto").rejects("no such file");
     scratch
         .inspect("tree:many")
-        .refuses("contains no `.proto` files");
+        .rejects("contains no `.proto` files");
     for at in 0..40_001 {
         fs::rename(
             scratch.path.join(format!("many/x{at}.txt")),
@@ -197,7 +197,7 @@ fn large_directories() {
     }
     scratch
         .inspect("tree:many")
-        .refuses("has more than 40000 files with its imports");
+        .rejects("has more than 40000 files with its imports");
 }
 
 #[test]
@@ -211,8 +211,8 @@ fn missing_permissions() {
     }
     // The root user can read everything.
     if fs::read(scratch.path.join("tree/a.proto")).is_err() {
-        scratch.inspect("tree:tree").refuses("Permission denied");
-        scratch.inspect("tree/a.proto").refuses("Permission denied");
+        scratch.inspect("tree:tree").rejects("Permission denied");
+        scratch.inspect("tree/a.proto").rejects("Permission denied");
     } else {
         skipped("missing permissions: this user can read all files");
     }

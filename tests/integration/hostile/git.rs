@@ -156,7 +156,7 @@ fn imports_cannot_follow_links_out_of_the_repository() {
     symlink("../../secret.txt", scratch.path.join("repo/only/x.proto")).expect("a link");
     scratch
         .run_safely(&["inspect", "repo/only"])
-        .refuses("repo/only")
+        .rejects("repo/only")
         .lacks("password");
     // Links that stay inside the `-I` directories and the repository are followed, also if the directory is a link.
     let user = |import: &str, name: &str| {

@@ -92,7 +92,7 @@ fn subjects_that_refer_to_each_other() {
     scratch.write("cycle.json", &Value::from(all.clone()).to_string());
     scratch
         .run_safely(&["check", "cycle.json", "--against", "cycle.json"])
-        .refuses("reference each other in a cycle");
+        .rejects("reference each other in a cycle");
     all.extend((1..=10).map(|version| response("own", version, "s0")));
     scratch.write("own.json", &Value::from(all).to_string());
     let args = [
@@ -120,7 +120,7 @@ fn references_count_for_each_version() {
         &own.chain([shared]).collect::<Value>().to_string(),
     );
     let output = scratch.run_safely(&["audit", "own.json", "--max-input-size", "8K"]);
-    output.refuses("limit of 8K");
+    output.rejects("limit of 8K");
     scratch
         .run_safely(&["audit", "own.json"])
         .exits_with(0, &["10 versions"]);

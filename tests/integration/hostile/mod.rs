@@ -68,7 +68,7 @@ impl Scratch {
 impl Output {
     /// Asserts that the program refused its input, with a short error that contains `part`.
     #[track_caller]
-    fn refuses(&self, part: &str) -> &Self {
+    fn rejects(&self, part: &str) -> &Self {
         let size = self.text.len();
         assert!(
             size < ERROR_SIZE_LIMIT,

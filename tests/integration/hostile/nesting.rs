@@ -44,7 +44,7 @@ fn sources() {
         ("/*".repeat(99), "inside a block comment"),
     ] {
         scratch.write("a.proto", &format!("syntax = \"proto2\";\n{text}"));
-        scratch.inspect("a.proto").refuses(error);
+        scratch.inspect("a.proto").rejects(error);
     }
     // Custom options are skipped.
     for (open, close) in [("a{", "}"), ("a<", ">"), ("a:[", "]")] {
@@ -81,7 +81,7 @@ fn descriptors() {
         ),
     ] {
         scratch.write_bytes("a.binpb", &bytes);
-        scratch.inspect("a.binpb").refuses(error);
+        scratch.inspect("a.binpb").rejects(error);
     }
 }
 
@@ -105,7 +105,7 @@ fn json_and_settings() {
         ),
     ] {
         scratch.write("a.json", &text);
-        scratch.inspect("a.json").refuses(error);
+        scratch.inspect("a.json").rejects(error);
     }
     let object = format!("{}1{}", "{\"a\":".repeat(DEEP), "}".repeat(DEEP));
     scratch.write(
@@ -164,5 +164,5 @@ fn imports() {
     );
     scratch
         .inspect("a.proto")
-        .refuses("imports `a.proto`, which imports it in turn");
+        .rejects("imports `a.proto`, which imports it in turn");
 }

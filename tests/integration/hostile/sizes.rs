@@ -87,20 +87,20 @@ fn declarations_are_counted_before_they_are_stored() {
         scratch.write_bytes("a.binpb", descriptor_set(&[tag, 0].repeat(2_000_000)));
         scratch
             .inspect("a.binpb")
-            .refuses("more than 2000000 messages, fields and values");
+            .rejects("more than 2000000 messages, fields and values");
     }
     scratch.write_bytes("a.binpb", [0x0a, 0].repeat(2_000_001));
     scratch
         .inspect("a.binpb")
-        .refuses("more than 2000000 messages, fields and values");
+        .rejects("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
-    inspect_within(&scratch, 64, "a.binpb").refuses("more than 2000000 messages");
+    inspect_within(&scratch, 64, "a.binpb").rejects("more than 2000000 messages");
 }
 
 #[test]
 fn long_names_of_packages_and_outer_messages() {
     let scratch = Scratch::new();
-    let refused = "long names count several times";
+    let rejected = "long names count several times";
     let package = "a.".repeat(250_000) + "a";
     let file = [
         field(1, b"a.proto"),
@@ -109,7 +109,7 @@ fn long_names_of_packages_and_outer_messages() {
     ]
     .concat();
     scratch.write_bytes("a.binpb", field(1, &file));
-    scratch.inspect("a.binpb").refuses(refused);
+    scratch.inspect("a.binpb").rejects(rejected);
     let nested = (0..20_000)
         .map(|at| format!("message N{at} {{}}\n"))
         .collect::<Vec<_>>()
@@ -119,9 +119,9 @@ fn long_names_of_packages_and_outer_messages() {
         "n".repeat(1_000_000)
     );
     scratch.write("a.proto", &text);
-    scratch.inspect("a.proto").refuses(refused);
+    scratch.inspect("a.proto").rejects(rejected);
     scratch.write("b.proto", &text.replace(&nested, "int32 x = 1;"));
-    scratch.inspect("b.proto").exits_with(2, &[refused]);
+    scratch.inspect("b.proto").exits_with(2, &[rejected]);
     scratch.write(
         "c.proto",
         &text
@@ -179,9 +179,9 @@ fn too_many_declarations_in_a_source() {
     scratch.write("a.proto", &values(2_000_001));
     scratch
         .inspect("a.proto")
-        .refuses("more than 2000000 messages, fields and values");
+        .rejects("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
-    inspect_within(&scratch, 2_000, "a.proto").refuses("more than 2000000 messages");
+    inspect_within(&scratch, 2_000, "a.proto").rejects("more than 2000000 messages");
 }
 
 #[test]
@@ -330,7 +330,7 @@ fn check_invalid_data(many: usize) {
     scratch.write("a.json", &format!("[{}1]", "1,".repeat(200_000)));
     scratch
         .inspect("a.json")
-        .refuses("more than 100000 versions");
+        .rejects("more than 100000 versions");
 }
 
 #[test]

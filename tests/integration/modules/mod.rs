@@ -20,7 +20,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("tempfile", &["cli"]),
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
-    ("toml_edit", &["settings", "source/read/decision.rs"]),
+    ("toml_edit", &["settings", "source/read/accept_file.rs"]),
     ("yaml_serde", &["settings/buf/workspace.rs"]),
     ("protox", &["lang/protobuf/fix/verify.rs"]),
     ("askama", &["output/html"]),
@@ -120,12 +120,12 @@ fn source_files() -> BTreeMap<String, String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
 
     let mut files = BTreeMap::new();
-    let mut folders = vec![root.clone()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).expect("a folder") {
+    let mut directories = vec![root.clone()];
+    while let Some(directory) = directories.pop() {
+        for entry in fs::read_dir(directory).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                folders.push(path);
+                directories.push(path);
             } else if path.extension() == Some("rs".as_ref()) {
                 let relative = path.strip_prefix(&root).expect("a path in src/");
                 let name = relative.to_string_lossy().replace('\\', "/");

@@ -64,8 +64,8 @@ fn write(scratch: &Scratch, directory: &str, records: &[Record], layout: &[Strin
 fn random_layout(random: &mut Random) -> Vec<String> {
     let mut layout = Vec::new();
     for _ in 0..RECORD_COUNT {
-        let folder = random.pick(&["", "common/"]);
-        layout.push(format!("{folder}f{}.avsc", random.below(3)));
+        let directory = random.pick(&["", "common/"]);
+        layout.push(format!("{directory}f{}.avsc", random.below(3)));
     }
     layout
 }

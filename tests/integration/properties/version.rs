@@ -62,7 +62,7 @@ static DESCRIPTOR_TYPES: LazyLock<DescriptorPool> = LazyLock::new(|| {
 
 /// A schema that `protoc` accepts.
 pub(super) struct Version {
-    folder: Scratch,
+    directory: Scratch,
     /// The names and texts of its files.
     listing: String,
     /// Its descriptor set, without what is no change.
@@ -80,26 +80,26 @@ impl Version {
     /// Writes a schema down in some way, and compiles it. Returns `protoc`'s errors if it is
     /// invalid.
     pub fn new(schema: &Schema, random: &mut Random) -> Result<Self, String> {
-        let folder = Scratch::new();
+        let directory = Scratch::new();
         let mut names = Vec::new();
         let mut listing = String::new();
         for (index, file) in schema.files.iter().enumerate() {
             let name = format!("{}.proto", file.name);
             let text = spell_file(schema, index, random);
-            folder.write(&format!("sources/{name}"), &text);
+            directory.write(&format!("sources/{name}"), &text);
             write!(listing, "// {name}\n{text}\n").expect("memory");
             names.push(name);
         }
 
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let set = compile(&folder, &names)?;
+        let set = compile(&directory, &names)?;
         let set_type = DESCRIPTOR_TYPES
             .get_message_by_name("google.protobuf.FileDescriptorSet")
             .expect("a type");
         let mut meaning = DynamicMessage::decode(set_type, &*set).expect("a descriptor set");
         normalize(&mut meaning);
         Ok(Self {
-            folder,
+            directory,
             listing,
             meaning,
         })
@@ -117,7 +117,7 @@ impl Version {
 
     /// Runs the program on its sources, which `--fix` edits, and returns what it prints.
     pub fn run_check(&self, old: &Self, profile: Profile, options: &[&str]) -> String {
-        let against = old.folder.path.join("sources");
+        let against = old.directory.path.join("sources");
         let against = against.to_string_lossy();
         let profile = profile.to_string();
         let args = [
@@ -128,13 +128,13 @@ impl Version {
             "--profile",
             &profile,
         ];
-        self.folder.check(".", &[&args, options].concat()).text
+        self.directory.check(".", &[&args, options].concat()).text
     }
 
     /// Replaces a directory with its sources.
     pub fn copy_sources(&self, target: &Scratch, directory: &str) {
         let _ = fs::remove_dir_all(target.path.join(directory));
-        for entry in fs::read_dir(self.folder.path.join("sources")).expect("a folder") {
+        for entry in fs::read_dir(self.directory.path.join("sources")).expect("a folder") {
             let entry = entry.expect("an entry");
             let text = fs::read_to_string(entry.path()).expect("a source");
             target.write(
@@ -146,8 +146,8 @@ impl Version {
 
     fn source(&self, form: InputForm) -> Source {
         let path = match form {
-            InputForm::Sources => self.folder.path.join("sources"),
-            InputForm::DescriptorSets => self.folder.path.join("set.binpb"),
+            InputForm::Sources => self.directory.path.join("sources"),
+            InputForm::DescriptorSets => self.directory.path.join("set.binpb"),
         };
         path.to_string_lossy().parse().expect("a source")
     }
@@ -175,14 +175,14 @@ pub(super) fn list_findings(report: &CheckReport) -> String {
 }
 
 /// Compiles some files in `sources`, and the definitions of options, to `set.binpb`.
-fn compile(folder: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
+fn compile(directory: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
     for (name, text) in DEFINITIONS {
-        folder.write(&format!("sources/{name}"), text);
+        directory.write(&format!("sources/{name}"), text);
         protoc.arg(name);
     }
     let output = protoc
-        .current_dir(folder.path.join("sources"))
+        .current_dir(directory.path.join("sources"))
         .args(["--include_imports", "--retain_options"])
         .args(["-o", "../set.binpb", "-I", ".", "-I"])
         .arg(protoc_bin_vendored::include_path().expect("a folder"))
@@ -193,7 +193,7 @@ fn compile(folder: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
     if !output.status.success() {
         return Err(String::from_utf8_lossy(&output.stderr).into_owned());
     }
-    Ok(fs::read(folder.path.join("set.binpb")).expect("a descriptor set"))
+    Ok(fs::read(directory.path.join("set.binpb")).expect("a descriptor set"))
 }
 
 /// Removes from a descriptor what is no change: plain imports, and the order of declarations.

@@ -78,17 +78,17 @@ fn annotations_are_on_proposed_lines_and_errors_come_first() {
 
 #[test]
 fn columns_are_left_out_if_the_lines_differ() {
-    let folder = Scratch::new();
-    folder.write(
+    let directory = Scratch::new();
+    directory.write(
         "old.proto",
         "syntax = 'proto3'; message M { a.B b = 1; message a { message B {} } }",
     );
-    folder.write(
+    directory.write(
         "new.proto",
         "syntax = 'proto3'; message M { a\n.B b = 1; message a { enum B { X = 0; } } }",
     );
     let commands = commands(&Reports::from_check(
-        &folder,
+        &directory,
         "new.proto --against old.proto",
     ));
     assert_eq!(
@@ -99,16 +99,16 @@ fn columns_are_left_out_if_the_lines_differ() {
 
 #[test]
 fn long_annotations_are_cut() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     for kind in ["int32", "string"] {
         let text = format!(
             "syntax = 'proto3'; message M {{ {kind} {} = 1; }}",
             "x".repeat(9_000)
         );
-        folder.write(&format!("{kind}.proto"), &text);
+        directory.write(&format!("{kind}.proto"), &text);
     }
     let commands = commands(&Reports::from_check(
-        &folder,
+        &directory,
         "string.proto --against int32.proto",
     ));
     assert_eq!(commands.len(), 1);

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::cases;
-use crate::support::json_schema::mistakes;
+use crate::support::json_schema::errors;
 use crate::support::{self};
 
 const CHECK: &str = include_str!("../../../src/output/json.schema.json");
@@ -39,7 +39,7 @@ fn schema(command: &str) -> Value {
 #[test]
 fn the_example_fits_the_schema() {
     for reports in cases() {
-        assert_eq!(mistakes(&reports.json("json"), &schema("check")), [""; 0]);
+        assert_eq!(errors(&reports.json("json"), &schema("check")), [""; 0]);
     }
 }
 
@@ -48,7 +48,7 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let schemas = SCHEMAS.map(|(command, _)| schema(command));
     let mut seen = [0; SCHEMAS.len()];
-    for (folder, words) in command_lines(root) {
+    for (directory, words) in command_lines(root) {
         let Some(at) = SCHEMAS
             .iter()
             .position(|(command, _)| words.first().is_some_and(|word| word == command))
@@ -56,7 +56,7 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             continue;
         };
         let ended = support::protoward()
-            .current_dir(&folder)
+            .current_dir(&directory)
             .args(&words)
             .args(["--format", "json"])
             .output()
@@ -65,7 +65,7 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
         if ended.stdout.is_empty() {
             assert_eq!(ended.status.code(), Some(2), "{words:?}");
             let mut documented = support::protoward();
-            documented.current_dir(&folder).args(&words);
+            documented.current_dir(&directory).args(&words);
             let documented = documented.output().expect("the program starts");
             assert_eq!(error_line(&ended), error_line(&documented), "{words:?}");
             continue;
@@ -79,7 +79,7 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             );
             continue;
         };
-        assert_eq!(mistakes(&json, &schemas[at]), [""; 0], "{words:?}");
+        assert_eq!(errors(&json, &schemas[at]), [""; 0], "{words:?}");
         seen[at] += 1;
     }
     assert!(
@@ -104,7 +104,7 @@ fn command_lines(root: &Path) -> Vec<(PathBuf, Vec<String>)> {
     let mut out = Vec::new();
     for file in cases.chain([root.join("README.md")]) {
         let inputs = file.with_extension("in");
-        let folder = if inputs.is_dir() {
+        let directory = if inputs.is_dir() {
             inputs
         } else {
             root.to_owned()
@@ -114,7 +114,7 @@ fn command_lines(root: &Path) -> Vec<(PathBuf, Vec<String>)> {
             .lines()
             .filter_map(|line| line.strip_prefix("$ protoward "))
         {
-            out.push((folder.clone(), words(line)));
+            out.push((directory.clone(), words(line)));
         }
     }
     out

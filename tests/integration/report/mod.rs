@@ -42,7 +42,7 @@ struct Reports {
 
 impl Reports {
     /// Runs `protoward check` in a folder. The arguments are separated by spaces.
-    fn from_check(folder: &Scratch, args: &str) -> Self {
+    fn from_check(directory: &Scratch, args: &str) -> Self {
         let formats: Vec<&str> = FORMATS
             .into_iter()
             .filter(|format| *format != "broker")
@@ -54,11 +54,11 @@ impl Reports {
 
         let mut args: Vec<&str> = args.split_whitespace().collect();
         args.extend(report_options.iter().map(String::as_str));
-        let output = folder.check(".", &args);
+        let output = directory.check(".", &args);
 
         let mut texts = BTreeMap::new();
         for format in formats {
-            let path = folder.path.join(format!("{format}.out"));
+            let path = directory.path.join(format!("{format}.out"));
             texts.insert(format, fs::read_to_string(&path).expect(&output.text));
             // A later run in this folder must not pass with the reports of this one.
             fs::remove_file(path).expect("a file");
@@ -102,21 +102,21 @@ fn list(value: &Value) -> &[Value] {
 ///
 /// Its subjects have breaking changes, an accepted one, an undecided comparison, a warning, a
 /// notice, an unreadable input, and texts with markup.
-fn example_folder() -> Scratch {
-    let folder = Scratch::new();
-    folder.git(".", &["init", "-q"]);
+fn example_directory() -> Scratch {
+    let directory = Scratch::new();
+    directory.git(".", &["init", "-q"]);
 
     let original = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/report");
     for file in EXAMPLE_FILES {
         let text = fs::read_to_string(original.join(file)).expect("a file");
-        folder.write(file, &text);
+        directory.write(file, &text);
     }
-    folder
+    directory
 }
 
 /// The reports on all subjects of the example.
 fn example() -> Reports {
-    Reports::from_check(&example_folder(), "")
+    Reports::from_check(&example_directory(), "")
 }
 
 /// The reports on the example, and on runs with denied warnings, refusals, no findings, and no
@@ -131,6 +131,6 @@ fn cases() -> [Reports; 6] {
         "--config missing.toml",
     ];
 
-    let folder = example_folder();
-    command_lines.map(|args| Reports::from_check(&folder, args))
+    let directory = example_directory();
+    command_lines.map(|args| Reports::from_check(&directory, args))
 }

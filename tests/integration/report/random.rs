@@ -63,7 +63,7 @@ const RULES: [&str; 7] = [
 ];
 
 /// Writes three versions and settings. Returns the arguments that check the last version.
-fn write_case(folder: &Scratch, random: &mut Random) -> String {
+fn write_case(directory: &Scratch, random: &mut Random) -> String {
     let (parts, end) = if random.below(5) == 0 {
         (&AVRO[..], "avsc")
     } else {
@@ -75,7 +75,7 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
             let part = random.below(parts.len());
             chosen[part] = *random.pick(parts[part]);
         }
-        folder.write(&format!("v{version}.{end}"), &chosen.join("\n"));
+        directory.write(&format!("v{version}.{end}"), &chosen.join("\n"));
     }
     let mut settings = "[rules]\n".to_owned();
     for rule in RULES {
@@ -90,7 +90,7 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
         )
         .expect("memory");
     }
-    folder.write("protoward.toml", &settings);
+    directory.write("protoward.toml", &settings);
     let profile = random.pick(&[
         "wire",
         "standard",
@@ -112,12 +112,12 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
 
 #[test]
 fn all_formats_agree_with_the_exit_code() {
-    let folder = Scratch::new();
+    let directory = Scratch::new();
     let mut exits = BTreeSet::new();
     let mut accepted = 0;
     repeat(sample(400), |random| {
-        let args = write_case(&folder, random);
-        let reports = Reports::from_check(&folder, &args);
+        let args = write_case(&directory, random);
+        let reports = Reports::from_check(&directory, &args);
         let exit = reports.exit;
         let about = format!("{args}: exit {exit}\n{}", reports.text("text"));
 
@@ -135,7 +135,7 @@ fn all_formats_agree_with_the_exit_code() {
         // `broker` says what the broker does, which the settings do not change. They still decide
         // the exit code.
         if args.contains("--root") && exit != 2 {
-            let text = folder.transcript(&format!("{args} --format broker"));
+            let text = directory.transcript(&format!("{args} --format broker"));
             assert!(
                 exit == 0 || text.ends_with(&format!("exit {exit}\n")),
                 "broker for {about}\n{text}"

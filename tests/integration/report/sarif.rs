@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::{Reports, cases, example, example_folder, list};
+use super::{Reports, cases, example, example_directory, list};
 use crate::rule_pages;
-use crate::support::json_schema::mistakes;
+use crate::support::json_schema::errors;
 
 fn run(reports: &Reports) -> Value {
     reports.json("sarif")["runs"][0].take()
@@ -19,7 +19,7 @@ fn it_fits_the_schema_of_the_standard() {
     let schema = serde_json::from_str(include_str!("../../data/sarif/sarif-2.1.0.schema.json"))
         .expect("JSON");
     for reports in cases() {
-        assert_eq!(mistakes(&reports.json("sarif"), &schema), [""; 0]);
+        assert_eq!(errors(&reports.json("sarif"), &schema), [""; 0]);
     }
 }
 
@@ -53,7 +53,7 @@ fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
     let reason = &suppressed[0]["suppressions"][0]["justification"];
     assert_eq!(reason, "no client reads note, 100% \"sure\" <yes>");
     assert_eq!(run["invocations"][0]["executionSuccessful"], false);
-    let readable = Reports::from_check(&example_folder(), "files topic");
+    let readable = Reports::from_check(&example_directory(), "files topic");
     assert_eq!(
         self::run(&readable)["invocations"][0]["executionSuccessful"],
         true
@@ -62,9 +62,9 @@ fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
 
 #[test]
 fn fingerprints_do_not_depend_on_lines_values_or_other_findings() {
-    let folder = example_folder();
+    let directory = example_directory();
     let fingerprints = || -> Vec<String> {
-        let run = run(&Reports::from_check(&folder, "files topic"));
+        let run = run(&Reports::from_check(&directory, "files topic"));
         list(&run["results"])
             .iter()
             .map(|it| it["partialFingerprints"]["protoward/v1"].to_string())
@@ -79,7 +79,7 @@ fn fingerprints_do_not_depend_on_lines_values_or_other_findings() {
 
     let text =
         include_str!("../../data/report/order, next.proto").replace("string id", "\n\nbool id");
-    folder.write(
+    directory.write(
         "order, next.proto",
         &text.replace("string card", "int32 card"),
     );

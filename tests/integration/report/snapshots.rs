@@ -1,6 +1,6 @@
 //! Snapshots of the example in each format.
 
-use super::{FORMATS, example, example_folder};
+use super::{FORMATS, example, example_directory};
 use crate::support::snapshot::snapshot;
 
 #[test]
@@ -8,7 +8,7 @@ fn formats_match_their_snapshots() {
     let reports = example();
     for format in FORMATS {
         let mut text = match format {
-            "broker" => example_folder().transcript("topic --format broker --quiet"),
+            "broker" => example_directory().transcript("topic --format broker --quiet"),
             _ => reports.text(format).to_owned(),
         };
         // The list of rules changes for other reasons, and has a test of its own.

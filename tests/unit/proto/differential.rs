@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-use super::{Sources, generate, micro_folder};
+use super::{Sources, generate, micro_directory};
 use crate::lang::protobuf::descriptor::decode::decode_set;
 use crate::lang::protobuf::descriptor::numbers::feature_set;
 use crate::lang::protobuf::descriptor::{
@@ -16,13 +16,13 @@ use crate::tests::encode::take_options;
 use crate::tests::schemas::link_root;
 
 /// The descriptor set that `protoc` creates from a file and its imports, or its error messages.
-pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
+pub(crate) fn protoc(directory: &Path, name: &str) -> Result<Vec<u8>, String> {
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let include = protoc_bin_vendored::include_path().expect("includes");
     let temporary = crate::tests::temporary_directory();
     // Next to the source if that is a scratch directory.
-    let out = if folder.starts_with(&temporary) {
-        folder.join(format!("{name}.binpb"))
+    let out = if directory.starts_with(&temporary) {
+        directory.join(format!("{name}.binpb"))
     } else {
         let thread = std::thread::current().id();
         temporary.join(format!("{thread:?}.binpb"))
@@ -31,7 +31,7 @@ pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
         .args(
             [
                 "-I",
-                &*folder.to_string_lossy(),
+                &*directory.to_string_lossy(),
                 "-I",
                 &include.to_string_lossy(),
                 "--include_imports",
@@ -308,9 +308,9 @@ fn records(mut bytes: &[u8]) -> Vec<Record> {
 }
 
 /// The difference between our result for a file and that of `protoc`. `None` if there is none, or if `protoc` rejects the file.
-pub(crate) fn disagreement(folder: &Path, name: &str) -> Option<String> {
-    let set = protoc(folder, name).ok()?;
-    let sources = Sources::load(folder, name);
+pub(crate) fn disagreement(directory: &Path, name: &str) -> Option<String> {
+    let set = protoc(directory, name).ok()?;
+    let sources = Sources::load(directory, name);
     let errors = sources.errors();
     if errors.is_empty() && sources.missing.is_empty() {
         difference(&sources.parse(), &set, name)
@@ -324,11 +324,12 @@ pub(crate) fn disagreement(folder: &Path, name: &str) -> Option<String> {
 
 #[test]
 fn micro_sources() {
-    let folder = super::generate::scratch("micro");
-    let verdicts = std::fs::read_to_string(micro_folder().join("verdicts.tsv")).expect("verdicts");
-    for entry in std::fs::read_dir(micro_folder()).expect("a folder") {
+    let directory = super::generate::scratch("micro");
+    let verdicts =
+        std::fs::read_to_string(micro_directory().join("verdicts.tsv")).expect("verdicts");
+    for entry in std::fs::read_dir(micro_directory()).expect("a folder") {
         let path = entry.expect("an entry").path();
-        std::fs::copy(&path, folder.join(path.file_name().expect("a name"))).expect("a copy");
+        std::fs::copy(&path, directory.join(path.file_name().expect("a name"))).expect("a copy");
     }
     let mut wrong = Vec::new();
     for line in verdicts
@@ -336,7 +337,7 @@ fn micro_sources() {
         .filter(|line| line.ends_with("\taccept\t") || line.split('\t').nth(1) == Some("accept"))
     {
         let name = line.split('\t').next().unwrap_or_default();
-        wrong.extend(disagreement(&folder, name).map(|why| format!("{name}: {why}")));
+        wrong.extend(disagreement(&directory, name).map(|why| format!("{name}: {why}")));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
@@ -344,18 +345,18 @@ fn micro_sources() {
 #[test]
 fn bundled_files() {
     let include = protoc_bin_vendored::include_path().expect("includes");
-    let folder = super::generate::scratch("bundled");
+    let directory = super::generate::scratch("bundled");
     for name in crate::lang::protobuf::syntax::bundled_paths() {
         let root = name.replace('/', "_");
-        std::fs::write(folder.join(&root), format!("import \"{name}\";")).expect("written");
-        if let Some(why) = disagreement(&folder, &root) {
+        std::fs::write(directory.join(&root), format!("import \"{name}\";")).expect("written");
+        if let Some(why) = disagreement(&directory, &root) {
             panic!("{name}: {why}");
         }
         // The source that is installed with protoc.
         let sources = Sources::load(&include, &name);
         let files = sources.parse();
         assert_eq!(sources.errors(), Vec::<String>::new());
-        let set = protoc(&folder, &root).expect("accepted");
+        let set = protoc(&directory, &root).expect("accepted");
         if let Some(why) = difference(&[files, Vec::new()].concat(), &without_root(&set), &name) {
             panic!("protoc's {name}: {why}");
         }
@@ -396,7 +397,7 @@ fn lines(messages: &[&str], name: &str) -> Vec<usize> {
 }
 
 /// Writes the files that a line of `constructs.txt` describes. The main one is `t.proto`.
-fn write_construct(folder: &Path, case: &str) {
+fn write_construct(directory: &Path, case: &str) {
     let (dialect, text) = case.split_once(' ').expect("a syntax or edition");
     let first = match dialect {
         "2" => "syntax=\"proto2\";",
@@ -416,32 +417,32 @@ fn write_construct(folder: &Path, case: &str) {
         .zip(text.split(" ||| ").chain(["", ""]))
     {
         let first = if *name == "t.proto" { first } else { "" };
-        std::fs::write(folder.join(name), format!("{first}{text}")).expect("written");
+        std::fs::write(directory.join(name), format!("{first}{text}")).expect("written");
     }
 }
 
 #[test]
 fn single_constructs() {
-    let folder = generate::scratch("constructs");
+    let directory = generate::scratch("constructs");
     for name in ["dep.proto", "opt.proto"] {
-        std::fs::copy(micro_folder().join(name), folder.join(name)).expect("a copy");
+        std::fs::copy(micro_directory().join(name), directory.join(name)).expect("a copy");
     }
     let mut wrong = Vec::new();
     let all = include_str!("../../data/proto/constructs.txt")
         .lines()
         .filter(|line| !line.starts_with('#'));
     for case in all {
-        write_construct(&folder, case);
-        if let Some(why) = disagreement(&folder, "t.proto") {
+        write_construct(&directory, case);
+        if let Some(why) = disagreement(&directory, "t.proto") {
             wrong.push(format!("{case}\n    {why}"));
             continue;
         }
-        let sources = Sources::load(&folder, "t.proto");
+        let sources = Sources::load(&directory, "t.proto");
         let ours = sources.errors();
         if ours.is_empty() {
             continue;
         }
-        let Err(theirs) = protoc(&folder, "t.proto") else {
+        let Err(theirs) = protoc(&directory, "t.proto") else {
             continue;
         };
         let ours = lines(

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 /// An empty directory.
 pub(crate) fn scratch(name: &str) -> PathBuf {
-    let folder = crate::tests::temporary_directory().join("proto").join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("a folder");
-    folder
+    let directory = crate::tests::temporary_directory().join("proto").join(name);
+    let _ = std::fs::remove_dir_all(&directory);
+    std::fs::create_dir_all(&directory).expect("a folder");
+    directory
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ struct Writer {
 }
 
 /// Writes the files of a schema and returns their names.
-pub(crate) fn schema(seed: u64, folder: &Path) -> Vec<String> {
+pub(crate) fn schema(seed: u64, directory: &Path) -> Vec<String> {
     let mut writer = Writer {
         state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1,
         out: String::new(),
@@ -70,7 +70,7 @@ pub(crate) fn schema(seed: u64, folder: &Path) -> Vec<String> {
     for index in 0..count {
         let name = format!("f{index}.proto");
         writer.file(index);
-        std::fs::write(folder.join(&name), &writer.out).expect("written");
+        std::fs::write(directory.join(&name), &writer.out).expect("written");
         names.push(name);
     }
     names

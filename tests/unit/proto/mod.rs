@@ -13,7 +13,7 @@ use crate::lang::protobuf::syntax::{ParsedProto, bundled, parse};
 use crate::model::position;
 
 /// The folder with small sources of one construct each, and with the verdicts of `protoc` on them.
-fn micro_folder() -> PathBuf {
+fn micro_directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/proto/micro")
 }
 
@@ -36,24 +36,24 @@ struct SourceFile {
 
 impl Sources {
     /// Loads a file and its imports from a folder or from the well-known files.
-    fn load(folder: &Path, name: &str) -> Self {
+    fn load(directory: &Path, name: &str) -> Self {
         let mut sources = Self::default();
-        sources.add_with_imports(folder, name);
+        sources.add_with_imports(directory, name);
         sources
     }
 
-    fn add_with_imports(&mut self, folder: &Path, name: &str) {
+    fn add_with_imports(&mut self, directory: &Path, name: &str) {
         if !self.seen.insert(name.to_owned()) {
             return;
         }
-        let Some(text) = read_source(folder, name) else {
+        let Some(text) = read_source(directory, name) else {
             self.missing.push(name.to_owned());
             return;
         };
 
         let file = parse(name, &text).file;
         for import in file.dependencies.iter().chain(&file.option_dependencies) {
-            self.add_with_imports(folder, import);
+            self.add_with_imports(directory, import);
         }
 
         self.files.push(SourceFile {
@@ -86,8 +86,8 @@ impl Sources {
 }
 
 /// The text of a file in the folder, or else that of the well-known file with this name.
-fn read_source(folder: &Path, name: &str) -> Option<Vec<u8>> {
-    match std::fs::read(folder.join(name)) {
+fn read_source(directory: &Path, name: &str) -> Option<Vec<u8>> {
+    match std::fs::read(directory.join(name)) {
         Ok(text) => Some(text),
         Err(_) => bundled(name).map(|text| text.as_bytes().to_vec()),
     }

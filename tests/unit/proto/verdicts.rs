@@ -1,6 +1,6 @@
 //! Sources with one construct each: `protoc` and our parser accept the same ones and report errors on the same line.
 
-use super::{Sources, micro_folder};
+use super::{Sources, micro_directory};
 use crate::lang::protobuf::syntax::{ParsedProto, parse};
 use crate::model::position;
 
@@ -36,12 +36,13 @@ const LEFT_TO_PROTOC: [&str; 16] = [
 
 #[test]
 fn micro_sources_are_accepted_or_rejected_like_in_protoc() {
-    let verdicts = std::fs::read_to_string(micro_folder().join("verdicts.tsv")).expect("verdicts");
+    let verdicts =
+        std::fs::read_to_string(micro_directory().join("verdicts.tsv")).expect("verdicts");
     let mut wrong = Vec::new();
     for line in verdicts.lines() {
         let fields: Vec<_> = line.split('\t').collect();
         let (name, verdict, place) = (fields[0], fields[1], fields.get(2).copied().unwrap_or(""));
-        let sources = Sources::load(&micro_folder(), name);
+        let sources = Sources::load(&micro_directory(), name);
         let mut errors = sources.errors();
         errors.extend(
             sources

@@ -48,10 +48,10 @@ fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> 
 }
 
 /// The name and the broker's line for each version of a topic that a check refuses as a consumer.
-fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
+fn rejected_consumers(history: &Subject) -> Vec<(String, String)> {
     let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
     let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
-    let refusal = |index| {
+    let rejection = |index| {
         let broker = Some(Broker {
             operation,
             ..Broker::default()
@@ -67,7 +67,7 @@ fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
     };
     all.clone()
         .filter(|_| is_topic)
-        .filter_map(refusal)
+        .filter_map(rejection)
         .collect()
 }
 
@@ -93,14 +93,14 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             of_steps
         );
         // A consumer can be refused although every step is compatible.
-        let refused = result
-            .admission
+        let rejected = result
+            .rejected_clients
             .iter()
-            .flat_map(|admission| &admission.refused_consumers);
-        let refused: Vec<_> = refused
+            .flat_map(|rejected_clients| &rejected_clients.rejected_consumers);
+        let rejected: Vec<_> = rejected
             .map(|consumer| (consumer.version.name(), consumer.broker_line.clone()))
             .collect();
-        assert_eq!(refused, refused_consumers(&history));
+        assert_eq!(rejected, rejected_consumers(&history));
         assert!(
             result
                 .rejections()

@@ -22,7 +22,7 @@ fn a_schema_reads_itself() {
     repeat(CASES, |random| {
         let schema = schema_of(&random_file(random)).expect("a valid file");
         let reading = can_read(&schema, &schema);
-        assert!(reading.claims.is_empty());
+        assert!(reading.violations.is_empty());
         let work = reading.work.expect("a comparison that ends");
         assert!(work.total > work.graph && work.total <= work.limit);
         let scan = Scan::of(schema.pool(), &[schema.root()]);
@@ -39,9 +39,9 @@ fn declaration_order_does_not_matter() {
             let [old, new] = files.each_ref().map(schema_of);
             let reading = can_read(&old?, &new?);
             let found = reading
-                .claims
+                .violations
                 .iter()
-                .map(|claim| format!("{:?}", finding(claim)));
+                .map(|violation| format!("{:?}", finding(violation)));
             Some((found.collect::<BTreeSet<_>>(), reading.work))
         };
         assert_eq!(
@@ -58,7 +58,7 @@ fn names_of_fields_and_types_do_not_matter() {
         let old = schema_of(&file).expect("a valid file");
         let new = schema_of(&renamed(file)).expect("a valid file");
         for reading in [can_read(&old, &new), can_read(&new, &old)] {
-            assert!(reading.claims.is_empty());
+            assert!(reading.violations.is_empty());
             assert_eq!(reading.work, can_read(&old, &old).work);
         }
     });
@@ -79,8 +79,8 @@ fn an_added_field_breaks_nothing() {
             });
         }
         let [old, new] = [old, new].map(|file| schema_of(&file).expect("a valid file"));
-        assert!(can_read(&old, &new).claims.is_empty());
-        assert!(can_read(&new, &old).claims.is_empty());
+        assert!(can_read(&old, &new).violations.is_empty());
+        assert!(can_read(&new, &old).violations.is_empty());
     });
 }
 

@@ -6,16 +6,16 @@ use crate::tests::proto::generate;
 
 #[test]
 fn random_sources() {
-    let folder = generate::scratch("random");
+    let directory = generate::scratch("random");
     let mut accepted = 0;
     repeat(sample(40), |random| {
-        for name in generate::schema(random.next(), &folder) {
-            accepted += usize::from(protoc(&folder, &name).is_ok());
-            let difference = disagreement(&folder, &name);
+        for name in generate::schema(random.next(), &directory) {
+            accepted += usize::from(protoc(&directory, &name).is_ok());
+            let difference = disagreement(&directory, &name);
             assert!(
                 difference.is_none(),
                 "{}/{name}: {difference:?}",
-                folder.display()
+                directory.display()
             );
         }
     });

@@ -1,7 +1,7 @@
 //! Compares schemas with our version of the broker's checker and with the reference.
 
 use super::{Finding, Reading, Side, side};
-use crate::lang::protobuf::ProtobufClaim;
+use crate::lang::protobuf::ProtobufViolation;
 use crate::lang::protobuf::descriptor::FileDescriptor;
 use crate::lang::protobuf::descriptor::decode::decode_set;
 use crate::lang::protobuf::schema::Schema;
@@ -31,7 +31,7 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
         finding.path = super::cut(&finding.path, 768);
     }
     let reading = can_read(&writer.0, &reader.0);
-    let findings = reading.claims.iter().map(finding).collect();
+    let findings = reading.violations.iter().map(finding).collect();
     let work = reading
         .work
         .map(|work| [work.graph, work.total, work.limit]);
@@ -44,8 +44,8 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
 }
 
 /// A claim that the broker rejects, in the format of the reference.
-pub(crate) fn finding(claim: &ProtobufClaim) -> Finding {
-    let facts = claim.broker_rejection.as_deref().expect("a rejection");
+pub(crate) fn finding(violation: &ProtobufViolation) -> Finding {
+    let facts = violation.broker_rejection.as_deref().expect("a rejection");
     let rest = match facts {
         BrokerFacts {
             writer: Some(writer),
@@ -65,7 +65,7 @@ pub(crate) fn finding(claim: &ProtobufClaim) -> Finding {
         _ => panic!("the broker has no such line: {facts:?}"),
     };
     Finding {
-        rule: claim.rule.id,
+        rule: violation.rule.id,
         path: facts.path.clone().unwrap_or_default(),
         field: facts.field,
         rest,

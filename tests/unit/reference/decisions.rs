@@ -10,7 +10,7 @@ pub(crate) struct Stored {
 
 /// A finding. If it is about an existing schema, also the index of that schema and the direction.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Decision {
+pub(crate) struct AcceptFile {
     pub(crate) of: Option<(usize, &'static str)>,
     pub(crate) finding: Finding,
 }
@@ -19,14 +19,14 @@ pub(crate) struct Decision {
 #[derive(Default)]
 pub(crate) struct Outcome {
     /// All findings, in order.
-    pub(crate) decisions: Vec<Decision>,
+    pub(crate) decisions: Vec<AcceptFile>,
     /// The direction and the result of each comparison.
     pub(crate) readings: Vec<(&'static str, Reading)>,
 }
 
 /// Checks a proposed schema against the existing ones, as the strategy with this name demands.
 pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stored>) -> Outcome {
-    let refuse = |rule, rest: String| {
+    let reject = |rule, rest: String| {
         let finding = Finding {
             rule,
             path: String::new(),
@@ -34,22 +34,22 @@ pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stor
             rest,
         };
         Outcome {
-            decisions: vec![Decision { of: None, finding }],
+            decisions: vec![AcceptFile { of: None, finding }],
             readings: Vec::new(),
         }
     };
     let (backward, forward) = match strategy {
         "ALWAYS_COMPATIBLE" => return Outcome::default(),
         "ALWAYS_INCOMPATIBLE" => {
-            return refuse("ALWAYS_INCOMPATIBLE", format!("strategy={strategy}"));
+            return reject("ALWAYS_INCOMPATIBLE", format!("strategy={strategy}"));
         }
         "BACKWARD" | "BACKWARD_TRANSITIVE" => (true, false),
         "FORWARD" | "FORWARD_TRANSITIVE" => (false, true),
         "FULL" | "FULL_TRANSITIVE" => (true, true),
-        _ => return refuse("UNKNOWN_STRATEGY", format!("strategy={strategy}")),
+        _ => return reject("UNKNOWN_STRATEGY", format!("strategy={strategy}")),
     };
     let Some(proposed) = proposed else {
-        return refuse("SCHEMA_RECONSTRUCTION_FAILED", "missing schema".to_owned());
+        return reject("SCHEMA_RECONSTRUCTION_FAILED", "missing schema".to_owned());
     };
     let mut decisions = Vec::new();
     let mut readings = Vec::new();
@@ -66,7 +66,7 @@ pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stor
     }
     for (index, direction, reading) in &readings {
         let all = reading.findings.iter().cloned();
-        decisions.extend(all.map(|finding| Decision {
+        decisions.extend(all.map(|finding| AcceptFile {
             of: Some((*index, *direction)),
             finding,
         }));

@@ -21,7 +21,7 @@ use super::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten;
 
-/// Roughly the memory for a change and its claim, without their texts.
+/// Roughly the memory for a change and its violation, without their texts.
 const BYTES_PER_CHANGE: usize = 500;
 
 /// All that differs between two versions of a schema.

@@ -100,7 +100,7 @@ impl AvroDocument {
         }
     }
 
-    /// Turns an error in these texts into one for the user, which points at the mistake.
+    /// Turns an error in these texts into one for the user, which points at the error.
     pub fn input_error(&self, error: &ParseError, version: &Version) -> InputError {
         let origin = &version.origin;
         let mut input_error = InputError::new(ErrorKind::InvalidSchema, origin, &error.message);

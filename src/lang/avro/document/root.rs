@@ -55,8 +55,8 @@ impl AvroDocument {
         }
 
         let names = self.type_names();
-        let namesakes = names.iter().filter(|name| simple_name(name) == root);
-        if let Ok(only) = namesakes.exactly_one()
+        let same_named = names.iter().filter(|name| simple_name(name) == root);
+        if let Ok(only) = same_named.exactly_one()
             && let Some(chosen) = self.with_root(only)
         {
             return Ok(chosen);

@@ -9,17 +9,19 @@ pub use node::TopLevelSchema;
 pub use plan::AvroPlan;
 use plan::IndexedSet;
 
-use super::claim::AvroSite;
 use super::compare::{AvroRequest, compare};
 use super::load::AvroSet;
 use super::pairing::paired_files;
+use super::violation::AvroNode;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
 use crate::lang::job::ComparisonJob;
-use crate::lang::node::AnyClaim;
+use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
 use crate::model::rules::schema_reconstruction_failed;
-use crate::model::{BrokerFacts, Claim, Diagnostic, OldNew, SchemaSize, Unseen, UnseenPart};
+use crate::model::{
+    BrokerFacts, Diagnostic, Incomplete, MissingData, OldNew, SchemaSize, Violation,
+};
 use crate::parallel::lock;
 
 mod node;
@@ -29,7 +31,7 @@ mod plan;
 pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + Sync>;
 
 /// Returns the values that a broker logs for a violation, if it rejects the change.
-pub type RejectionChecker = fn(&Claim<AvroSite>) -> Option<Box<BrokerFacts>>;
+pub type RejectionChecker = fn(&Violation<AvroNode>) -> Option<Box<BrokerFacts>>;
 
 enum Versions {
     Files(Vec<Option<Schemas>>),
@@ -102,19 +104,20 @@ impl AvroEngine {
     pub fn compare_with(&self, job: &ComparisonJob<'_>, checker: RejectionChecker) -> Pair {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
-        let mut claims = Vec::new();
+        let mut violations = Vec::new();
         for schemas in &plan.pairs {
-            claims.extend(compare_schemas(job, schemas, checker));
+            violations.extend(compare_schemas(job, schemas, checker));
         }
-        for claim in &plan.claims {
-            if claim.levels.is_about_reading() || job.is_wanted(claim.rule) {
-                claims.push(claim.clone().into());
+        for violation in &plan.violations {
+            if violation.levels.is_about_reading() || job.is_wanted(violation.rule) {
+                violations.push(violation.clone().into());
             }
         }
 
-        let mut pair = job.pair(claims);
+        let mut pair = job.pair(violations);
         pair.is_incomplete = !plan.invalid_files.is_empty() || !plan.errors.is_empty();
-        pair.is_identical = plan.pairs.is_empty() && plan.claims.is_empty() && !pair.is_incomplete;
+        pair.is_identical =
+            plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
         pair.skips_changes |= plan
             .pairs
             .iter()
@@ -160,12 +163,12 @@ impl Engine for AvroEngine {
         // Without a comparison, nothing else reports an invalid schema or an invalid default.
         if proposed == 0 && self.options.versions.len() == 1 {
             let invalid = latest
-                .claims
+                .violations
                 .iter()
-                .filter(|claim| *claim.rule == schema_reconstruction_failed::RULE);
-            validation
-                .pairs
-                .extend(invalid.map(|claim| Pair::stated(None, proposed, claim.clone())));
+                .filter(|violation| *violation.rule == schema_reconstruction_failed::RULE);
+            validation.pairs.extend(
+                invalid.map(|violation| Pair::file_level(None, proposed, violation.clone())),
+            );
         }
         if self.options.mode == Mode::Check {
             validation.diagnostics.extend(
@@ -180,7 +183,7 @@ impl Engine for AvroEngine {
         if unfetched > 0 && !latest.pairs.is_empty() {
             validation
                 .diagnostics
-                .push(Unseen::in_partial_clone(UnseenPart::Files(unfetched)));
+                .push(Incomplete::in_partial_clone(MissingData::Files(unfetched)));
         }
         validation
     }
@@ -203,7 +206,7 @@ impl Engine for AvroEngine {
                 .count();
             let regular_files = set
                 .checked_files()
-                .filter(|(file, _)| !set.index().link_targets.contains_key(*file));
+                .filter(|(file, _)| !set.index().symlink_targets.contains_key(*file));
             size.excluded = regular_files.count().saturating_sub(size.files);
         }
 
@@ -222,7 +225,7 @@ fn compare_schemas(
     job: &ComparisonJob<'_>,
     pair: &Arc<SchemaPair>,
     checker: RejectionChecker,
-) -> Vec<AnyClaim> {
+) -> Vec<AnyViolation> {
     let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
         return Vec::new();
     };
@@ -232,20 +235,20 @@ fn compare_schemas(
     };
     let is_avro_data = !pair.describes_other_format();
 
-    let mut claims = Vec::new();
-    for mut claim in compare(schemas, &request) {
+    let mut violations = Vec::new();
+    for mut violation in compare(schemas, &request) {
         // Across several versions, too much has changed for a guess.
-        let is_plausible = job.is_latest() || !claim.site.is_guess();
-        if claim.levels.is_about_reading()
-            || (is_avro_data && is_plausible && job.is_wanted(claim.rule))
+        let is_plausible = job.is_latest() || !violation.node.is_guess();
+        if violation.levels.is_about_reading()
+            || (is_avro_data && is_plausible && job.is_wanted(violation.rule))
         {
             if is_avro_data {
-                claim.broker_rejection = checker(&claim);
+                violation.broker_rejection = checker(&violation);
             }
-            claims.push(pair.attach(claim));
+            violations.push(pair.attach(violation));
         }
     }
-    claims
+    violations
 }
 
 /// Returns a note if a new schema has a default that does not fit its type.

@@ -2,20 +2,20 @@
 
 use std::sync::Arc;
 
-use crate::lang::avro::claim::AvroSite;
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::resolve::AvroEncoding;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
-use crate::lang::node::{AnyClaim, Element, Node};
-use crate::model::{Claim, Description, ElementKind, Location, OldNew, SourceFile};
+use crate::lang::avro::violation::AvroNode;
+use crate::lang::node::{AnyViolation, Element, Node};
+use crate::model::{Description, ElementKind, Location, OldNew, SourceFile, Violation};
 
 /// A valid schema that is compared on its own.
 #[derive(Clone)]
 pub struct TopLevelSchema {
     pub schema: Arc<AvroSchema>,
     pub encoding: AvroEncoding,
-    /// Whether the values are really in another format, as on a legacy PROTOBUF topic. Then only the
-    /// rules about reading apply.
+    /// Whether the values are really in another format, as on a legacy PROTOBUF topic. Then only
+    /// the rules about reading apply.
     pub describes_other_format: bool,
     /// `None` for stored data, which has no source lines.
     pub document: Option<Arc<AvroDocument>>,
@@ -56,13 +56,13 @@ impl SchemaPair {
     }
 
     /// Ties a violation to these schemas.
-    pub fn attach(self: &Arc<Self>, claim: Claim<AvroSite>) -> AnyClaim {
-        let element = claim.element.clone();
-        claim
-            .map_site(|site| EngineNode {
+    pub fn attach(self: &Arc<Self>, violation: Violation<AvroNode>) -> AnyViolation {
+        let element = violation.element.clone();
+        violation
+            .map_node(|node| EngineNode {
                 pair: Arc::clone(self),
                 element,
-                site,
+                node,
             })
             .into()
     }
@@ -84,12 +84,12 @@ impl SchemaPair {
 struct EngineNode {
     pair: Arc<SchemaPair>,
     element: String,
-    site: AvroSite,
+    node: AvroNode,
 }
 
 impl Node for EngineNode {
-    fn describe(&self, claim: &AnyClaim) -> Description {
-        self.site.describe(claim)
+    fn describe(&self, violation: &AnyViolation) -> Description {
+        self.node.describe(violation)
     }
 
     fn element(&self) -> Element {
@@ -115,11 +115,11 @@ impl Node for EngineNode {
     }
 
     fn old_location(&self) -> Option<Location> {
-        self.pair.old.as_ref()?.locate(self.site.offsets.old?)
+        self.pair.old.as_ref()?.locate(self.node.offsets.old?)
     }
 
     fn new_location(&self) -> Option<Location> {
-        self.pair.new.locate(self.site.offsets.new?)
+        self.pair.new.locate(self.node.offsets.new?)
     }
 
     /// Each schema that uses a test type reports the violation again, so only this one is listed.

@@ -10,15 +10,15 @@ use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::load::{AvroSet, ScannedText};
 use crate::lang::avro::pairing::{
     AddedType, CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType,
-    VersionedTypePair, has_other_statements, header_claims, list_types, pair_collections,
+    VersionedTypePair, has_other_statements, header_violations, list_types, pair_collections,
     paired_files,
 };
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
 use crate::model::{
-    Description, ErrorKind, InputError, Location, OldNew, Origin, Profile, Result, Rule,
-    SourceFile, StatedClaim, with_slashes,
+    Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile, Result,
+    Rule, SourceFile, with_slashes,
 };
 
 /// The differences between two sets of schemas, before any schema is compared.
@@ -27,7 +27,7 @@ pub struct AvroPlan {
     /// The valid schemas that are new or may have changed.
     pub pairs: Vec<Arc<SchemaPair>>,
     /// Added and removed types, and changes to protocols.
-    pub(super) claims: Vec<StatedClaim>,
+    pub(super) violations: Vec<FileViolation>,
     pub(super) invalid_files: Vec<InvalidFile>,
     pub(super) errors: Vec<InputError>,
     /// How many checked files were edited, added or deleted.
@@ -85,7 +85,8 @@ impl Planner<'_> {
         });
         self.scan(&files);
 
-        // A union in a directory is one schema for a registry, and beside a file that the user named.
+        // A union in a directory is one schema for a registry, and beside a file that the user
+        // named.
         let has_one_schema = [sets.old, sets.new]
             .iter()
             .any(|set| matches!(set, Some(AvroSet::Schema(_))));
@@ -145,7 +146,8 @@ impl Planner<'_> {
         ScannedText::scan_all(texts);
     }
 
-    /// Whether the user has named one schema. The other types of the old version then do not matter.
+    /// Whether the user has named one schema. The other types of the old version then do not
+    /// matter.
     fn proposes_one_schema(&self) -> bool {
         matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
     }
@@ -232,10 +234,10 @@ impl Planner<'_> {
 
     /// Reports the changes to an IDL file or a protocol, apart from its types.
     fn add_collection(&mut self, pair: &CollectionPair<'_>) -> Result<()> {
-        let claims = header_claims(pair)?;
+        let violations = header_violations(pair)?;
 
         // Such a change can make the file invalid, although none of its types has changed.
-        if (!claims.is_empty() || has_other_statements(pair))
+        if (!violations.is_empty() || has_other_statements(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
             && let Err(error) = files.parse(new.file, None)
@@ -248,11 +250,11 @@ impl Planner<'_> {
             );
         }
 
-        for claim in claims {
+        for violation in violations {
             let files = pair.new.into_iter().chain(pair.old);
             self.plan
-                .claims
-                .push(claim.affecting(files.map(PairedFile::to_source_file)));
+                .violations
+                .push(violation.affecting(files.map(PairedFile::to_source_file)));
         }
         Ok(())
     }
@@ -264,12 +266,12 @@ impl Planner<'_> {
         describe: fn(&str, &str) -> Description,
     ) {
         let name = avro_type.element();
-        let mut claim = StatedClaim::stated(rule, &name, describe("schema", &name))
+        let mut violation = FileViolation::file_level(rule, &name, describe("schema", &name))
             .affecting([avro_type.to_source_file()]);
         if let Some(definition) = avro_type.definition {
-            claim = claim.in_file(&definition.index.files[definition.file].origin);
+            violation = violation.in_file(&definition.index.files[definition.file].origin);
         }
-        self.plan.claims.push(claim);
+        self.plan.violations.push(violation);
     }
 
     /// Parses a type as a schema of its own. If it is invalid, records that and returns `None`.
@@ -293,7 +295,8 @@ impl Planner<'_> {
         }
     }
 
-    /// An invalid schema in a registry cannot be corrected, so it is a finding that can be accepted.
+    /// An invalid schema in a registry cannot be corrected, so it is a finding that can be
+    /// accepted.
     fn whole_version(
         &mut self,
         index: usize,
@@ -303,13 +306,13 @@ impl Planner<'_> {
             let version = &self.options.versions[index];
             let description =
                 schema_reconstruction_failed::describe(version, &document.explain(error));
-            let mut claim = StatedClaim::stated(
+            let mut violation = FileViolation::file_level(
                 &schema_reconstruction_failed::RULE,
                 version.origin.to_string(),
                 description,
             );
-            claim.blames_existing = index != self.versions.new.index;
-            self.plan.claims.push(claim);
+            violation.blames_existing = index != self.versions.new.index;
+            self.plan.violations.push(violation);
         }
         TopLevelSchema::new(document, None)
     }

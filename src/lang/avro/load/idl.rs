@@ -5,9 +5,9 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use crate::lang::loader::{LoaderOptions, highest_importable_directory};
+use crate::lang::loader::{FileOptions, highest_importable_directory};
 use crate::model::Result;
-use crate::vfs::{FileTree, TreePath, disk, is_in_git_directory, refuse_escaping_links};
+use crate::vfs::{FileTree, TreePath, disk, is_in_git_directory, reject_escaping_symlinks};
 
 /// Where the IDL files of one directory can import from.
 pub(super) struct IdlSearchPath {
@@ -19,7 +19,7 @@ pub(super) struct IdlSearchPath {
 
 impl IdlSearchPath {
     /// Prepares the search for the files in `directory` and below it.
-    pub(super) fn new(tree: &FileTree, directory: &Path, options: &LoaderOptions) -> Result<Self> {
+    pub(super) fn new(tree: &FileTree, directory: &Path, options: &FileOptions) -> Result<Self> {
         let mut allowed = Vec::new();
         if tree.is_disk() {
             let top = highest_importable_directory(directory, options);
@@ -28,7 +28,7 @@ impl IdlSearchPath {
 
         let mut directories = Vec::new();
         for path in &options.import_paths {
-            refuse_escaping_links(path)?;
+            reject_escaping_symlinks(path)?;
 
             // A file from a commit imports files from the same commit.
             if let Some(snapshot) = tree.snapshot()

@@ -18,7 +18,7 @@ use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
 use crate::lang::loader::Loader;
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
-use crate::vfs::{FileTree, MaxSize, conceal, disk, refuse_escaping_links};
+use crate::vfs::{FileTree, MaxSize, conceal, disk, reject_escaping_symlinks};
 use crate::wording;
 
 /// How often the files of one version may be imported. Each schema is parsed with its imports, so
@@ -39,7 +39,7 @@ impl AvroImporter {
     pub(super) fn new(loader: &Loader, index: Arc<AvroIndex>) -> Result<Self> {
         let mut import_paths = Vec::new();
         for directory in &loader.options.import_paths {
-            refuse_escaping_links(directory)?;
+            reject_escaping_symlinks(directory)?;
             if disk::is_dir(directory)? {
                 import_paths.push(index_children(loader, &FileTree::Disk, directory)?);
             }
@@ -75,7 +75,8 @@ impl AvroImporter {
         })
     }
 
-    /// Returns the files that the schema at `path` needs, directly or not. Errors are about `importer`.
+    /// Returns the files that the schema at `path` needs, directly or not. Errors are about
+    /// `importer`.
     ///
     /// A type that no file defines is reported later, when the schema is parsed.
     pub(super) fn needed_files(

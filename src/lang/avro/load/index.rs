@@ -24,7 +24,7 @@ pub struct AvroIndex {
     /// Includes all imported files, whatever their names and locations.
     pub files: BTreeMap<PathBuf, IndexEntry>,
     /// The targets of the files that are symlinks.
-    pub link_targets: HashMap<PathBuf, PathBuf>,
+    pub symlink_targets: HashMap<PathBuf, PathBuf>,
     /// The number of unchanged files that a sparse partial clone lacks.
     pub unfetched: usize,
     /// For each file with imports, the file that each import resolves to.

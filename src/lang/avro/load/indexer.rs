@@ -63,9 +63,13 @@ pub(super) fn index_repository(
             }
         }
 
-        for link in listed.links().iter().filter(|link| is_avro(&link.path)) {
-            if let Some(target) = &link.target {
-                indexer.add_symlink(link.path.as_ref(), target.as_ref())?;
+        for symlink in listed
+            .symlinks()
+            .iter()
+            .filter(|symlink| is_avro(&symlink.path))
+        {
+            if let Some(target) = &symlink.target {
+                indexer.add_symlink(symlink.path.as_ref(), target.as_ref())?;
             }
         }
         indexer.finish()
@@ -82,7 +86,7 @@ pub(super) fn index_children(
     cached(&loader.caches.avro.directories, &key, || {
         let mut names = Vec::new();
         for child in tree.list(directory)? {
-            if !child.is_dir && is_avro(&child.name) && !tree.is_link(&child.path)? {
+            if !child.is_dir && is_avro(&child.name) && !tree.is_symlink(&child.path)? {
                 names.push(child.name);
             }
         }
@@ -219,11 +223,11 @@ impl<'a> Indexer<'a> {
     }
 
     /// Reads the target instead of the symlink, which may have been checked out as text.
-    fn add_symlink(&mut self, link: &Path, target: &Path) -> Result<()> {
+    fn add_symlink(&mut self, symlink: &Path, target: &Path) -> Result<()> {
         self.index
-            .link_targets
-            .insert(link.to_owned(), target.to_owned());
-        self.add_reference(link, &self.locate(target), None)
+            .symlink_targets
+            .insert(symlink.to_owned(), target.to_owned());
+        self.add_reference(symlink, &self.locate(target), None)
     }
 
     /// Adds a file that an import or a symlink selects, and that must not be a secret.
@@ -244,11 +248,11 @@ impl<'a> Indexer<'a> {
     /// Adds any file. Without a `form`, that is detected.
     fn add(&mut self, file: &Path, source: &TreePath, form: Option<AvroForm>) -> Result<()> {
         let TreePath { tree, path } = source;
-        let is_plain = is_avro(path) && !tree.is_link(path)?;
+        let is_plain = is_avro(path) && !tree.is_symlink(path)?;
         let confined = if is_plain {
             Ok(())
         } else {
-            tree.refuse_escaping_links(path)
+            tree.reject_escaping_symlinks(path)
         };
         let bytes = match confined.and_then(|()| tree.read(path, self.loader.options.max_size)) {
             Err(error) if error.kind == ErrorKind::Git => return Err(error),

@@ -1,12 +1,12 @@
 //! Pairs the types of two versions and selects the changed ones, before any is fully parsed.
 //!
 //! Files are only containers: they may be split, merged and moved. `types` lists the types, `pairs`
-//! matches them with the help of `folders`, and `changes` compares their outlines. `collections`
-//! and `protocol` handle the parts of IDL files and protocols that are not types.
+//! matches them with the help of `directories`, and `changes` compares their outlines.
+//! `collections` and `protocol` handle the parts of IDL files and protocols that are not types.
 
-mod version_folder;
+mod version_directory;
 mod types;
-mod folders;
+mod directories;
 mod pairs;
 mod changes;
 mod collections;
@@ -16,11 +16,11 @@ use std::cell::LazyCell;
 
 use changes::AvroChanges;
 pub use collections::{CollectionPair, has_other_statements, pair_collections};
-use folders::{FolderLikeness, FolderVersions};
+use directories::{DirectoryLikeness, DirectoryVersions};
 use foldhash::HashSet;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
-pub use protocol::header_claims;
+pub use protocol::header_violations;
 pub use types::{PairedFile, UnionFiles, VersionedType, list_types, paired_files};
 
 use crate::model::{Exclusions, OldNew, Origin, Result};
@@ -82,12 +82,13 @@ impl<'a> TypeChanges<'a> {
             }
         }
 
-        let folders = LazyCell::new(|| FolderVersions::new(&types.new, FolderLikeness::AnyName));
+        let directories =
+            LazyCell::new(|| DirectoryVersions::new(&types.new, DirectoryLikeness::AnyName));
         for new in left.new {
             let mut predecessors = Vec::new();
-            if !new.folder.numbers.is_empty() && max_predecessors > 0 {
-                let lower = std::iter::successors(folders.next_lower(new), |higher| {
-                    folders.next_lower(higher)
+            if !new.directory.numbers.is_empty() && max_predecessors > 0 {
+                let lower = std::iter::successors(directories.next_lower(new), |higher| {
+                    directories.next_lower(higher)
                 });
                 predecessors.extend(lower.take(max_predecessors));
             }

@@ -8,7 +8,7 @@ use std::hash::Hash;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::folders::{FolderLikeness, FolderVersions};
+use super::directories::{DirectoryLikeness, DirectoryVersions};
 use super::types::VersionedType;
 use crate::model::{OldNew, is_for_tests, shared_parts};
 
@@ -25,8 +25,8 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The ids of the types that have one.
     paired: HashSet<usize>,
-    /// The ids of the new types whose next lower version folder is still there. They continue that,
-    /// so no copy elsewhere is their old version.
+    /// The ids of the new types whose next lower version directory is still there. They continue
+    /// that, so no copy elsewhere is their old version.
     successors: HashSet<usize>,
 }
 
@@ -50,9 +50,9 @@ impl<'a> AvroPairing<'a> {
     fn pair_by_full_name(&mut self, old: &[&'a VersionedType<'a>]) {
         self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
         self.pair_anywhere(|avro_type| {
-            Some((top_level(avro_type)?.name?, &avro_type.folder.numbers))
+            Some((top_level(avro_type)?.name?, &avro_type.directory.numbers))
         });
-        self.pair_with_lower_folder(old, FolderLikeness::FullName);
+        self.pair_with_lower_directory(old, DirectoryLikeness::FullName);
         self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
 
         // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
@@ -83,7 +83,7 @@ impl<'a> AvroPairing<'a> {
         for pair in self.sole_pairs_in_files() {
             self.add(pair);
         }
-        self.pair_with_lower_folder(old, FolderLikeness::AnyName);
+        self.pair_with_lower_directory(old, DirectoryLikeness::AnyName);
 
         // A file has moved with its namespace, or has no name but its own.
         self.pair_anywhere(|avro_type| {
@@ -133,19 +133,23 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    /// Pairs each new type with the one in its next lower version folder, if that one is gone.
-    fn pair_with_lower_folder(&mut self, old: &[&'a VersionedType<'a>], likeness: FolderLikeness) {
+    /// Pairs each new type with the one in its next lower version directory, if that one is gone.
+    fn pair_with_lower_directory(
+        &mut self,
+        old: &[&'a VersionedType<'a>],
+        likeness: DirectoryLikeness,
+    ) {
         self.drop_paired();
         let mut versioned = self.left.new.clone();
-        versioned.retain(|avro_type| !avro_type.folder.numbers.is_empty());
+        versioned.retain(|avro_type| !avro_type.directory.numbers.is_empty());
         if versioned.is_empty() {
             return;
         }
-        versioned.sort_by_key(|avro_type| &avro_type.folder.numbers);
+        versioned.sort_by_key(|avro_type| &avro_type.directory.numbers);
 
-        let folders = FolderVersions::new(old.iter().copied(), likeness);
+        let directories = DirectoryVersions::new(old.iter().copied(), likeness);
         for new in versioned {
-            let Some(old) = folders.next_lower(new) else {
+            let Some(old) = directories.next_lower(new) else {
                 continue;
             };
             if self.paired.contains(&old.id) {

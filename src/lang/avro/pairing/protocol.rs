@@ -9,19 +9,20 @@ use super::collections::CollectionPair;
 use super::types::PairedFile;
 use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
 use crate::model::rules::{added, edited, not_compared};
-use crate::model::{Description, OldNew, Result, StatedClaim, with_slashes};
+use crate::model::{Description, FileViolation, OldNew, Result, with_slashes};
 
-/// A claim, and the byte offset that it points at in the file of each version that has its element.
-struct HeaderClaim {
-    claim: StatedClaim,
+/// A violation, and the byte offset that it points at in the file of each version that has its
+/// element.
+struct HeaderViolation {
+    violation: FileViolation,
     offsets: OldNew<Option<usize>>,
 }
 
-/// Returns the claims about what two versions of a file have besides types: the messages and the
-/// name of a protocol, or the `schema` statement.
+/// Returns the violations about what two versions of a file have besides types: the messages and
+/// the name of a protocol, or the `schema` statement.
 ///
 /// There are none if a version has errors, because these are reported instead.
-pub fn header_claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
+pub fn header_violations(pair: &CollectionPair<'_>) -> Result<Vec<FileViolation>> {
     let files = pair.as_ref().map(Option::as_ref);
     let has_errors = |file: &PairedFile<'_>| file.outline().header.is_none();
     let Some(latest) = files.new.or(files.old) else {
@@ -32,9 +33,9 @@ pub fn header_claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
     }
 
     let headers = files.map(|file| file?.outline().header.as_deref());
-    let mut found = message_claims(headers.map(|header| header?.protocol()));
+    let mut found = message_violations(headers.map(|header| header?.protocol()));
     if let Some(headers) = headers.both() {
-        found.extend(header_claim(headers, &with_slashes(latest.file)));
+        found.extend(header_violation(headers, &with_slashes(latest.file)));
     }
     if found.is_empty() {
         return Ok(Vec::new());
@@ -42,31 +43,32 @@ pub fn header_claims(pair: &CollectionPair<'_>) -> Result<Vec<StatedClaim>> {
     locate(found, files)
 }
 
-/// Reads the `files` again, to point each claim at its element in the latest version that has it.
+/// Reads the `files` again, to point each violation at its element in the latest version that has
+/// it.
 fn locate(
-    found: Vec<HeaderClaim>,
+    found: Vec<HeaderViolation>,
     files: OldNew<Option<&PairedFile<'_>>>,
-) -> Result<Vec<StatedClaim>> {
+) -> Result<Vec<FileViolation>> {
     let texts = OldNew {
         old: files.old.map(open).transpose()?,
         new: files.new.map(open).transpose()?,
     };
-    let mut claims = Vec::new();
-    for HeaderClaim { claim, offsets } in found {
+    let mut violations = Vec::new();
+    for HeaderViolation { violation, offsets } in found {
         let positions = texts.as_ref().zip(offsets);
         let locations = positions.map(|(text, offset)| Some(text.as_ref()?.locate_token(offset?)));
-        claims.push(claim.located(locations.new.or(locations.old)));
+        violations.push(violation.located(locations.new.or(locations.old)));
     }
-    Ok(claims)
+    Ok(violations)
 }
 
 fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
     file.index.open(file.file)
 }
 
-/// Claims an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
-fn header_claim(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderClaim> {
-    let claim = match (headers.old, headers.new) {
+/// Reports an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
+fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderViolation> {
+    let violation = match (headers.old, headers.new) {
         (AvroHeader::Empty, AvroHeader::Empty) => return None,
         (AvroHeader::Schema { json: old, .. }, AvroHeader::Schema { json: new, .. })
             if old == new =>
@@ -74,18 +76,18 @@ fn header_claim(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderClaim>
             return None;
         }
         (AvroHeader::Protocol(old), AvroHeader::Protocol(new)) => {
-            protocol_claim(OldNew { old, new })?
+            protocol_violation(OldNew { old, new })?
         }
-        _ => edit_claim(
+        _ => edit_violation(
             file,
             format!("the `schema` or `protocol` of `{file}` changed"),
         ),
     };
     let offsets = headers.map(|header| Some(header.offset()));
-    Some(HeaderClaim { claim, offsets })
+    Some(HeaderViolation { violation, offsets })
 }
 
-fn protocol_claim(protocols: OldNew<&AvroProtocol>) -> Option<StatedClaim> {
+fn protocol_violation(protocols: OldNew<&AvroProtocol>) -> Option<FileViolation> {
     let OldNew { old, new } = protocols.map(|protocol| &protocol.name);
     let message = if old != new {
         format!("protocol `{old}` is now called `{new}`")
@@ -94,14 +96,14 @@ fn protocol_claim(protocols: OldNew<&AvroProtocol>) -> Option<StatedClaim> {
     } else {
         return None;
     };
-    Some(edit_claim(new, message))
+    Some(edit_violation(new, message))
 }
 
-fn edit_claim(element: &str, message: String) -> StatedClaim {
-    StatedClaim::stated(&edited::RULE, element, Description::new(message, ""))
+fn edit_violation(element: &str, message: String) -> FileViolation {
+    FileViolation::file_level(&edited::RULE, element, Description::new(message, ""))
 }
 
-fn message_claims(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderClaim> {
+fn message_violations(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderViolation> {
     let Some(latest) = protocols.new.or(protocols.old) else {
         return Vec::new();
     };
@@ -110,29 +112,29 @@ fn message_claims(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderClaim> 
         names.extend(protocol.messages.keys());
     }
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for name in names {
         let messages = protocols.map(|protocol| protocol?.messages.get(name));
-        if let Some(claim) = message_claim(&format!("{}.{name}", latest.name), messages) {
+        if let Some(violation) = message_violation(&format!("{}.{name}", latest.name), messages) {
             let offsets = messages.map(|message| Some(message?.offset));
-            claims.push(HeaderClaim { claim, offsets });
+            violations.push(HeaderViolation { violation, offsets });
         }
     }
-    claims
+    violations
 }
 
-/// Claims what happened to the message with this full `name`. Returns `None` if it is the same.
-fn message_claim(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<StatedClaim> {
+/// Reports what happened to the message with this full `name`. Returns `None` if it is the same.
+fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<FileViolation> {
     let what_happened = match (messages.old, messages.new) {
         (None, _) => {
             let description = added::describe("message", name);
-            return Some(StatedClaim::stated(&added::RULE, name, description));
+            return Some(FileViolation::file_level(&added::RULE, name, description));
         }
         (Some(_), None) => "was removed",
         (Some(old), Some(new)) if old.signature != new.signature => "changed",
         (Some(old), Some(new)) if old.docs != new.docs => {
             let message = format!("the documentation of message `{name}` changed");
-            return Some(edit_claim(name, message));
+            return Some(edit_violation(name, message));
         }
         (Some(_), Some(_)) => return None,
     };

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::version_folder::VersionFolder;
+use super::version_directory::VersionDirectory;
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
 use crate::lang::avro::schema::namespace_of;
 use crate::lang::avro::{AvroOutline, AvroShape};
@@ -26,7 +26,7 @@ pub struct VersionedType<'a> {
     /// Where it is defined. `None` if the version is one schema.
     pub definition: Option<AvroDefinition<'a>>,
     /// What its path says about its version.
-    pub(super) folder: Rc<VersionFolder<'a>>,
+    pub(super) directory: Rc<VersionDirectory<'a>>,
     /// Whether it is defined inside of another type.
     pub is_nested: bool,
     /// Whether its version defines its name more than once.
@@ -177,7 +177,7 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
 fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
     let index = set.index();
     let is_alias = index
-        .link_targets
+        .symlink_targets
         .get(file)
         .is_some_and(|target| target.starts_with(&set.checked) && index.files.contains_key(target));
 
@@ -255,7 +255,7 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         name,
         path: Path::new(""),
         definition: None,
-        folder: Rc::default(),
+        directory: Rc::default(),
         is_nested: false,
         has_copies: false,
         checked_path: Some(Path::new("")),
@@ -271,7 +271,7 @@ fn add_file<'a>(
     whole_paths: &HashSet<&Path>,
 ) {
     let outline = file.outline();
-    let folder = Rc::new(VersionFolder::around(file.path));
+    let directory = Rc::new(VersionDirectory::around(file.path));
     let new_type = |name, shape| VersionedType {
         id: 0,
         name,
@@ -281,7 +281,7 @@ fn add_file<'a>(
             file: file.file,
             shape,
         }),
-        folder: Rc::clone(&folder),
+        directory: Rc::clone(&directory),
         is_nested: false,
         has_copies: false,
         checked_path: file.checked_path,

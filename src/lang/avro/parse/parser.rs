@@ -385,7 +385,7 @@ impl AvroParser {
 
     /// Fails if a name is not valid.
     ///
-    /// A hyphen does not fail, because only some registries refuse it. Instead, the error for the
+    /// A hyphen does not fail, because only some registries reject it. Instead, the error for the
     /// first name with a hyphen is kept in the schema.
     fn check_name(&mut self, name: &str, role: NameRole, offset: usize) -> Result<(), ParseError> {
         if !role.allows(name) {

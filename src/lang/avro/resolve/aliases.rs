@@ -2,7 +2,7 @@
 //! contract).
 //!
 //! Avro does this by rebuilding the whole schema of the writer, and checks more while it does so
-//! than when it parses. So a single alias in the reader can make Avro refuse an unrelated part of
+//! than when it parses. So a single alias in the reader can make Avro reject an unrelated part of
 //! the writer.
 
 use std::collections::hash_map::Entry;
@@ -26,22 +26,22 @@ const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
 /// Why the reader's aliases cannot be applied to the writer.
 pub(super) enum AliasError {
     /// Avro refuses to rebuild the writer.
-    Refused(RefusedDeclaration),
+    Refused(RejectedDeclaration),
     /// The types are nested too deeply, or those with aliases are used too often.
     TooComplex,
 }
 
 /// A type or field of the writer that Avro refuses to rebuild.
-pub(super) struct RefusedDeclaration {
+pub(super) struct RejectedDeclaration {
     pub(super) type_id: TypeId,
-    /// The index of the field, or `None` if the type itself is refused.
+    /// The index of the field, or `None` if the type itself is rejected.
     pub(super) field_index: Option<usize>,
     pub(super) reason: &'static str,
 }
 
 impl AliasError {
     fn in_type(type_id: TypeId, reason: &'static str) -> Self {
-        Self::Refused(RefusedDeclaration {
+        Self::Refused(RejectedDeclaration {
             type_id,
             field_index: None,
             reason,
@@ -49,7 +49,7 @@ impl AliasError {
     }
 
     fn in_field(record: TypeId, index: usize, reason: &'static str) -> Self {
-        Self::Refused(RefusedDeclaration {
+        Self::Refused(RejectedDeclaration {
             type_id: record,
             field_index: Some(index),
             reason,
@@ -186,7 +186,7 @@ impl<'a> ReaderAliases<'a> {
     }
 
     /// Gives a type of the writer, and its fields, the names that the reader's aliases call for.
-    /// Fails if Avro refuses the resulting names.
+    /// Fails if Avro rejects the resulting names.
     fn rename_type(&self, id: TypeId, avro_type: &mut AvroType) -> Result<(), AliasError> {
         let Some(name) = &mut avro_type.name else {
             return Ok(());
@@ -196,7 +196,7 @@ impl<'a> ReaderAliases<'a> {
             name.full = Arc::clone(new_name);
         }
 
-        // Avro refuses a `$` in the types that it builds anew: all records, and the enums and fixed
+        // Avro rejects a `$` in the types that it builds anew: all records, and the enums and fixed
         // types that it renames.
         let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
         if is_rebuilt && has_dollar(avro_type) {
@@ -211,7 +211,7 @@ impl<'a> ReaderAliases<'a> {
         Ok(())
     }
 
-    /// Renames the fields of a record, which already has its new name. Fails if Avro refuses the
+    /// Renames the fields of a record, which already has its new name. Fails if Avro rejects the
     /// resulting names.
     fn rename_fields(
         &self,
@@ -264,7 +264,7 @@ fn check_unions(renamed: &AvroSchema) -> Result<(), AliasError> {
     Ok(())
 }
 
-/// Fails if Avro refuses the default of a field while it rebuilds the writer.
+/// Fails if Avro rejects the default of a field while it rebuilds the writer.
 fn check_defaults(renamed: &AvroSchema) -> Result<(), AliasError> {
     let mut rebuild = Rebuild {
         schema: renamed,
@@ -305,7 +305,7 @@ impl Rebuild<'_> {
         };
 
         // Avro cannot make a value of a record before it knows all of its fields. So while they are
-        // visited, `accepts_default` refuses each default that contains a value of this record.
+        // visited, `accepts_default` rejects each default that contains a value of this record.
         self.defaults.unfinished_records.insert(id);
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;
@@ -323,7 +323,7 @@ impl Rebuild<'_> {
         let Some(default) = &field.default else {
             return true;
         };
-        // A value for an unfinished record is refused even if another member of a union fits.
+        // A value for an unfinished record is rejected even if another member of a union fits.
         self.defaults.is_valid(default, field.type_id) && !self.defaults.found_unfinished_record
     }
 }

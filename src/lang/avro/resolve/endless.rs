@@ -1,6 +1,6 @@
 //! Finds records that always contain themselves, with no union, array or map in between.
 //!
-//! Such a record has no finite value, and Avro refuses it (section 4 of the contract).
+//! Such a record has no finite value, and Avro rejects it (section 4 of the contract).
 //!
 //! In this file, a graph is a list that has the successors of each node, and a node is an index
 //! into that list.

@@ -1,5 +1,5 @@
-//! Where a reader does not get what was written. [`crate::lang::avro::rules`] makes a claim of each such
-//! place, and has the words for it.
+//! Where a reader does not get what was written. [`crate::lang::avro::rules`] makes a violation of
+//! each such place, and has the words for it.
 
 use crate::lang::avro::schema::{AvroDeclaration, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};

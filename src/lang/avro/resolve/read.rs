@@ -74,7 +74,7 @@ impl AvroResolver<'_> {
     /// Returns whether the types themselves fit, whatever faults there are inside them: an
     /// `array<int>` fits an `array<string>`, although its items do not. Beyond the limits,
     /// everything fits, and the resolution is marked as incomplete.
-    fn visit(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         self.steps += 1;
         if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
             self.resolution.is_incomplete = true;
@@ -82,39 +82,39 @@ impl AvroResolver<'_> {
         }
 
         self.depth += 1;
-        let fits = self.visit_by_kind(ids, site);
+        let fits = self.visit_by_kind(ids, node);
         self.depth -= 1;
         fits
     }
 
     /// Applies the rule for the kinds of the two types. Returns whether the types themselves fit.
     /// Faults inside them, such as in the items of an array, are recorded but do not count.
-    fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let types = self.schemas.types(ids);
         match (&types.writer.kind, &types.reader.kind) {
             (AvroKind::Union(_), _) => {
-                self.visit_writer_union(ids, site);
+                self.visit_writer_union(ids, node);
                 true
             }
-            (_, AvroKind::Union(members)) => self.visit_reader_union(ids.writer, members, site),
+            (_, AvroKind::Union(members)) => self.visit_reader_union(ids.writer, members, node),
             (&AvroKind::Array(writer), &AvroKind::Array(reader))
             | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
-                self.visit(WriterReader { writer, reader }, site.nested());
+                self.visit(WriterReader { writer, reader }, node.nested());
                 true
             }
-            (AvroKind::Record(_), AvroKind::Record(_)) => self.visit_records(ids, site),
-            (AvroKind::Fixed(_), AvroKind::Fixed(_)) => self.visit_fixed_types(ids, site),
-            (AvroKind::Enum { .. }, AvroKind::Enum { .. }) => self.visit_enums(ids, site),
-            (AvroKind::Primitive(_), AvroKind::Primitive(_)) => self.visit_primitives(ids, site),
+            (AvroKind::Record(_), AvroKind::Record(_)) => self.visit_records(ids, node),
+            (AvroKind::Fixed(_), AvroKind::Fixed(_)) => self.visit_fixed_types(ids, node),
+            (AvroKind::Enum { .. }, AvroKind::Enum { .. }) => self.visit_enums(ids, node),
+            (AvroKind::Primitive(_), AvroKind::Primitive(_)) => self.visit_primitives(ids, node),
             _ => {
-                self.add_fault(Fault::mismatch(site));
+                self.add_fault(Fault::mismatch(node));
                 false
             }
         }
     }
 
     /// Resolves every member of the writer's union, because any of them can be in the data.
-    fn visit_writer_union(&mut self, ids: WriterReader<TypeId>, site: UseSite) {
+    fn visit_writer_union(&mut self, ids: WriterReader<TypeId>, node: UseSite) {
         let types = self.schemas.types(ids);
         let members = types.map(|avro_type| avro_type.kind.members());
 
@@ -122,33 +122,33 @@ impl AvroResolver<'_> {
         // position.
         if types.reader.kind.is_union() && self.alike.are_related(ids.writer, ids.reader) {
             for (&writer, &reader) in members.writer.iter().zip(members.reader) {
-                self.visit(WriterReader { writer, reader }, site.nested());
+                self.visit(WriterReader { writer, reader }, node.nested());
             }
             return;
         }
 
         // Otherwise, the reader's whole type has to read each member.
-        let member_site = UseSite {
+        let member_node = UseSite {
             writer_union: Some(ids.writer),
-            ..site.nested()
+            ..node.nested()
         };
         for &member in members.writer {
             let member_ids = WriterReader {
                 writer: member,
                 reader: ids.reader,
             };
-            self.visit(member_ids, member_site);
+            self.visit(member_ids, member_node);
         }
     }
 
     /// Resolves a type against the member of the reader's union that Avro chooses for it. Returns
     /// whether there is one.
-    fn visit_reader_union(&mut self, writer: TypeId, members: &[TypeId], site: UseSite) -> bool {
+    fn visit_reader_union(&mut self, writer: TypeId, members: &[TypeId], node: UseSite) -> bool {
         let Some(reader) = self.choose_member(writer, members) else {
-            self.add_fault(Fault::mismatch(site));
+            self.add_fault(Fault::mismatch(node));
             return false;
         };
-        self.visit(WriterReader { writer, reader }, site.nested());
+        self.visit(WriterReader { writer, reader }, node.nested());
         true
     }
 
@@ -197,33 +197,33 @@ impl AvroResolver<'_> {
     }
 
     /// Resolves two fixed types, which fit if they have the same short name and the same size.
-    fn visit_fixed_types(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit_fixed_types(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         let has_same_size = writer.kind.fixed_size() == reader.kind.fixed_size();
 
         if has_same_size && writer.short_name() == reader.short_name() {
-            self.resolution.leaves.push(LeafUse { site, ids });
+            self.resolution.leaves.push(LeafUse { node, ids });
             return true;
         }
 
         // If the name is the same, it is the definition that changed, not the field that uses it.
         if writer.full_name() == reader.full_name() {
             self.add_fault(Fault {
-                site,
+                node,
                 kind: ProblemKind::Type,
                 resized: Some(ids),
             });
         } else {
-            self.add_fault(Fault::mismatch(site));
+            self.add_fault(Fault::mismatch(node));
         }
         false
     }
 
     /// Resolves two enums, which fit if they have the same short name, whatever their symbols.
-    fn visit_enums(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit_enums(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         if writer.short_name() != reader.short_name() {
-            self.add_fault(Fault::mismatch(site));
+            self.add_fault(Fault::mismatch(node));
             return false;
         }
 
@@ -232,32 +232,32 @@ impl AvroResolver<'_> {
         if self.counted_enums.insert(ids) {
             self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
         }
-        self.resolution.leaves.push(LeafUse { site, ids });
+        self.resolution.leaves.push(LeafUse { node, ids });
         true
     }
 
     /// Resolves two primitives, which fit if they are the same or the writer's can be promoted.
-    fn visit_primitives(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit_primitives(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         let is_promoted = writer.promotes_to(reader);
         if !is_promoted && writer.kind.keyword() != reader.kind.keyword() {
-            self.add_fault(Fault::mismatch(site));
+            self.add_fault(Fault::mismatch(node));
             return false;
         }
 
         // Properties include logical types, which say what a value means.
         let has_properties = !writer.properties.is_empty() || !reader.properties.is_empty();
         if is_promoted || has_properties {
-            self.resolution.leaves.push(LeafUse { site, ids });
+            self.resolution.leaves.push(LeafUse { node, ids });
         }
         true
     }
 
     /// Resolves two records, whose names never matter. Returns `false` if the reader lacks a
     /// default that it needs. Faults in the fields that both have are recorded, but do not count.
-    fn visit_records(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+    fn visit_records(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let pair = self.compare_records(ids);
-        self.resolution.record_uses.push(RecordUse { site, pair });
+        self.resolution.record_uses.push(RecordUse { node, pair });
         !self.resolution.pairs[pair].lacks_default
     }
 

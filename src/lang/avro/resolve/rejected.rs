@@ -5,7 +5,7 @@
 
 use itertools::Itertools;
 
-use super::aliases::RefusedDeclaration;
+use super::aliases::RejectedDeclaration;
 use super::problem::{ChangeKey, Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
 use crate::lang::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
@@ -38,13 +38,13 @@ pub(super) fn problems(
 /// Returns the problem for a declaration of the writer that aliases cannot be applied to.
 pub(super) fn alias_problem(
     writer: &AvroSchema,
-    refused: &RefusedDeclaration,
+    rejected: &RejectedDeclaration,
     direction: Direction,
 ) -> Problem {
-    let avro_type = &writer.types[refused.type_id];
-    let type_name = shorten(writer.describe(refused.type_id));
+    let avro_type = &writer.types[rejected.type_id];
+    let type_name = shorten(writer.describe(rejected.type_id));
 
-    let (element, value, offset) = match refused.field_index {
+    let (element, value, offset) = match rejected.field_index {
         Some(index) => {
             let field = &avro_type.kind.fields()[index];
             let element = format!("{type_name}.{}", field.name);
@@ -65,7 +65,7 @@ pub(super) fn alias_problem(
         reader: None,
     };
     Problem {
-        kind: ProblemKind::Unresolvable(refused.reason),
+        kind: ProblemKind::Unresolvable(rejected.reason),
         element,
         change: Change::new(Property::Type, values),
         offsets: offsets.versions(direction),
@@ -139,7 +139,7 @@ impl<'a> FaultDescriber<'a> {
     fn kind(&self, fault: &Fault) -> ProblemKind {
         // A union at the top level is reported like a field that is called `top-level union`.
         let has_union = self.schemas.writer.is_union() || self.schemas.reader.is_union();
-        let is_root_type = fault.site.is_top_level() && fault.resized.is_none() && !has_union;
+        let is_root_type = fault.node.is_top_level() && fault.resized.is_none() && !has_union;
 
         match fault.kind {
             ProblemKind::Type if is_root_type => ProblemKind::Root,
@@ -158,7 +158,7 @@ impl<'a> FaultDescriber<'a> {
         if !matches!(fault.kind, ProblemKind::Type | ProblemKind::UnionMember) {
             return Vec::new();
         }
-        let Some(declaration) = self.resolution.new_declaration(fault.site, self.direction) else {
+        let Some(declaration) = self.resolution.new_declaration(fault.node, self.direction) else {
             return Vec::new();
         };
 
@@ -180,7 +180,7 @@ impl<'a> FaultDescriber<'a> {
         if let Some(fixed_types) = fault.resized {
             return self.type_declaration(self.describe_new_type(fixed_types), fixed_types);
         }
-        if fault.site.is_top_level() {
+        if fault.node.is_top_level() {
             let name = self.schemas.versions(self.direction).top_level_name();
             return self.type_declaration(name, self.owner_ids(fault));
         }
@@ -214,7 +214,7 @@ impl<'a> FaultDescriber<'a> {
             let types = self.schemas.types(fixed_types);
             return types.map(|fixed_type| Some(fixed_type.kind.describe_size()));
         }
-        if fault.site.is_top_level() {
+        if fault.node.is_top_level() {
             return self
                 .schemas
                 .map(|schema| Some(schema.describe(schema.root)));
@@ -229,13 +229,13 @@ impl<'a> FaultDescriber<'a> {
 
     /// Returns the records that a fault is in, or the root types if it is in none.
     fn owner_ids(&self, fault: &Fault) -> WriterReader<TypeId> {
-        self.resolution.pairs[fault.site.owner].ids
+        self.resolution.pairs[fault.node.owner].ids
     }
 
     /// Returns the field that a fault is in, for each schema that has it.
     fn fields(&self, fault: &Fault) -> WriterReader<Option<&'a AvroField>> {
         let records = self.schemas.types(self.owner_ids(fault));
-        fault.site.fields_in(records)
+        fault.node.fields_in(records)
     }
 
     /// Returns the name of the field that a fault is in, as in the new version if that has it.

@@ -31,7 +31,7 @@ pub(super) struct Resolution<'a> {
     /// The pairs of types without parts whose values may change silently: enums, fixed types, and
     /// primitives that are promoted or have properties.
     pub(super) leaves: Vec<LeafUse>,
-    /// What Avro's own check refuses.
+    /// What Avro's own check rejects.
     pub(super) faults: Vec<Fault>,
     /// Whether the walk exceeded a limit, and ended early.
     pub(super) is_incomplete: bool,
@@ -63,47 +63,47 @@ impl<'a> Resolution<'a> {
         reached.filter(|&pair| pair != TOP_LEVEL)
     }
 
-    /// Returns the field of the new version at a site, or the schema at the top level. Returns
+    /// Returns the field of the new version at a node, or the schema at the top level. Returns
     /// `None` if only the old version has the field.
     pub(super) fn new_declaration(
         &self,
-        site: UseSite,
+        node: UseSite,
         direction: Direction,
     ) -> Option<AvroDeclaration> {
-        if site.is_top_level() {
+        if node.is_top_level() {
             return Some(AvroDeclaration::Schema);
         }
         Some(AvroDeclaration::Field {
-            record: self.pairs[site.owner].ids.in_new_version(direction),
-            index: site.field_indices.in_new_version(direction)?,
+            record: self.pairs[node.owner].ids.in_new_version(direction),
+            index: node.field_indices.in_new_version(direction)?,
         })
     }
 
     /// Takes the last steps, which are only possible once all pairs of records have been compared.
     pub(super) fn finish(&mut self) {
-        self.refuse_endless_pairs();
+        self.reject_endless_pairs();
         let is_reached = self.mark_reached();
         self.drop_unreached(&is_reached);
     }
 
     /// Adds a fault for each field whose value can never end, because its type leads to a record
     /// that contains itself in both schemas, with no union, array or map in between.
-    fn refuse_endless_pairs(&mut self) {
+    fn reject_endless_pairs(&mut self) {
         let direct_uses = self
             .record_uses
             .iter()
-            .filter(|record_use| record_use.site.is_direct);
+            .filter(|record_use| record_use.node.is_direct);
 
         // For each pair of records, the pairs that are the types of its fields.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
-        for RecordUse { site, pair } in direct_uses.clone() {
-            inner_pairs[site.owner].push(*pair);
+        for RecordUse { node, pair } in direct_uses.clone() {
+            inner_pairs[node.owner].push(*pair);
         }
         let is_endless = endless::leads_to_cycle(&inner_pairs);
 
-        for RecordUse { site, pair } in direct_uses {
-            if is_endless[*pair] && !site.is_top_level() {
-                self.faults.push(Fault::new(*site, ENDLESS));
+        for RecordUse { node, pair } in direct_uses {
+            if is_endless[*pair] && !node.is_top_level() {
+                self.faults.push(Fault::new(*node, ENDLESS));
             }
         }
     }
@@ -113,8 +113,8 @@ impl<'a> Resolution<'a> {
     fn mark_reached(&mut self) -> Vec<bool> {
         // For each pair of records, the pairs that are used in its fields.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
-        for RecordUse { site, pair } in &self.record_uses {
-            inner_pairs[site.owner].push(*pair);
+        for RecordUse { node, pair } in &self.record_uses {
+            inner_pairs[node.owner].push(*pair);
         }
 
         let mut is_reached = vec![false; self.pairs.len()];
@@ -132,13 +132,13 @@ impl<'a> Resolution<'a> {
     /// Forgets what was found in the pairs of records that are never used to read data. They were
     /// only compared to choose the member of a union.
     fn drop_unreached(&mut self, is_reached: &[bool]) {
-        // Avro refuses a default that cannot be written even if nothing uses its field.
+        // Avro rejects a default that cannot be written even if nothing uses its field.
         self.faults.retain(|fault| {
-            is_reached[fault.site.owner] || fault.kind == ProblemKind::InvalidDefault
+            is_reached[fault.node.owner] || fault.kind == ProblemKind::InvalidDefault
         });
         self.record_uses
-            .retain(|record_use| is_reached[record_use.site.owner]);
-        self.leaves.retain(|leaf| is_reached[leaf.site.owner]);
+            .retain(|record_use| is_reached[record_use.node.owner]);
+        self.leaves.retain(|leaf| is_reached[leaf.node.owner]);
     }
 }
 
@@ -181,12 +181,12 @@ pub(super) struct UseSite {
 }
 
 impl UseSite {
-    /// Returns the site of the root types.
+    /// Returns the node of the root types.
     pub(super) fn top_level() -> Self {
         Self::field(TOP_LEVEL, WriterReader::default())
     }
 
-    /// Returns the site of a field's own type.
+    /// Returns the node of a field's own type.
     pub(super) fn field(owner: RecordPairId, field_indices: WriterReader<Option<usize>>) -> Self {
         Self {
             owner,
@@ -196,7 +196,7 @@ impl UseSite {
         }
     }
 
-    /// Returns the site of the contents of a union, array or map that is used here.
+    /// Returns the node of the contents of a union, array or map that is used here.
     pub(super) fn nested(self) -> Self {
         Self {
             is_direct: false,
@@ -204,12 +204,12 @@ impl UseSite {
         }
     }
 
-    /// Returns whether the site is outside of all records.
+    /// Returns whether the node is outside of all records.
     pub(super) fn is_top_level(self) -> bool {
         self.owner == TOP_LEVEL
     }
 
-    /// Looks up this site's field in the two records that `owner` stands for. A side is `None` if
+    /// Looks up this node's field in the two records that `owner` stands for. A side is `None` if
     /// its record lacks the field.
     pub(super) fn fields_in(
         self,
@@ -226,38 +226,38 @@ impl UseSite {
 
 /// A use of a pair of records.
 pub(super) struct RecordUse {
-    pub(super) site: UseSite,
+    pub(super) node: UseSite,
     pub(super) pair: RecordPairId,
 }
 
 /// A use of a pair of enums, fixed types or primitives.
 pub(super) struct LeafUse {
-    pub(super) site: UseSite,
+    pub(super) node: UseSite,
     pub(super) ids: WriterReader<TypeId>,
 }
 
 /// A place at which Avro's own check fails.
 pub(super) struct Fault {
-    pub(super) site: UseSite,
+    pub(super) node: UseSite,
     pub(super) kind: ProblemKind,
     /// The two versions of a fixed type, if the fault is that its size changed.
     pub(super) resized: Option<WriterReader<TypeId>>,
 }
 
 impl Fault {
-    pub(super) fn new(site: UseSite, kind: ProblemKind) -> Self {
+    pub(super) fn new(node: UseSite, kind: ProblemKind) -> Self {
         Self {
-            site,
+            node,
             kind,
             resized: None,
         }
     }
 
     /// Creates the fault for a type that the reader cannot read at all.
-    pub(super) fn mismatch(site: UseSite) -> Self {
-        match site.writer_union {
-            Some(_) => Self::new(site, ProblemKind::UnionMember),
-            None => Self::new(site, ProblemKind::Type),
+    pub(super) fn mismatch(node: UseSite) -> Self {
+        match node.writer_union {
+            Some(_) => Self::new(node, ProblemKind::UnionMember),
+            None => Self::new(node, ProblemKind::Type),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What our parser lets pass, but Avro for Java refuses if it is asked to validate a new schema.
+//! What our parser lets pass, but Avro for Java rejects if it is asked to validate a new schema.
 //!
 //! Such schemas exist, and have data. So they can be compared, but not registered everywhere.
 

@@ -175,7 +175,7 @@ fn parse_signed(text: &str) -> Option<i128> {
     }
 }
 
-/// Parses a `uint32`. Java refuses both `-1` and `0x-1`.
+/// Parses a `uint32`. Java rejects both `-1` and `0x-1`.
 fn parse_uint32(text: &str) -> Option<u32> {
     if text.starts_with('-') {
         return None;
@@ -183,7 +183,7 @@ fn parse_uint32(text: &str) -> Option<u32> {
     u32::try_from(parse_digits(text)?).ok()
 }
 
-/// Parses a `uint64`. Java refuses `-1`, but accepts `0x-1`. Such a negative number becomes its
+/// Parses a `uint64`. Java rejects `-1`, but accepts `0x-1`. Such a negative number becomes its
 /// two's complement.
 fn parse_uint64(text: &str) -> Option<u64> {
     if text.starts_with('-') {

@@ -97,13 +97,13 @@ pub fn exact_edition_of(file: &FileDescriptor<'_>) -> i32 {
 
 /// Returns the name of the file's edition if the reference runtime refuses to build it (contract,
 /// section 4).
-pub fn refused_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
+pub fn rejected_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
     if file.syntax != "editions" {
         return None;
     }
     match file.edition.unwrap_or(EDITION_UNKNOWN) {
         PROTO2..=EDITION_2026 | EDITION_UNSTABLE => None,
-        refused => Some(edition_name(refused)),
+        rejected => Some(edition_name(rejected)),
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::edit::{Edit, Site};
+use super::edit::{Edit, NodePair};
 use super::files::{file_changes, method_changes, service_changes};
 use super::types::TypeComparer;
 use super::{Diff, Replacement, Substitute, TypeDiff};
@@ -81,7 +81,7 @@ fn type_diff<'a>(
 ) -> Option<TypeDiff<'a>> {
     let members = Members::of_both(matching.pools, ids)?;
     let mut edits = comparer.edits(&members, identity);
-    edits.retain(|edit| matching.coverage(edit.site.declarations) > Coverage::Nothing);
+    edits.retain(|edit| matching.coverage(edit.node.declarations) > Coverage::Nothing);
     if edits.is_empty() {
         return None;
     }
@@ -97,45 +97,45 @@ fn type_diff<'a>(
 }
 
 fn is_reported(matching: &Matching<'_>, edit: &Edit) -> bool {
-    matching.coverage(edit.site.declarations) == Coverage::Everything
+    matching.coverage(edit.node.declarations) == Coverage::Everything
 }
 
 /// Returns the edits of the files, services and methods that both versions have.
 fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit> {
     let mut edits = Vec::new();
     for &ids in &matching.files {
-        let site = Site::of(ids.map(ElementId::File));
-        edits.extend(Edit::new(site, file_changes(matching, ids)));
+        let node = NodePair::of(ids.map(ElementId::File));
+        edits.extend(Edit::new(node, file_changes(matching, ids)));
     }
     for &ids in &matching.services {
         let declarations = ids.map(ElementId::Service);
         let mut changes = service_changes(matching, ids);
         changes.extend(comparer.file_change(declarations));
-        edits.extend(Edit::new(Site::of(declarations), changes));
+        edits.extend(Edit::new(NodePair::of(declarations), changes));
     }
     for &ids in &matching.methods {
-        edits.extend(Edit::new(Site::of(ids), method_changes(matching, ids)));
+        edits.extend(Edit::new(NodePair::of(ids), method_changes(matching, ids)));
     }
     edits
 }
 
 /// Returns the edits of the declarations that only one version has, except the members of types.
 fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
-    let removed = matching.removed.iter().map(|removal| Site {
+    let removed = matching.removed.iter().map(|removal| NodePair {
         declarations: OldNew::only_old(removal.declaration),
         containers: OldNew {
             old: None,
             new: removal.container,
         },
     });
-    let added = matching.added.iter().map(|&declaration| Site {
+    let added = matching.added.iter().map(|&declaration| NodePair {
         declarations: OldNew::only_new(declaration),
         containers: OldNew::default(),
     });
 
-    let edit = |site: Site| Edit {
-        site,
-        changes: vec![existence_change(matching.pools, site.declarations)],
+    let edit = |node: NodePair| Edit {
+        node,
+        changes: vec![existence_change(matching.pools, node.declarations)],
     };
     removed.chain(added).map(edit).collect()
 }
@@ -165,7 +165,7 @@ fn replacements<'e>(
             };
             if types.are_same_kind() && !matching.are_versions(types) {
                 replacements.push(Replacement {
-                    site: edit.site.with_aspect(Aspect::Type),
+                    node: edit.node.with_aspect(Aspect::Type),
                     change: change.clone(),
                     types,
                 });
@@ -246,8 +246,8 @@ fn file_substitutes<'e>(
 
     let mut substitutes = Vec::new();
     for ids in moves.unique() {
-        let site = Site::of(ids.map(ElementId::File));
-        substitutes.extend(Edit::new(site, file_changes(matching, ids)));
+        let node = NodePair::of(ids.map(ElementId::File));
+        substitutes.extend(Edit::new(node, file_changes(matching, ids)));
     }
     substitutes
 }

@@ -8,18 +8,18 @@ use crate::model::{Change, ElementKind, OldNew, Property};
 #[derive(Debug)]
 pub struct Edit {
     /// The declaration.
-    pub site: Site,
+    pub node: NodePair,
     /// What differs. There is at least one change, and at most one for each attribute.
     pub changes: Vec<Change>,
 }
 
 impl Edit {
     /// Returns `None` if there are no changes.
-    pub(super) fn new(site: Site, changes: Vec<Change>) -> Option<Self> {
+    pub(super) fn new(node: NodePair, changes: Vec<Change>) -> Option<Self> {
         if changes.is_empty() {
             return None;
         }
-        Some(Self { site, changes })
+        Some(Self { node, changes })
     }
 
     /// Returns the change of a property, if it has one.
@@ -40,24 +40,24 @@ impl Edit {
         changes.cloned().collect()
     }
 
-    /// Returns all changes, each with the site of the edit.
-    pub fn sited_changes(&self) -> impl Iterator<Item = SitedChange<'_>> {
-        self.changes.iter().map(|change| (self.site, change))
+    /// Returns all changes, each with the node of the edit.
+    pub fn located_changes(&self) -> impl Iterator<Item = LocatedChange<'_>> {
+        self.changes.iter().map(|change| (self.node, change))
     }
 
-    /// Returns the site of one of its changes. The option of a file has a line of its own.
-    pub fn site_of(&self, change: &Change) -> Site {
+    /// Returns the node of one of its changes. The option of a file has a line of its own.
+    pub fn node_of(&self, change: &Change) -> NodePair {
         let Property::Option(name) = &change.property else {
-            return self.site;
+            return self.node;
         };
-        let sides = self.site.declarations.zip(change.values.as_ref());
+        let sides = self.node.declarations.zip(change.values.as_ref());
         let declarations = sides.map(|side| match side {
             (Some(ElementId::File(file)), Some(_)) => Some(file_option_element(file, name)),
             (declaration, _) => declaration,
         });
-        Site {
+        NodePair {
             declarations,
-            ..self.site
+            ..self.node
         }
     }
 
@@ -73,12 +73,12 @@ impl Edit {
 
     /// Returns both versions of the declaration, unless it was added or removed.
     pub fn kept(&self) -> Option<OldNew<ElementId>> {
-        self.site.declarations.both()
+        self.node.declarations.both()
     }
 
     /// Returns the declaration if only the new version has it.
     pub fn added(&self) -> Option<ElementId> {
-        match self.site.declarations {
+        match self.node.declarations {
             OldNew { old: None, new } => new,
             _ => None,
         }
@@ -91,7 +91,7 @@ impl Edit {
 
     /// Returns the declaration if only the old version has it.
     pub fn removed(&self) -> Option<ElementId> {
-        match self.site.declarations {
+        match self.node.declarations {
             OldNew { old, new: None } => old,
             _ => None,
         }
@@ -99,11 +99,11 @@ impl Edit {
 }
 
 /// A change, and the declaration that has it.
-pub type SitedChange<'e> = (Site, &'e Change);
+pub type LocatedChange<'e> = (NodePair, &'e Change);
 
 /// Where a declaration is in both versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Site {
+pub struct NodePair {
     /// The declaration, in each version that has it.
     pub declarations: OldNew<Option<ElementId>>,
     /// What a report points at in a version that lacks it: usually the message, enum, service or
@@ -111,8 +111,8 @@ pub struct Site {
     pub containers: OldNew<Option<ElementId>>,
 }
 
-impl Site {
-    /// Returns the site of a declaration that both versions have.
+impl NodePair {
+    /// Returns the node of a declaration that both versions have.
     pub fn of(declarations: OldNew<ElementId>) -> Self {
         Self {
             declarations: declarations.map(Some),
@@ -120,7 +120,7 @@ impl Site {
         }
     }
 
-    /// Returns the site of a member of two types, which one of them may lack.
+    /// Returns the node of a member of two types, which one of them may lack.
     pub fn inside(owners: OldNew<ElementId>, declarations: OldNew<Option<ElementId>>) -> Self {
         Self {
             declarations,

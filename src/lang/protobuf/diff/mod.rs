@@ -8,7 +8,7 @@
 //! that only spells out what was implied.
 //!
 //! Start at [`Diff::new`] in `build`. It applies `fields`, `types` and `files`, which compare
-//! declarations, to a [`Matching`]. `memory` adds what other versions say about new members.
+//! declarations, to a [`Matching`]. `used_members` adds what other versions say about new members.
 
 mod edit;
 mod changes;
@@ -18,13 +18,13 @@ mod types;
 mod files;
 mod build;
 mod addresses;
-mod memory;
+mod used_members;
 
 pub use addresses::TypeAddress;
-pub use edit::{Edit, Site, SitedChange};
+pub use edit::{Edit, LocatedChange, NodePair};
 pub use fields::field_changes;
-pub use memory::{BranchPrecedent, Earlier, FormerMember, Memory, Occasion};
 pub use types::oneof_membership;
+pub use used_members::{BranchPrecedent, Earlier, FormerMember, Occasion, UsedMembers};
 pub use values::{default_texts, enum_default_texts, enum_type, type_texts};
 
 use super::matching::{Matching, Member, Members};
@@ -78,7 +78,7 @@ pub struct TypeDiff<'a> {
 #[derive(Debug)]
 pub struct Replacement {
     /// The field or method.
-    pub site: Site,
+    pub node: NodePair,
     /// Its change of `type`, `request` or `response`.
     pub change: Change,
     /// The old and the new type.
@@ -86,11 +86,11 @@ pub struct Replacement {
 }
 
 impl TypeDiff<'_> {
-    /// Returns the change of what the type reserves, with the site of the type.
-    pub fn reserved_change(&self) -> Option<SitedChange<'_>> {
+    /// Returns the change of what the type reserves, with the node of the type.
+    pub fn reserved_change(&self) -> Option<LocatedChange<'_>> {
         // If the type has an edit of its own, that is the first one.
         let edit = self.edits.first()?;
-        Some((edit.site, edit.change(&Property::Reserved)?))
+        Some((edit.node, edit.change(&Property::Reserved)?))
     }
 }
 
@@ -116,12 +116,12 @@ impl<'a> Diff<'a> {
 
     /// Returns the field or enum value that an edit is about, in each version that has it.
     pub fn members_of(&self, edit: &Edit) -> OldNew<Option<Member<'a>>> {
-        let sides = self.pools.zip(edit.site.declarations);
+        let sides = self.pools.zip(edit.node.declarations);
         sides.map(|(pool, declaration)| Member::of(pool, declaration?))
     }
 
     /// Returns the members of a type that are new, or have a new name or number, with their edits.
-    pub fn newcomers<'d>(
+    pub fn added_members<'d>(
         &'d self,
         types: &'d TypeDiff<'a>,
     ) -> impl Iterator<Item = (&'d Edit, Member<'a>)> {

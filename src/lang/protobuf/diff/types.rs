@@ -3,7 +3,7 @@
 use foldhash::HashSet;
 
 use super::changes::ChangeList;
-use super::edit::{Edit, Site};
+use super::edit::{Edit, NodePair};
 use super::fields::field_changes;
 use super::values;
 use crate::lang::protobuf::matching::{Matching, Member, Members, oneof_pairs};
@@ -101,7 +101,7 @@ impl<'a> TypeComparer<'a> {
         self.compare_owners(owners, &mut changes);
 
         let mut edits = Vec::new();
-        edits.extend(Edit::new(Site::of(owners), changes.0));
+        edits.extend(Edit::new(NodePair::of(owners), changes.0));
         edits.extend(pairs.filter_map(|pair| self.member_edit(members, pair)));
         if let Some(ids) = messages {
             self.add_oneof_edits(ids, &mut edits);
@@ -220,7 +220,7 @@ impl<'a> TypeComparer<'a> {
         let owners = members.as_ref().map(|members| members.owner);
         let declarations = pair.map(|member| Some(member?.id));
         Edit::new(
-            Site::inside(owners, declarations),
+            NodePair::inside(owners, declarations),
             self.member_changes(members, pair),
         )
     }
@@ -292,8 +292,8 @@ impl<'a> TypeComparer<'a> {
             if let (Some(oneofs), Some(oneof_ids)) = (oneofs.both(), declarations.both()) {
                 self.compare_oneofs(oneofs, oneof_ids, &mut changes);
             }
-            let site = Site::inside(ids.map(ElementId::Message), declarations);
-            edits.extend(Edit::new(site, changes.0));
+            let node = NodePair::inside(ids.map(ElementId::Message), declarations);
+            edits.extend(Edit::new(node, changes.0));
         }
     }
 

@@ -6,15 +6,15 @@ use super::ProtobufEngine;
 use super::node::EngineNode;
 use crate::lang::engine::Mode;
 use crate::lang::job::ComparisonJob;
-use crate::lang::node::AnyClaim;
+use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
-use crate::lang::protobuf::claim::{ComparisonRequest, ProtobufClaim, ProtobufSite};
 use crate::lang::protobuf::comparison::Compared;
 use crate::lang::protobuf::diff::{Diff, Earlier};
 use crate::lang::protobuf::files::FileSet;
 use crate::lang::protobuf::history_search::{ForkPoints, VersionedDeclaration, search_history};
-use crate::lang::protobuf::matching::{Matching, MatchingGap};
+use crate::lang::protobuf::matching::{IncompleteMatching, Matching};
 use crate::lang::protobuf::schema::{Pool, Reserved};
+use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufNode, ProtobufViolation};
 use crate::model::rules::added;
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
@@ -49,22 +49,26 @@ impl ProtobufEngine {
     }
 
     /// Ties a violation to two versions, without offering a fix.
-    pub fn attach(self: &Arc<Self>, indices: OldNew<usize>, claim: ProtobufClaim) -> AnyClaim {
-        self.attach_with_fix(indices, claim, None)
+    pub fn attach(
+        self: &Arc<Self>,
+        indices: OldNew<usize>,
+        violation: ProtobufViolation,
+    ) -> AnyViolation {
+        self.attach_with_fix(indices, violation, None)
     }
 
     fn attach_with_fix(
         self: &Arc<Self>,
         indices: OldNew<usize>,
-        claim: ProtobufClaim,
+        violation: ProtobufViolation,
         removed_by_branch: Option<Reserved>,
-    ) -> AnyClaim {
+    ) -> AnyViolation {
         let engine = Arc::clone(self);
-        claim
-            .map_site(|site| EngineNode {
+        violation
+            .map_node(|node| EngineNode {
                 engine,
                 indices,
-                site,
+                node,
                 removed_by_branch,
             })
             .into()
@@ -94,14 +98,14 @@ impl ProtobufEngine {
         let compared = checker(&diff, request);
 
         let mut forks = ForkPoints::new(&self.options);
-        let mut pair = job.pair(compared.claims.into_iter().map(|claim| {
+        let mut pair = job.pair(compared.violations.into_iter().map(|violation| {
             let removed = self
-                .removed_by_branch(&mut forks, job, diff.pools, &claim.site)
+                .removed_by_branch(&mut forks, job, diff.pools, &violation.node)
                 .unwrap_or_else(|error| {
                     diagnostics.push(error);
                     None
                 });
-            self.attach_with_fix(job.indices, claim, removed)
+            self.attach_with_fix(job.indices, violation, removed)
         }));
         pair.diagnostics = diagnostics;
         pair.work = compared.work;
@@ -115,16 +119,16 @@ impl ProtobufEngine {
             pair.diagnostics.note(SKIPPED_OPTIONS);
         }
         if let Some(error) = compared
-            .gap
-            .and_then(|gap| self.matching_error(job.indices, gap))
+            .incomplete
+            .and_then(|incomplete| self.matching_error(job.indices, incomplete))
         {
             pair.fail(error);
         }
         pair
     }
 
-    /// Returns the versions that other commits have of the changed types. Only a check searches, and
-    /// only from its latest existing version.
+    /// Returns the versions that other commits have of the changed types. Only a check searches,
+    /// and only from its latest existing version.
     fn search_git(
         &self,
         job: &ComparisonJob<'_>,
@@ -138,7 +142,7 @@ impl ProtobufEngine {
 
         match search_history(&self.options, job.indices, old, diff) {
             Ok(found) => {
-                diagnostics.extend(found.unseen);
+                diagnostics.extend(found.incomplete);
                 self.earlier_in_git.get_or_init(|| found.earlier)
             }
             Err(error) => {
@@ -154,12 +158,12 @@ impl ProtobufEngine {
         forks: &mut ForkPoints<'_>,
         job: &ComparisonJob<'_>,
         pools: OldNew<&Pool>,
-        site: &ProtobufSite,
+        node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
-        if site.fix.is_empty() || self.options.mode == Mode::Audit {
+        if node.fix.is_empty() || self.options.mode == Mode::Audit {
             return Ok(None);
         }
-        let Some(ids) = site.location.positions().both() else {
+        let Some(ids) = node.location.positions().both() else {
             return Ok(None);
         };
 
@@ -173,13 +177,17 @@ impl ProtobufEngine {
                     id,
                 });
         forks
-            .removed_by_branch(job.indices, declarations, &site.fix)
+            .removed_by_branch(job.indices, declarations, &node.fix)
             .map(Some)
     }
 
-    fn matching_error(&self, indices: OldNew<usize>, gap: MatchingGap) -> Option<InputError> {
+    fn matching_error(
+        &self,
+        indices: OldNew<usize>,
+        incomplete: IncompleteMatching,
+    ) -> Option<InputError> {
         let OldNew { old, new } = indices.map(|index| &self.options.versions[index]);
-        if gap == MatchingGap::TooManyNames {
+        if incomplete == IncompleteMatching::TooManyNames {
             let message = "too many moved or renamed declarations have the same name, so some were \
                            not compared";
             let error = InputError::new(ErrorKind::TooLarge, &new.origin, message);

@@ -1,6 +1,6 @@
 //! Finds the types that an existing version declares, but that cannot be found any more.
 //!
-//! A schema may use types from imports that we do not have, so an unknown type is no mistake in
+//! A schema may use types from imports that we do not have, so an unknown type is no error in
 //! itself. But if an earlier version declared it, then its file was removed, or a name or an import
 //! is wrong.
 
@@ -12,7 +12,7 @@ use itertools::Itertools;
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool};
 use crate::model::rules::not_compared;
-use crate::model::{Concern, OldNew, Property, StatedClaim, Version};
+use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
 use crate::wording;
 
 /// A file that uses a type which it cannot find.
@@ -26,7 +26,7 @@ struct UnknownUse<'a> {
 /// Reports each missing type once for each file, at the first field or method that uses it.
 ///
 /// `existing` is the version that has the old files.
-pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, StatedClaim)> {
+pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, FileViolation)> {
     let users = users_of_newly_unknown_types(files);
     if users.is_empty() {
         return Vec::new();
@@ -35,7 +35,7 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, Stat
     let pool = &**files.new.pool();
     let old_files = declaring_files(files);
     let old_uses = files_with_used_files(files.old.pool());
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for (UnknownUse { type_name, file }, user) in users {
         let mut meanings = possible_full_names(type_name, scope_of(pool, user));
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
@@ -55,10 +55,10 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, Stat
             continue;
         }
 
-        let claim = report(pool.full_name(user), type_name, existing, old_file);
-        claims.push((user, claim.located(files.new.locate(user))));
+        let violation = report(pool.full_name(user), type_name, existing, old_file);
+        violations.push((user, violation.located(files.new.locate(user))));
     }
-    claims
+    violations
 }
 
 /// Returns the first user of each type that a new file cannot find, unless the old file could not
@@ -75,7 +75,7 @@ fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<
     users
 }
 
-fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> StatedClaim {
+fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> FileViolation {
     let message = format!(
         "`{element}` uses `{}`, which only {} declares",
         wording::cut(type_name),
@@ -86,10 +86,10 @@ fn report(element: String, type_name: &str, existing: &Version, old_file: &str) 
          another repository has it now"
     );
 
-    let mut claim = not_compared::change(element, message, help);
+    let mut violation = not_compared::change(element, message, help);
     // A comparison may object to the same type, and users should get only one finding.
-    claim.concern = Concern::Property(Property::Type);
-    claim
+    violation.dedup_key = DedupKey::Property(Property::Type);
+    violation
 }
 
 /// Returns the first field or method in each file that uses each unknown type.

@@ -11,7 +11,6 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use lineage::Lineage;
 
-use super::claim::Suggestions;
 use super::comparison::Compared;
 use super::diff::Earlier;
 use super::files::{FileSet, PackageHistory};
@@ -19,6 +18,7 @@ use super::fix::Fixer;
 use super::matching::Matching;
 use super::schema::{ElementId, FileId, Pool, Schema};
 use super::users::Users;
+use super::violation::Suggestions;
 use crate::lang::engine::{Engine, EngineOptions, Validation};
 use crate::lang::job::ComparisonJob;
 use crate::lang::pair::Pair;

@@ -4,9 +4,9 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
-use crate::lang::node::{AnyClaim, Element, Fixable, Node, Usage};
-use crate::lang::protobuf::claim::{Leeway, ProtobufSite};
+use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::lang::protobuf::schema::{ElementId, Reserved};
+use crate::lang::protobuf::violation::{ProtobufNode, Suggester};
 use crate::model::{
     Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, SourceFile,
 };
@@ -16,17 +16,18 @@ use crate::parallel::lock;
 pub(super) struct EngineNode {
     pub(super) engine: Arc<ProtobufEngine>,
     pub(super) indices: OldNew<usize>,
-    pub(super) site: ProtobufSite,
+    pub(super) node: ProtobufNode,
     /// The members to reserve that this branch has removed. `None` if no fix is offered.
     pub(super) removed_by_branch: Option<Reserved>,
 }
 
 impl EngineNode {
     fn declarations(&self) -> OldNew<Option<ElementId>> {
-        self.site.location.positions()
+        self.node.location.positions()
     }
 
-    /// Like the element's name, the package is the new one, except for services that old clients call.
+    /// Like the element's name, the package is the new one, except for services that old clients
+    /// call.
     fn package(&self) -> Option<Arc<str>> {
         let OldNew { old, new } = self.declarations();
         let (index, declaration) = match new {
@@ -47,7 +48,7 @@ impl EngineNode {
 }
 
 impl Node for EngineNode {
-    fn describe(&self, claim: &AnyClaim) -> Description {
+    fn describe(&self, violation: &AnyViolation) -> Description {
         let engine = &self.engine;
         let Some(pools) = engine.pools(self.indices) else {
             return Description::default();
@@ -59,7 +60,7 @@ impl Node for EngineNode {
             proposed.as_deref(),
         );
 
-        let mut leeway = Leeway {
+        let mut suggester = Suggester {
             compared: &|| {
                 (0..engine.versions.len())
                     .filter_map(|index| engine.pool(index))
@@ -69,13 +70,17 @@ impl Node for EngineNode {
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),
         };
-        self.site
-            .describe(claim, pools.as_ref().map(Arc::as_ref), &places, &mut leeway)
+        self.node.describe(
+            violation,
+            pools.as_ref().map(Arc::as_ref),
+            &places,
+            &mut suggester,
+        )
     }
 
     fn element(&self) -> Element {
         Element {
-            kind: self.site.kind,
+            kind: self.node.kind,
             namespace: self.package(),
             old_name: self.old_name(),
             is_file_level: false,
@@ -110,7 +115,7 @@ impl Node for EngineNode {
     }
 
     fn is_about_calls(&self) -> bool {
-        self.site
+        self.node
             .location
             .declarations
             .old
@@ -124,11 +129,11 @@ impl Node for EngineNode {
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {
-        Some(self.site.evidence.clone()?)
+        Some(self.node.evidence.clone()?)
     }
 
     fn fixable(&self) -> Option<&dyn Fixable> {
-        if self.site.fix.is_empty() {
+        if self.node.fix.is_empty() {
             None
         } else {
             Some(self)
@@ -142,7 +147,7 @@ impl Fixable for EngineNode {
             .removed_by_branch
             .as_ref()
             .filter(|removed| !removed.is_empty())?;
-        let effect = if *removed == self.site.fix {
+        let effect = if *removed == self.node.fix {
             effect
         } else {
             FixEffect::LeavesFinding
@@ -154,7 +159,7 @@ impl Fixable for EngineNode {
 
     fn also_fixes(&self, other: &dyn Node) -> bool {
         let other = (other as &dyn Any).downcast_ref::<Self>();
-        other.is_some_and(|other| other.site.fix == self.site.fix)
+        other.is_some_and(|other| other.node.fix == self.node.fix)
     }
 
     fn may_be_from_other_branch(&self) -> bool {

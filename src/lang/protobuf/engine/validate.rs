@@ -84,11 +84,15 @@ fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: u
         let Some(old) = engine.sources(index).or(stored.as_ref()) else {
             continue;
         };
-        for (user, claim) in
+        for (user, violation) in
             missing_types::find(&engine.options.versions[index], OldNew { old, new })
         {
             let files = engine.affected_files(proposed, user).unwrap_or_default();
-            pairs.push(Pair::stated(Some(index), proposed, claim.affecting(files)));
+            pairs.push(Pair::file_level(
+                Some(index),
+                proposed,
+                violation.affecting(files),
+            ));
         }
     }
     pairs

@@ -58,7 +58,7 @@ impl<'a> Codec<'a> {
         }
     }
 
-    /// Returns the root message that a reader gets from the bytes, or `None` if it refuses them.
+    /// Returns the root message that a reader gets from the bytes, or `None` if it rejects them.
     pub(super) fn decode(&self, bytes: &[u8]) -> Option<DynamicMessage> {
         let bytes = self.without_unknown_records(&self.fields, bytes)?;
         let message = DynamicMessage::decode(self.descriptor.clone(), bytes.as_slice()).ok()?;
@@ -86,7 +86,7 @@ impl<'a> Codec<'a> {
     /// nested messages. Returns `None` if the bytes are malformed.
     ///
     /// Real readers skip a record whose wire type does not fit its field, like an unknown field.
-    /// prost would refuse the whole message instead, so it must not see such records.
+    /// prost would reject the whole message instead, so it must not see such records.
     fn without_unknown_records(&self, fields: &[&Field], bytes: &[u8]) -> Option<Vec<u8>> {
         let mut output = Vec::new();
         let mut reader = WireReader::new(bytes);

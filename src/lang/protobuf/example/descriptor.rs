@@ -112,7 +112,7 @@ impl ExampleFileBuilder<'_> {
             Target::Enum(id) => Some(self.add_enum(id)),
         };
 
-        // prost-reflect refuses invalid UTF-8 in every string. So a string that real readers do not
+        // prost-reflect rejects invalid UTF-8 in every string. So a string that real readers do not
         // validate is declared as bytes.
         let kind = match field.kind {
             Kind::String if !field.utf8_validated => Kind::Bytes,

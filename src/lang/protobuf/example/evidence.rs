@@ -1,4 +1,4 @@
-//! Chooses the messages, fields and values that an example for a claim is about.
+//! Chooses the messages, fields and values that an example for a violation is about.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

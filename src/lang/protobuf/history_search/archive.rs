@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use crate::lang::protobuf::link::{Declarations, link};
 use crate::lang::protobuf::{FileSet, TypeAddress, syntax};
-use crate::model::{ErrorKind, Result, Unseen, UnseenPart, shared_parts};
+use crate::model::{ErrorKind, Incomplete, MissingData, Result, shared_parts};
 use crate::parallel;
 use crate::vfs::Repository;
 
@@ -24,14 +24,14 @@ pub(super) const MANY_TEXTS: usize = 16;
 
 /// A type that is looked for in other commits.
 #[derive(Clone)]
-pub(super) struct Trail {
+pub(super) struct TrackedType {
     /// Where it is among the compared files.
     pub(super) start: TypeAddress,
     /// Where it was seen last. The name of the file is its path in the repository.
     pub(super) place: TypeAddress,
 }
 
-impl Trail {
+impl TrackedType {
     /// Starts at a type of the compared files, whose file is at `path` in the repository.
     pub(super) fn new(start: TypeAddress, path: &str) -> Self {
         let place = TypeAddress {
@@ -63,7 +63,7 @@ pub(super) struct ArchivedText {
 pub(super) struct Archive {
     pub(super) repository: Rc<Repository>,
     /// Why something was missing, if it was.
-    pub(super) unseen: Option<Unseen>,
+    pub(super) incomplete: Option<Incomplete>,
     version_bytes: usize,
     move_bytes: usize,
 }
@@ -72,7 +72,7 @@ impl Archive {
     pub(super) fn new(repository: Rc<Repository>) -> Self {
         Self {
             repository,
-            unseen: None,
+            incomplete: None,
             version_bytes: 0,
             move_bytes: 0,
         }
@@ -122,11 +122,11 @@ impl Archive {
             Err(error) => error,
         };
 
-        let what = UnseenPart::EarlierVersions;
-        let Some(unseen) = self.repository.unseen_if_partial(what)? else {
+        let what = MissingData::EarlierVersions;
+        let Some(incomplete) = self.repository.incomplete_if_partial(what)? else {
             return Err(error);
         };
-        self.unseen.get_or_insert(unseen);
+        self.incomplete.get_or_insert(incomplete);
         Ok(None)
     }
 }
@@ -142,8 +142,8 @@ pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
     let by_file_name = paths.iter().into_group_map_by(|path| file_name(path));
     for (file, importer) in files.iter_mut().zip(&paths) {
         for import in file.imports_mut() {
-            let namesakes = by_file_name.get(file_name(&import.path));
-            let imported = namesakes.and_then(|paths| find_import(&import.path, importer, paths));
+            let same_named = by_file_name.get(file_name(&import.path));
+            let imported = same_named.and_then(|paths| find_import(&import.path, importer, paths));
             import.resolve(imported);
         }
     }

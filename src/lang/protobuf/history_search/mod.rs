@@ -16,23 +16,23 @@ mod past;
 mod tips;
 mod fork;
 
-use archive::{Archive, Trail};
+use archive::{Archive, TrackedType};
 pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
 
 use crate::lang::engine::EngineOptions;
 use crate::lang::protobuf::schema::{ElementId, Target};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
-use crate::model::{OldNew, Origin, Result, Unseen};
+use crate::model::{Incomplete, OldNew, Origin, Result};
 use crate::vfs::{CheckedRevision, OtherBranches, Repositories};
 
 /// What git knows about the types that have or need new members.
 #[derive(Default)]
-pub struct Recalled {
+pub struct SearchResult {
     /// Their other versions.
     pub earlier: Vec<Earlier>,
     /// Why there may be more, if the clone lacks something.
-    pub unseen: Option<Unseen>,
+    pub incomplete: Option<Incomplete>,
 }
 
 /// Finds the versions that other commits have of some Protobuf types: those with new members, whose
@@ -45,19 +45,20 @@ pub fn search_history(
     indices: OldNew<usize>,
     old: &FileSet,
     diff: &Diff<'_>,
-) -> Result<Recalled> {
+) -> Result<SearchResult> {
     let origins = indices.map(|index| &options.versions[index].origin);
     let (Some(directory), Origin::Commit { revision: base, .. }) =
         (&options.repository, origins.old)
     else {
-        return Ok(Recalled::default());
+        return Ok(SearchResult::default());
     };
 
-    let with_newcomers = diff.old_types_with_newcomers();
+    let with_added_members = diff.old_types_with_added_members();
     let retyped = diff.old_types_with_retyped_fields();
-    let trails = trails_in_git(old, with_newcomers.iter().chain(&retyped).copied());
-    if trails.is_empty() {
-        return Ok(Recalled::default());
+    let tracked_types =
+        tracked_types_in_git(old, with_added_members.iter().chain(&retyped).copied());
+    if tracked_types.is_empty() {
+        return Ok(SearchResult::default());
     }
 
     let repository = Repositories::new(&options.environment).open(directory)?;
@@ -67,46 +68,49 @@ pub fn search_history(
     };
     let branches = OtherBranches::find(&repository, checked, base)?;
     let mut archive = Archive::new(repository);
-    let earlier = search_other_commits(&mut archive, &branches, trails)?;
+    let earlier = search_other_commits(&mut archive, &branches, tracked_types)?;
 
     // Without new members, no finding depends on what the clone hides. If it hides both a branch
     // and the past, the command that fetches the branch also gets the rest.
-    let unseen = if with_newcomers.is_empty() {
+    let incomplete = if with_added_members.is_empty() {
         None
     } else {
-        branches.unseen.or(archive.unseen)
+        branches.incomplete.or(archive.incomplete)
     };
-    Ok(Recalled { earlier, unseen })
+    Ok(SearchResult {
+        earlier,
+        incomplete,
+    })
 }
 
 /// Looks for some types at the tips of other branches, and in the past of the compared commit.
 fn search_other_commits(
     archive: &mut Archive,
     branches: &OtherBranches,
-    trails: Vec<Trail>,
+    tracked_types: Vec<TrackedType>,
 ) -> Result<Vec<Earlier>> {
     // The tips come first, because a long past may use up the limits.
     let mut earlier = Vec::new();
     for tip in &branches.tips {
-        earlier.extend(tips::recall(archive, &branches.base, tip, &trails)?);
+        earlier.extend(tips::search(archive, &branches.base, tip, &tracked_types)?);
     }
-    earlier.extend(past::recall(archive, &branches.base, trails)?);
+    earlier.extend(past::search(archive, &branches.base, tracked_types)?);
     Ok(earlier)
 }
 
 /// Returns where to start looking for some types, as far as their files are from git.
-fn trails_in_git(files: &FileSet, types: impl Iterator<Item = Target>) -> Vec<Trail> {
+fn tracked_types_in_git(files: &FileSet, types: impl Iterator<Item = Target>) -> Vec<TrackedType> {
     let pool = files.pool();
 
-    let mut trails = Vec::new();
+    let mut tracked_types = Vec::new();
     for target in types.unique() {
         if let Some(declaration) = ElementId::from_target(target)
             && let Some(origin) = files.origin(pool.file(declaration))
             && origin.is_in_git()
             && let Some(address) = TypeAddress::of(pool, target)
         {
-            trails.push(Trail::new(address, origin.path()));
+            tracked_types.push(TrackedType::new(address, origin.path()));
         }
     }
-    trails
+    tracked_types
 }

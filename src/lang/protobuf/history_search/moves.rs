@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::archive::{Archive, ReadPurpose, Trail, file_name, link_texts};
+use super::archive::{Archive, ReadPurpose, TrackedType, file_name, link_texts};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::schema::{Pool, Target};
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory, TypeAddress};
@@ -47,7 +47,7 @@ pub(super) fn find(
     archive: &mut Archive,
     commits: OldNew<&str>,
     searched: SearchedCommit,
-    missing: &[&Trail],
+    missing: &[&TrackedType],
 ) -> Result<MovedTypes> {
     if missing.is_empty() {
         return Ok(MovedTypes::default());
@@ -83,7 +83,7 @@ impl SearchedCommit {
 fn read_changed_files(
     archive: &mut Archive,
     commits: OldNew<&str>,
-    missing: &[&Trail],
+    missing: &[&TrackedType],
 ) -> Result<Option<OldNew<FileSet>>> {
     if archive.is_exhausted(ReadPurpose::Move) {
         return Ok(None);
@@ -116,7 +116,7 @@ fn read_changed_files(
 
 /// Returns the changed sources. Of too many, those count that are most like the files which the
 /// types are missing from.
-fn choose_files(changed: Vec<ChangedFile>, missing: &[&Trail]) -> Vec<ChangedFile> {
+fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> Vec<ChangedFile> {
     let known = KnownFiles::new(missing);
 
     // Added files have a limit of their own. Otherwise, the neighbors of a moved file could crowd
@@ -141,14 +141,17 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&Trail]) -> Vec<ChangedFil
 
 /// The files in which some missing types were seen last.
 struct KnownFiles<'t> {
-    missing: &'t [&'t Trail],
+    missing: &'t [&'t TrackedType],
     paths: HashSet<&'t str>,
     names: HashSet<&'t str>,
 }
 
 impl<'t> KnownFiles<'t> {
-    fn new(missing: &'t [&'t Trail]) -> Self {
-        let paths: HashSet<&str> = missing.iter().map(|trail| &*trail.place.file).collect();
+    fn new(missing: &'t [&'t TrackedType]) -> Self {
+        let paths: HashSet<&str> = missing
+            .iter()
+            .map(|tracked_type| &*tracked_type.place.file)
+            .collect();
         let names = paths.iter().map(|path| file_name(path)).collect();
         Self {
             missing,
@@ -171,7 +174,7 @@ impl<'t> KnownFiles<'t> {
 
         let compared = self.missing.iter().take(MAX_COMPARED_PATHS);
         let shared = compared
-            .map(|trail| shared_parts(Path::new(path), Path::new(&*trail.place.file)))
+            .map(|tracked_type| shared_parts(Path::new(path), Path::new(&*tracked_type.place.file)))
             .max();
         (has_same_path, has_same_name, shared)
     }

@@ -11,11 +11,11 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::archive::{Archive, MANY_TEXTS, ReadPurpose, Trail, link_texts};
+use super::archive::{Archive, MANY_TEXTS, ReadPurpose, TrackedType, link_texts};
 use super::moves::{self, SearchedCommit};
 use crate::lang::protobuf::schema::{Pool, Target};
 use crate::lang::protobuf::{Earlier, Occasion, TypeAddress};
-use crate::model::{OldNew, Result, UnseenPart};
+use crate::model::{MissingData, OldNew, Result};
 use crate::parallel;
 use crate::vfs::{ChangedFile, LoggedCommit};
 
@@ -29,19 +29,19 @@ const MAX_PATHS: usize = 200;
 const MAX_LOGS: usize = 500;
 
 /// Returns what some types of the commit `base` were before it, the newest version of each first.
-pub(super) fn recall(
+pub(super) fn search(
     archive: &mut Archive,
     base: &str,
-    trails: Vec<Trail>,
+    tracked_types: Vec<TrackedType>,
 ) -> Result<Vec<Earlier>> {
     let mut walk = PastWalk {
         archive,
         pending: Vec::new(),
         earlier: Vec::new(),
     };
-    for trail in trails {
+    for tracked_type in tracked_types {
         let followed = FollowedType {
-            trail,
+            tracked_type,
             is_present: true,
             versions_read: 0,
         };
@@ -59,7 +59,7 @@ pub(super) fn recall(
 
 /// A type on its way back through the commits.
 struct FollowedType {
-    trail: Trail,
+    tracked_type: TrackedType,
     /// Whether the commit that the walk has reached has it. If not, older ones still may, because
     /// a type can be removed and restored.
     is_present: bool,
@@ -78,7 +78,7 @@ struct LogQuery {
 /// contents. Those that are out of reach are missing.
 type ReplacedFiles<'l> = HashMap<&'l str, HashMap<Rc<str>, Arc<Pool>>>;
 
-/// The state of [`recall`].
+/// The state of [`search`].
 struct PastWalk<'a> {
     archive: &'a mut Archive,
     /// The queries that have not run yet.
@@ -90,7 +90,7 @@ impl PastWalk<'_> {
     /// Follows a type from the commit `start` on. Types that moved together share a query while it
     /// has room.
     fn queue(&mut self, start: &str, followed: FollowedType) {
-        let path = Arc::clone(&followed.trail.place.file);
+        let path = Arc::clone(&followed.tracked_type.place.file);
         for query in self.pending.iter_mut().rev() {
             let has_room = query.files.len() < MAX_PATHS || query.files.contains_key(&path);
             if query.start == start && has_room {
@@ -205,8 +205,8 @@ impl PastWalk<'_> {
         let mut missing = Vec::new();
         for mut followed in mem::take(types) {
             followed.versions_read += 1;
-            if let Some(&target) = declared.get(&followed.trail.place) {
-                found.push((followed.trail.start.clone(), target));
+            if let Some(&target) = declared.get(&followed.tracked_type.place) {
+                found.push((followed.tracked_type.start.clone(), target));
                 followed.is_present = true;
                 types.push(followed);
             } else if followed.is_present {
@@ -232,22 +232,25 @@ impl PastWalk<'_> {
             old: parent,
             new: &commit.id,
         };
-        let trails: Vec<&Trail> = missing.iter().map(|followed| &followed.trail).collect();
-        let moved = moves::find(self.archive, commits, SearchedCommit::Old, &trails)?;
+        let tracked_types: Vec<&TrackedType> = missing
+            .iter()
+            .map(|followed| &followed.tracked_type)
+            .collect();
+        let moved = moves::find(self.archive, commits, SearchedCommit::Old, &tracked_types)?;
 
         let mut found = Vec::new();
         for mut followed in missing {
-            if let Some(&target) = moved.found.get(&followed.trail.place)
+            if let Some(&target) = moved.found.get(&followed.tracked_type.place)
                 && let Some(place) = TypeAddress::of(&moved.pool, target)
             {
-                found.push((followed.trail.start.clone(), target));
-                followed.trail.place = place;
+                found.push((followed.tracked_type.start.clone(), target));
+                followed.tracked_type.place = place;
             } else {
                 followed.is_present = false;
             }
 
             // If the running query does not cover its file, another `git log` has to.
-            match query.files.get_mut(&followed.trail.place.file) {
+            match query.files.get_mut(&followed.tracked_type.place.file) {
                 Some(types) => types.push(followed),
                 None => self.queue(parent, followed),
             }
@@ -283,8 +286,8 @@ impl PastWalk<'_> {
         }
 
         // This outweighs that the clone is also partial: no content helps without its commit.
-        if let Some(unseen) = repository.unseen_if_shallow(UnseenPart::EarlierVersions)? {
-            self.archive.unseen = Some(unseen);
+        if let Some(incomplete) = repository.incomplete_if_shallow(MissingData::EarlierVersions)? {
+            self.archive.incomplete = Some(incomplete);
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::archive::{Archive, ReadPurpose, Trail, link_texts};
+use super::archive::{Archive, ReadPurpose, TrackedType, link_texts};
 use super::moves::{self, SearchedCommit};
 use crate::lang::protobuf::schema::Pool;
 use crate::lang::protobuf::{Earlier, Occasion};
@@ -19,11 +19,11 @@ enum FileAtTip {
 }
 
 /// Returns what some types of the commit `base` are at the tip of a branch.
-pub(super) fn recall(
+pub(super) fn search(
     archive: &mut Archive,
     base: &str,
     tip: &BranchTip,
-    trails: &[Trail],
+    tracked_types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
     let commits = OldNew {
         old: base,
@@ -35,24 +35,27 @@ pub(super) fn recall(
         occasion: Occasion::Branch(tip.name.as_str().into()),
     };
 
-    let mut by_path: BTreeMap<&str, Vec<&Trail>> = BTreeMap::new();
-    for trail in trails {
-        by_path.entry(&trail.place.file).or_default().push(trail);
+    let mut by_path: BTreeMap<&str, Vec<&TrackedType>> = BTreeMap::new();
+    for tracked_type in tracked_types {
+        by_path
+            .entry(&tracked_type.place.file)
+            .or_default()
+            .push(tracked_type);
     }
 
     // Most types are still in the same file. Only the others are searched for in the whole commit.
     let mut earlier = Vec::new();
     let mut missing = Vec::new();
-    for (path, trails) in by_path {
+    for (path, tracked_types) in by_path {
         let FileAtTip::Changed(pool) = read_file(archive, commits, path)? else {
             continue;
         };
         let declared = pool.types_by_address();
         let mut types = Vec::new();
-        for trail in trails {
-            match declared.get(&trail.place) {
-                Some(&target) => types.push((trail.start.clone(), target)),
-                None => missing.push(trail),
+        for tracked_type in tracked_types {
+            match declared.get(&tracked_type.place) {
+                Some(&target) => types.push((tracked_type.start.clone(), target)),
+                None => missing.push(tracked_type),
             }
         }
         earlier.push(on_branch(pool, types));
@@ -61,7 +64,12 @@ pub(super) fn recall(
     let moved = moves::find(archive, commits, SearchedCommit::New, &missing)?;
     let types = missing
         .iter()
-        .filter_map(|trail| Some((trail.start.clone(), *moved.found.get(&trail.place)?)))
+        .filter_map(|tracked_type| {
+            Some((
+                tracked_type.start.clone(),
+                *moved.found.get(&tracked_type.place)?,
+            ))
+        })
         .collect();
     earlier.push(on_branch(moved.pool, types));
     Ok(earlier)

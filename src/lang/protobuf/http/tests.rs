@@ -32,7 +32,7 @@ fn one_method(rule: &str) -> Pool {
 }
 
 #[test]
-fn malformed_templates_are_refused() {
+fn malformed_templates_are_rejected() {
     let too_long = "/a".repeat(41);
     let templates = [
         "",

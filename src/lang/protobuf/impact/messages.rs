@@ -66,7 +66,7 @@ impl Impacts<'_> {
         let mut pending = vec![start];
 
         while let Some(ids) = pending.pop() {
-            // Nothing is worse than a refusal, and without work left, no result is used.
+            // Nothing is worse than a rejection, and without work left, no result is used.
             if worst == Impact::Refused || !self.is_complete() {
                 break;
             }

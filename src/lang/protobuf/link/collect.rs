@@ -525,7 +525,7 @@ impl Collector {
 
 /// Builds what the pool knows about a file itself, as opposed to its declarations.
 fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
-    let error = features::refused_edition(descriptor).map(|edition| {
+    let error = features::rejected_edition(descriptor).map(|edition| {
         let message = format!("the reference runtime cannot build its edition, {edition}");
         Arc::new(LinkError::new(&descriptor.name, &[], message))
     });

@@ -240,8 +240,8 @@ fn runtime_error(pool: &Pool, file: &Declarations, imports: &[FileId]) -> Option
     if let Some(error_in_import) = imports.iter().find_map(|id| pool[*id].error.as_ref()) {
         return Some(Arc::clone(error_in_import));
     }
-    if let Some(refused_edition) = &file.header.error {
-        return Some(Arc::clone(refused_edition));
+    if let Some(rejected_edition) = &file.header.error {
+        return Some(Arc::clone(rejected_edition));
     }
     file.errors.first().cloned().map(Arc::new)
 }

@@ -4,9 +4,9 @@
 //! or else the nearest file of the repository whose path ends with the import. `-I` directories are
 //! searched first. A file from a git commit imports files from the same commit.
 //!
-//! Imports cannot leave the repository and the `-I` directories: like `protoc`, this refuses
-//! absolute paths, `.`, `..` and backslashes, and it follows symbolic links only inside. It also
-//! refuses everything in `.git`.
+//! Imports cannot leave the repository and the `-I` directories: like `protoc`, this rejects
+//! absolute paths, `.`, `..` and backslashes, and it follows symlinks only inside. It also
+//! rejects everything in `.git`.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -22,7 +22,7 @@ use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::vfs::{
     Cache, FileIndex, FileTree, Snapshot, absolute_path, cached, directories, disk,
-    is_in_git_directory, refuse_escaping_links, reject_secret_import, repository_top,
+    is_in_git_directory, reject_escaping_symlinks, reject_secret_import, repository_top,
 };
 
 /// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
@@ -43,7 +43,7 @@ pub struct ImportResolver<'a> {
     /// For a large input in git: the files that differ on disk. The others can be read from disk,
     /// which is faster.
     changed_on_disk: OnceCell<HashSet<String>>,
-    /// For directories on disk, their paths without symbolic links.
+    /// For directories on disk, their paths without symlinks.
     real_directories: Cache<PathBuf, Option<PathBuf>>,
 }
 
@@ -267,7 +267,7 @@ impl<'a> ImportResolver<'a> {
     fn add_import_directory(&mut self, path: &Path) -> Result<()> {
         let target = self.loader.repositories.follow_text_symlinks(path)?;
         let path = target.as_deref().unwrap_or(path);
-        refuse_escaping_links(path)?;
+        reject_escaping_symlinks(path)?;
         if let Some(directory) = self.directory_in_input_tree(path)? {
             self.import_directories.push(directory);
             return Ok(());
@@ -293,7 +293,7 @@ impl<'a> ImportResolver<'a> {
         let tree = self.input_tree();
         let from_top = match &tree.files {
             FileTree::Disk => match disk::real(path)? {
-                // A symbolic link may lead out of the tree, so the real path must be inside, too.
+                // A symlink may lead out of the tree, so the real path must be inside, too.
                 Some(real) if real.is_dir() && tree.path_from_top(&real).is_some() => {
                     tree.path_from_top(path)
                 }
@@ -384,7 +384,7 @@ impl<'a> ImportResolver<'a> {
         Ok(None)
     }
 
-    /// Returns where the file at a place really is. Symbolic links are followed, because the file
+    /// Returns where the file at a place really is. Symlinks are followed, because the file
     /// could otherwise be read twice, under two names.
     ///
     /// Returns `None` if there is no file, or if it is in `.git` or outside of all trees.
@@ -417,7 +417,7 @@ impl<'a> ImportResolver<'a> {
         Ok(None)
     }
 
-    /// Returns the path of a file on disk without symbolic links, or `None` if there is nothing or
+    /// Returns the path of a file on disk without symlinks, or `None` if there is nothing or
     /// a directory at `path`.
     fn real_file_on_disk(&self, path: &Path) -> Result<Option<PathBuf>> {
         if let Some(target) = self.loader.repositories.follow_text_symlinks(path)? {

@@ -66,7 +66,7 @@ pub struct Matching<'p> {
 
 /// Why a matching says less than it should.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MatchingGap {
+pub enum IncompleteMatching {
     /// Some declarations were not matched, because too many have the same name.
     TooManyNames,
     /// The old version has messages or services, but nothing has a counterpart. So the two are
@@ -162,9 +162,9 @@ impl<'p> Matching<'p> {
     }
 
     /// Returns why the matching says less than it should, if it does.
-    pub fn gap(&self) -> Option<MatchingGap> {
+    pub fn incomplete(&self) -> Option<IncompleteMatching> {
         if self.is_incomplete {
-            return Some(MatchingGap::TooManyNames);
+            return Some(IncompleteMatching::TooManyNames);
         }
 
         let has_pairs = self.compared_types().next().is_some() || !self.services.is_empty();
@@ -175,7 +175,7 @@ impl<'p> Matching<'p> {
             )
         };
         if !has_pairs && self.removed.iter().any(is_substantial) {
-            return Some(MatchingGap::NothingInCommon);
+            return Some(IncompleteMatching::NothingInCommon);
         }
         None
     }

@@ -125,10 +125,10 @@ fn only_possible_root(
     root: &str,
 ) -> Option<MessageId> {
     let has_same_name = |id: &MessageId| simple_name(&pools.old[*id].name) == simple_name(root);
-    let namesakes = removed.iter().copied().filter(has_same_name).collect_vec();
+    let same_named = removed.iter().copied().filter(has_same_name).collect_vec();
 
-    let possible = if !namesakes.is_empty() {
-        namesakes
+    let possible = if !same_named.is_empty() {
+        same_named
     } else if removed.len() == 1 {
         removed.to_vec()
     } else {

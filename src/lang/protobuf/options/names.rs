@@ -12,7 +12,7 @@ use crate::wording::simple_name;
 
 /// How many different options with the same simple name a spelling is compared with. Beyond that,
 /// another spelling counts as another option.
-const MAX_NAMESAKES: usize = 8;
+const MAX_WITH_SAME_NAME: usize = 8;
 
 /// The custom options that were seen on the two versions of a declaration.
 #[derive(Default)]
@@ -33,12 +33,12 @@ impl<'p> CustomOptionNames<'p> {
 
         let name = self.by_spelling.entry(written).or_insert_with(|| {
             let spelling = OptionSpelling { written, place };
-            let namesakes = self.by_simple_name.entry(simple_name(written)).or_default();
-            if let Some(earlier) = namesakes.iter().find(|earlier| earlier.is_same(spelling)) {
+            let same_named = self.by_simple_name.entry(simple_name(written)).or_default();
+            if let Some(earlier) = same_named.iter().find(|earlier| earlier.is_same(spelling)) {
                 return earlier.name();
             }
-            if namesakes.len() < MAX_NAMESAKES {
-                namesakes.push(spelling);
+            if same_named.len() < MAX_WITH_SAME_NAME {
+                same_named.push(spelling);
             }
             spelling.name()
         });

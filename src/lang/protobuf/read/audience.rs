@@ -7,14 +7,14 @@ use std::cell::OnceCell;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::protobuf::claim::{ComparisonRequest, ProtobufClaim, Reading};
 use crate::lang::protobuf::http;
 use crate::lang::protobuf::matching::Matching;
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
 use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
+use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufViolation, Reading};
 use crate::model::{Impact, Levels, OldNew, Property};
 
-/// Finds out who is affected by claims. Nothing is computed until there is one.
+/// Finds out who is affected by violations. Nothing is computed until there is one.
 pub(super) struct Audience<'a> {
     matching: &'a Matching<'a>,
     /// Whether the user wants a rule about JSON, and so says that any type may be read as JSON.
@@ -47,42 +47,48 @@ impl<'a> Audience<'a> {
         }
     }
 
-    /// Returns a rule's claim as it holds for everyone who reads its declaration. The rule itself
-    /// only sees one writer and one reader, and not the methods that use their types.
-    pub(super) fn widen(&self, claim: ProtobufClaim, reading: &Reading<'_>) -> ProtobufClaim {
-        ProtobufClaim {
-            is_in_response: self.is_in_response(&claim),
-            levels: self.levels(&claim),
-            impact: self.impact(&claim, reading),
-            ..claim
+    /// Returns a rule's violation as it holds for everyone who reads its declaration. The rule
+    /// itself only sees one writer and one reader, and not the methods that use their types.
+    pub(super) fn widen(
+        &self,
+        violation: ProtobufViolation,
+        reading: &Reading<'_>,
+    ) -> ProtobufViolation {
+        ProtobufViolation {
+            is_in_response: self.is_in_response(&violation),
+            levels: self.levels(&violation),
+            impact: self.impact(&violation, reading),
+            ..violation
         }
     }
 
-    /// Returns the levels of a claim, which are higher for JSON that HTTP clients are known to use.
-    fn levels(&self, claim: &ProtobufClaim) -> Levels {
-        if claim.levels == Levels::Json && self.is_in_route(claim) {
+    /// Returns the levels of a violation, which are higher for JSON that HTTP clients are known to
+    /// use.
+    fn levels(&self, violation: &ProtobufViolation) -> Levels {
+        if violation.levels == Levels::Json && self.is_in_route(violation) {
             return Levels::Route;
         }
-        claim.levels
+        violation.levels
     }
 
-    /// Returns the impact of a claim. One that is harmless in binary data may not be so in JSON.
-    fn impact(&self, claim: &ProtobufClaim, reading: &Reading<'_>) -> Option<Impact> {
+    /// Returns the impact of a violation. One that is harmless in binary data may not be so in
+    /// JSON.
+    fn impact(&self, violation: &ProtobufViolation, reading: &Reading<'_>) -> Option<Impact> {
         let only_breaks_json =
-            claim.impact == Some(Impact::None) && changes_json_form(claim, reading);
-        if only_breaks_json && (self.protects_json || self.is_in_route(claim)) {
+            violation.impact == Some(Impact::None) && changes_json_form(violation, reading);
+        if only_breaks_json && (self.protects_json || self.is_in_route(violation)) {
             return Some(Impact::Refused);
         }
-        claim.impact
+        violation.impact
     }
 
-    /// Whether the declaration of a claim is part of the response of a method in both versions.
-    fn is_in_response(&self, claim: &ProtobufClaim) -> bool {
-        let Some(positions) = claim.site.location.positions().both() else {
+    /// Whether the declaration of a violation is part of the response of a method in both versions.
+    fn is_in_response(&self, violation: &ProtobufViolation) -> bool {
+        let Some(positions) = violation.node.location.positions().both() else {
             return false;
         };
         if let ElementId::Method(..) = positions.new {
-            let first_change = claim.changes.first();
+            let first_change = violation.changes.first();
             return first_change.is_some_and(|change| change.property == Property::Response);
         }
 
@@ -94,10 +100,10 @@ impl<'a> Audience<'a> {
         in_responses.old.contains(&owners.old) && in_responses.new.contains(&owners.new)
     }
 
-    /// Whether clients of an old HTTP route see what a claim is about.
-    fn is_in_route(&self, claim: &ProtobufClaim) -> bool {
+    /// Whether clients of an old HTTP route see what a violation is about.
+    fn is_in_route(&self, violation: &ProtobufViolation) -> bool {
         let pool = self.matching.pools.old;
-        let Some(declaration) = claim.site.location.positions().old else {
+        let Some(declaration) = violation.node.location.positions().old else {
             return false;
         };
         if let Some(method) = pool.method(declaration) {
@@ -115,7 +121,7 @@ impl<'a> Audience<'a> {
 
         // The name of a field does not matter if requests only have the field in their path, or as
         // their whole body.
-        let first_change = claim.changes.first();
+        let first_change = violation.changes.first();
         let is_about_name =
             first_change.is_some_and(|change| change.property == Property::JsonName);
         let field = pool.field(declaration);
@@ -157,10 +163,10 @@ impl RoutedTypes {
     }
 }
 
-/// Whether a claim is about a field whose values the reader cannot parse in JSON: `"PAID"` is no
-/// number, and a list needs brackets.
-fn changes_json_form(claim: &ProtobufClaim, reading: &Reading<'_>) -> bool {
-    let ids = claim.site.location.declarations.both();
+/// Whether a violation is about a field whose values the reader cannot parse in JSON: `"PAID"` is
+/// no number, and a list needs brackets.
+fn changes_json_form(violation: &ProtobufViolation, reading: &Reading<'_>) -> bool {
+    let ids = violation.node.location.declarations.both();
     let Some(fields) = ids.and_then(|ids| reading.matching.pools.fields(ids)) else {
         return false;
     };

@@ -1,54 +1,54 @@
 //! Applies the rules about reading to two fields with the same number.
 
-use crate::lang::protobuf::claim::{FieldPair, ProtobufClaim, Reading};
 use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, not_compared, type_changed,
     utf8_validation_added,
 };
 use crate::lang::protobuf::schema::{Message, Target};
+use crate::lang::protobuf::violation::{FieldPair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
 /// What the rules say about two fields.
 #[derive(Default)]
-pub struct FieldClaims {
-    /// The claims, in the order of the contract (section 2.3).
-    pub claims: Vec<ProtobufClaim>,
+pub struct FieldViolations {
+    /// The violations, in the order of the contract (section 2.3).
+    pub violations: Vec<ProtobufViolation>,
     /// The two messages or enums that have to be compared next, if there are any.
     pub types: Option<WriterReader<Target>>,
 }
 
 /// Compares two fields, but not the messages or enums that they use.
-pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldClaims {
+pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldViolations {
     let WriterReader { writer, reader } = pair.fields;
     let types = pair.fields.map(|field| field.target);
     if types.writer == Target::Scalar && writer == reader {
-        return FieldClaims::default();
+        return FieldViolations::default();
     }
 
     // One schema has an enum, and the other only knows its name, which stands in as a message.
     let versions = reading.versions(types);
     if !versions.are_same_kind() && reading.matching.are_versions(versions) {
-        return FieldClaims::default();
+        return FieldViolations::default();
     }
 
     // The broker stops at the first rule that applies. But that one may be accepted here, so it
     // must not hide changes that do not follow from it.
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     let has_other_type;
-    if let Some(claim) = map_changed::check(reading, pair) {
+    if let Some(violation) = map_changed::check(reading, pair) {
         has_other_type = true;
-        claims.push(claim);
+        violations.push(violation);
     } else {
-        claims.extend(cardinality_changed::check(reading, pair));
+        violations.extend(cardinality_changed::check(reading, pair));
 
         let about_type = not_compared::check_fields(reading, pair)
             .or_else(|| type_changed::check(reading, pair));
         has_other_type = about_type.is_some();
-        claims.extend(about_type);
+        violations.extend(about_type);
 
-        claims.extend(default_changed::check(reading, pair));
+        violations.extend(default_changed::check(reading, pair));
         if !has_other_type {
-            claims.extend(utf8_validation_added::check(reading, pair));
+            violations.extend(utf8_validation_added::check(reading, pair));
         }
     }
 
@@ -60,8 +60,8 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldC
         }
         _ => false,
     };
-    FieldClaims {
-        claims,
+    FieldViolations {
+        violations,
         types: if are_types_compared {
             Some(types)
         } else {

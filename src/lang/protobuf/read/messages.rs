@@ -1,19 +1,19 @@
 //! Applies the rules about reading to two messages or two enums, in binary and in JSON.
 
 use super::fields::compare_fields;
-use crate::lang::protobuf::claim::{FieldPair, MessagePair, ProtobufClaim, Reading};
 use crate::lang::protobuf::impact::{UnreadableValue, unreadable_values};
 use crate::lang::protobuf::rules::{
     enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
     json_name_changed, oneof_conflict, required_field_not_guaranteed,
 };
 use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Target};
+use crate::lang::protobuf::violation::{FieldPair, MessagePair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
 /// What the rules say about two messages.
 #[derive(Default)]
-pub(super) struct MessageClaims<'a> {
-    pub(super) claims: Vec<ProtobufClaim>,
+pub(super) struct MessageViolations<'a> {
+    pub(super) violations: Vec<ProtobufViolation>,
     /// The fields whose messages or enums have to be compared next.
     pub(super) uses: Vec<TypeUse<'a>>,
 }
@@ -28,16 +28,16 @@ pub(super) struct TypeUse<'a> {
 pub(super) fn compare_messages<'a>(
     reading: &mut Reading<'a>,
     ids: WriterReader<MessageId>,
-) -> MessageClaims<'a> {
+) -> MessageViolations<'a> {
     let extended = reading
         .pools
         .zip(ids)
         .map(|(pool, id)| pool.with_extensions(id));
     let pair = reading.messages(extended);
 
-    let mut found = MessageClaims::default();
+    let mut found = MessageViolations::default();
     compare_members(reading, &pair, &mut found);
-    found.claims.extend(compare_in_json(reading, &pair));
+    found.violations.extend(compare_in_json(reading, &pair));
 
     // The key and the value of a map belong to its field.
     for type_use in std::mem::take(&mut found.uses) {
@@ -54,7 +54,7 @@ pub(super) fn compare_messages<'a>(
 fn compare_members<'a>(
     reading: &mut Reading<'a>,
     pair: &MessagePair<'a>,
-    found: &mut MessageClaims<'a>,
+    found: &mut MessageViolations<'a>,
 ) {
     // Of a message from a missing import, only the extension fields are known.
     let is_incomplete = reading.pools.has_incomplete(pair.ids);
@@ -64,40 +64,40 @@ fn compare_members<'a>(
 
     for index in field_indices.clone() {
         if let Some(moved) = field_number_changed::moved(pair, index) {
-            let claim = field_number_changed::claim(reading, pair, &moved);
-            found.claims.push(claim);
+            let violation = field_number_changed::violation(reading, pair, &moved);
+            found.violations.push(violation);
         }
     }
     for index in field_indices.clone() {
-        let claim = required_field_not_guaranteed::check(reading, pair, index);
-        found.claims.extend(claim);
+        let violation = required_field_not_guaranteed::check(reading, pair, index);
+        found.violations.extend(violation);
     }
     for oneof_index in pair.messages.reader.oneofs_by_member() {
-        let claim = oneof_conflict::check(reading, pair, oneof_index);
-        found.claims.extend(claim);
+        let violation = oneof_conflict::check(reading, pair, oneof_index);
+        found.violations.extend(violation);
     }
     for fields in field_indices.filter_map(|index| pair.by_number(index)) {
         let compared = compare_fields(reading, &fields);
-        found.claims.extend(compared.claims);
+        found.violations.extend(compared.violations);
         if let Some(types) = compared.types {
             found.uses.push(TypeUse { fields, types });
         }
     }
 }
 
-fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
-    if let Some(claim) = json_form_changed::check_messages(reading, pair) {
-        return vec![claim];
+fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufViolation> {
+    if let Some(violation) = json_form_changed::check_messages(reading, pair) {
+        return vec![violation];
     }
 
-    let mut claims = json_form_changed::check_reused_names(reading, pair);
+    let mut violations = json_form_changed::check_reused_names(reading, pair);
     for fields in pair
         .reader_indices()
         .filter_map(|index| pair.by_number(index))
     {
-        claims.extend(json_name_changed::check(reading, pair, &fields));
+        violations.extend(json_name_changed::check(reading, pair, &fields));
     }
-    claims
+    violations
 }
 
 /// How the values of an enum get to its readers.
@@ -117,16 +117,18 @@ pub(super) fn compare_enums(
     reading: &mut Reading<'_>,
     ids: WriterReader<EnumId>,
     enum_use: EnumUse<'_>,
-) -> Vec<ProtobufClaim> {
-    let mut claims = Vec::new();
+) -> Vec<ProtobufViolation> {
+    let mut violations = Vec::new();
     for value in unreadable_values(reading.pools.get(ids)) {
         let user = match (enum_use, value) {
             (EnumUse::Field(fields), _) => Some(fields),
             (EnumUse::Elsewhere, _) | (EnumUse::None, UnreadableValue::Renumbered(_)) => None,
             (EnumUse::None, _) => continue,
         };
-        claims.push(enum_value_not_readable::claim(reading, ids, value, user));
+        violations.push(enum_value_not_readable::violation(
+            reading, ids, value, user,
+        ));
     }
-    claims.extend(json_enum_value_renamed::check(reading, ids));
-    claims
+    violations.extend(json_enum_value_renamed::check(reading, ids));
+    violations
 }

@@ -19,5 +19,5 @@ mod replaced;
 mod reader;
 
 pub use fields::compare_fields;
-pub use reader::claims;
-pub use replaced::{InnerClaims, TypeUser};
+pub use reader::violations;
+pub use replaced::{InnerViolations, TypeUser};

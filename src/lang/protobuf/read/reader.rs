@@ -8,9 +8,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::audience::Audience;
-use super::messages::{EnumUse, MessageClaims, TypeUse, compare_enums, compare_messages};
-use super::replaced::{InnerClaims, TypeUser};
-use crate::lang::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
+use super::messages::{EnumUse, MessageViolations, TypeUse, compare_enums, compare_messages};
+use super::replaced::{InnerViolations, TypeUser};
 use crate::lang::protobuf::diff::{Diff, Edit, Replacement, TypeDiff};
 use crate::lang::protobuf::impact::ImpactDepth;
 use crate::lang::protobuf::matching::{Coverage, Members};
@@ -19,53 +18,56 @@ use crate::lang::protobuf::rules::{
     root_message_changed, service_removed,
 };
 use crate::lang::protobuf::schema::{EnumId, MessageId, Pool, Target};
+use crate::lang::protobuf::violation::{
+    ComparisonRequest, FieldPair, ProtobufViolation, Reading, Renames,
+};
 use crate::model::{Direction, OldNew, WriterReader};
 
 /// How much work the types that replace others may cause. Cycles of messages can lead to very many
 /// pairs. A field or value counts 1.
 const MAX_WORK: usize = 20_000_000;
 
-/// The work of a pair of such types, and of each claim about them.
+/// The work of a pair of such types, and of each violation about them.
 const WORK_PER_STEP: usize = 100;
 
-/// Returns the claims about reading: those for the directions that are asked about, and then those
-/// for the other one.
-pub fn claims(
+/// Returns the violations about reading: those for the directions that are asked about, and then
+/// those for the other one.
+pub fn violations(
     diff: &Diff<'_>,
     request: &ComparisonRequest<'_>,
     renames: Renames,
-) -> Vec<ProtobufClaim> {
+) -> Vec<ProtobufViolation> {
     let audience = Audience::new(diff.matching, request);
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for direction in request.asked_directions_first() {
         let mut reader = DiffReader::new(diff, direction, renames);
         reader.read(diff);
 
-        for claim in reader.claims {
-            if is_reportable(diff, &claim) {
-                claims.push(audience.widen(claim, &reader.reading));
+        for violation in reader.violations {
+            if is_reportable(diff, &violation) {
+                violations.push(audience.widen(violation, &reader.reading));
             }
         }
     }
-    claims
+    violations
 }
 
-/// Whether users hear of a claim. They do not hear of changes in the files that come with Protobuf,
-/// but always that something could not be compared.
-fn is_reportable(diff: &Diff<'_>, claim: &ProtobufClaim) -> bool {
-    let coverage = diff.matching.coverage(claim.site.location.positions());
-    coverage > Coverage::Nothing || claim.is_undecided
+/// Whether users hear of a violation. They do not hear of changes in the files that come with
+/// Protobuf, but always that something could not be compared.
+fn is_reportable(diff: &Diff<'_>, violation: &ProtobufViolation) -> bool {
+    let coverage = diff.matching.coverage(violation.node.location.positions());
+    coverage > Coverage::Nothing || violation.is_undecided
 }
 
 /// Reads in one direction.
 struct DiffReader<'a> {
     reading: Reading<'a>,
-    claims: Vec<ProtobufClaim>,
+    violations: Vec<ProtobufViolation>,
     /// The enums that differ, and that no field has led to yet.
     unvisited_enums: HashSet<WriterReader<EnumId>>,
     /// What the rules say about the types that replace others. Many fields may have the same ones.
-    replaced: HashMap<WriterReader<Target>, Rc<[InnerClaims]>>,
+    replaced: HashMap<WriterReader<Target>, Rc<[InnerViolations]>>,
     /// What is left of [`MAX_WORK`].
     work_left: usize,
 }
@@ -76,14 +78,14 @@ impl<'a> DiffReader<'a> {
         Self {
             unvisited_enums: edited_enums(diff).map(|ids| reading.roles(ids)).collect(),
             reading,
-            claims: Vec::new(),
+            violations: Vec::new(),
             replaced: HashMap::default(),
             work_left: MAX_WORK,
         }
     }
 
     fn read(&mut self, diff: &Diff<'a>) {
-        self.claims
+        self.violations
             .extend(root_message_changed::check(&mut self.reading));
 
         for ids in messages_to_read(diff) {
@@ -106,19 +108,21 @@ impl<'a> DiffReader<'a> {
             return;
         };
         let types = self.reading.roles(replacement.types);
-        for inner in self.inner_claims(types).iter() {
-            self.claims.push(user.claim(&self.reading, inner));
+        for inner in self.inner_violations(types).iter() {
+            self.violations.push(user.violation(&self.reading, inner));
         }
     }
 
     /// Applies the rules about services and methods to any edit.
     fn read_calls(&mut self, edit: &Edit) {
         let Self {
-            reading, claims, ..
+            reading,
+            violations,
+            ..
         } = self;
-        claims.extend(service_removed::check(reading, edit));
-        claims.extend(method_removed::check(reading, edit));
-        claims.extend(method_streaming_changed::check(reading, edit));
+        violations.extend(service_removed::check(reading, edit));
+        violations.extend(method_removed::check(reading, edit));
+        violations.extend(method_streaming_changed::check(reading, edit));
     }
 
     /// Reads the enums that differ, but that no pair of fields has led to.
@@ -140,7 +144,7 @@ impl<'a> DiffReader<'a> {
     /// Reads one version of a message as the other.
     fn read_versions(&mut self, ids: WriterReader<MessageId>) {
         let found = compare_messages(&mut self.reading, ids);
-        self.claims.extend(found.claims);
+        self.violations.extend(found.violations);
 
         for TypeUse { fields, types } in found.uses {
             let versions = self.reading.versions(types);
@@ -154,17 +158,17 @@ impl<'a> DiffReader<'a> {
 
     /// Reads two fields whose types are not versions of each other.
     fn read_replacement_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
-        let inner_claims = self.inner_claims(types);
-        if inner_claims.is_empty() {
+        let inner_violations = self.inner_violations(types);
+        if inner_violations.is_empty() {
             return;
         }
 
         let user = TypeUser::of_fields(&mut self.reading, fields);
-        for inner in inner_claims.iter() {
-            let claim = user.claim(&self.reading, inner);
-            self.claims.push(match self.reading.renames {
-                Renames::Recognized => fields.adjust_concern(claim),
-                Renames::Ignored => claim,
+        for inner in inner_violations.iter() {
+            let violation = user.violation(&self.reading, inner);
+            self.violations.push(match self.reading.renames {
+                Renames::Recognized => fields.adjust_dedup_key(violation),
+                Renames::Ignored => violation,
             });
         }
     }
@@ -179,45 +183,45 @@ impl<'a> DiffReader<'a> {
 
     fn read_enums_once(&mut self, ids: WriterReader<EnumId>, enum_use: EnumUse<'_>) {
         if self.unvisited_enums.remove(&ids) {
-            self.claims
+            self.violations
                 .extend(compare_enums(&mut self.reading, ids, enum_use));
         }
     }
 
     /// Returns what each rule says about two types that are not versions of each other, with the
     /// worst first.
-    fn inner_claims(&mut self, types: WriterReader<Target>) -> Rc<[InnerClaims]> {
+    fn inner_violations(&mut self, types: WriterReader<Target>) -> Rc<[InnerViolations]> {
         if let Some(known) = self.replaced.get(&types) {
             return Rc::clone(known);
         }
 
         let mut inner = group_by_rule(self.compare_structure(types))
             .into_iter()
-            .filter_map(InnerClaims::of_all)
+            .filter_map(InnerViolations::of_all)
             .collect_vec();
         inner.sort_by_key(|inner| Reverse(inner.impact()));
 
-        let inner: Rc<[InnerClaims]> = inner.into();
+        let inner: Rc<[InnerViolations]> = inner.into();
         self.replaced.insert(types, Rc::clone(&inner));
         inner
     }
 
     /// Compares two types, then the types of their fields, and so on, breadth-first. It does not
     /// enter types that the matching has paired, because those are compared on their own.
-    fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufClaim> {
-        let mut claims = Vec::new();
+    fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufViolation> {
+        let mut violations = Vec::new();
         let mut seen = HashSet::from_iter([start]);
         let mut pending = VecDeque::from([start]);
 
         while let Some(types) = pending.pop_front() {
             if !self.spend(WORK_PER_STEP + self.member_count(types)) {
-                claims.push(self.limit_claim(types));
+                violations.push(self.limit_violation(types));
                 break;
             }
 
             let found = self.compare_types(types);
-            self.spend(found.claims.len() * WORK_PER_STEP);
-            claims.extend(found.claims);
+            self.spend(found.violations.len() * WORK_PER_STEP);
+            violations.extend(found.violations);
 
             for TypeUse { fields, types } in found.uses {
                 let versions = self.reading.versions(types);
@@ -228,24 +232,24 @@ impl<'a> DiffReader<'a> {
                 }
             }
         }
-        claims
+        violations
     }
 
     /// Compares two messages or enums of which one takes the place of the other in some field.
-    fn compare_types(&mut self, types: WriterReader<Target>) -> MessageClaims<'a> {
+    fn compare_types(&mut self, types: WriterReader<Target>) -> MessageViolations<'a> {
         let reading = &mut self.reading;
-        let mut found = MessageClaims::default();
+        let mut found = MessageViolations::default();
 
         if let Some(ids) = types.map(Target::enumeration).both() {
-            found.claims = compare_enums(reading, ids, EnumUse::Elsewhere);
+            found.violations = compare_enums(reading, ids, EnumUse::Elsewhere);
         } else if let Some(ids) = types.map(Target::message).both() {
             if !reading.pools.has_incomplete(ids) {
                 return compare_messages(reading, ids);
             }
             if !reading.matching.are_versions(reading.versions(types)) {
                 found
-                    .claims
-                    .push(not_compared::claim_messages(reading, ids));
+                    .violations
+                    .push(not_compared::messages_violation(reading, ids));
             }
         }
         found
@@ -262,19 +266,22 @@ impl<'a> DiffReader<'a> {
         self.work_left > 0
     }
 
-    fn limit_claim(&self, types: WriterReader<Target>) -> ProtobufClaim {
+    fn limit_violation(&self, types: WriterReader<Target>) -> ProtobufViolation {
         let name = self.reading.pools.reader.target_name(types.reader);
-        comparison_limit_exceeded::claim(&self.reading, name.unwrap_or_default().to_owned())
+        comparison_limit_exceeded::violation(&self.reading, name.unwrap_or_default().to_owned())
     }
 }
 
-/// Groups claims by their rules, in the order in which each rule first occurs.
-fn group_by_rule(claims: Vec<ProtobufClaim>) -> Vec<Vec<ProtobufClaim>> {
-    let mut groups: Vec<Vec<ProtobufClaim>> = Vec::new();
-    for claim in claims {
-        match groups.iter_mut().find(|group| group[0].rule == claim.rule) {
-            Some(group) => group.push(claim),
-            None => groups.push(vec![claim]),
+/// Groups violations by their rules, in the order in which each rule first occurs.
+fn group_by_rule(violations: Vec<ProtobufViolation>) -> Vec<Vec<ProtobufViolation>> {
+    let mut groups: Vec<Vec<ProtobufViolation>> = Vec::new();
+    for violation in violations {
+        match groups
+            .iter_mut()
+            .find(|group| group[0].rule == violation.rule)
+        {
+            Some(group) => group.push(violation),
+            None => groups.push(vec![violation]),
         }
     }
     groups

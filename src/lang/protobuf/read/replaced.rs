@@ -1,21 +1,21 @@
 //! A field or method uses another type than before. The two types are compared by their structure,
-//! and what differs is claimed for the field or method, because that is what was edited.
+//! and what differs is handled for the field or method, because that is what was edited.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::lang::protobuf::claim::{Context, FieldPair, ProtobufClaim, Reading};
-use crate::lang::protobuf::diff::{Replacement, Site};
+use crate::lang::protobuf::diff::{NodePair, Replacement};
 use crate::lang::protobuf::example::ProtobufEvidence;
 use crate::lang::protobuf::rules::not_compared;
 use crate::lang::protobuf::schema::{Aspect, ElementId, Target};
+use crate::lang::protobuf::violation::{Context, FieldPair, ProtobufViolation, Reading};
 use crate::model::{Change, Description, Impact, Levels, OldNew, Property, Rule};
 use crate::wording::simple_name;
 
 /// The field or method whose type was replaced.
 #[derive(Clone)]
 pub struct TypeUser {
-    site: Site,
+    node: NodePair,
     /// Its change of `type`, `request` or `response`.
     change: Change,
     types: OldNew<Target>,
@@ -31,7 +31,7 @@ impl TypeUser {
         let change = reading.changes_of(pair, &[Property::Type]).pop();
         let names = reading.matching.pools.type_names(types).unwrap_or_default();
         Self {
-            site: reading.site_of(pair, Aspect::Type),
+            node: reading.node_of(pair, Aspect::Type),
             change: change.unwrap_or_else(|| Change::new(Property::Type, names)),
             types,
             impact: reading.impact_of(pair),
@@ -41,14 +41,14 @@ impl TypeUser {
 
     /// Returns the user for a replacement, if that is the request or the response of a method.
     pub(super) fn of_method(reading: &mut Reading<'_>, replacement: &Replacement) -> Option<Self> {
-        let declarations = replacement.site.declarations.both()?;
+        let declarations = replacement.node.declarations.both()?;
         if !matches!(declarations.new, ElementId::Method(..)) {
             return None;
         }
 
         let messages = replacement.types.map(Target::message).both()?;
         Some(Self {
-            site: replacement.site,
+            node: replacement.node,
             change: replacement.change.clone(),
             types: replacement.types,
             impact: reading.impacts.of_message(reading.roles(messages)),
@@ -56,9 +56,9 @@ impl TypeUser {
         })
     }
 
-    /// Turns what one rule says about the members of the two types into one claim about the field
-    /// or method that uses them.
-    pub fn claim(&self, reading: &Reading<'_>, inner: &InnerClaims) -> ProtobufClaim {
+    /// Turns what one rule says about the members of the two types into one violation about the
+    /// field or method that uses them.
+    pub fn violation(&self, reading: &Reading<'_>, inner: &InnerViolations) -> ProtobufViolation {
         let mut changes = vec![self.change.clone()];
         changes.extend(inner.changes.iter().cloned());
 
@@ -69,43 +69,44 @@ impl TypeUser {
         };
 
         // A method is not part of a message, so the example is about the field inside.
-        let evidence = match self.site.declarations.new {
-            Some(ElementId::Method(..)) => inner.worst.site.evidence.as_deref().cloned(),
+        let evidence = match self.node.declarations.new {
+            Some(ElementId::Method(..)) => inner.worst.node.evidence.as_deref().cloned(),
             _ => self.evidence.clone(),
         };
 
         let types = self.types;
         let worst = Arc::clone(&inner.worst);
-        let claim = reading.claim(inner.rule(), self.site, changes, impact, move |context| {
-            describe(context, types, &worst)
-        });
-        claim.with_evidence(evidence)
+        let violation =
+            reading.violation(inner.rule(), self.node, changes, impact, move |context| {
+                describe(context, types, &worst)
+            });
+        violation.with_evidence(evidence)
     }
 }
 
 /// All that one rule says about two types that are not versions of each other.
-pub struct InnerClaims {
+pub struct InnerViolations {
     /// The first of those with the worst impact. It is the one that is described.
-    worst: Arc<ProtobufClaim>,
+    worst: Arc<ProtobufViolation>,
     /// The changes of all. With them, accepting the replacement does not accept further ones.
     changes: Vec<Change>,
 }
 
-impl InnerClaims {
-    /// Starts with one claim.
-    pub fn of_one(claim: ProtobufClaim) -> Self {
+impl InnerViolations {
+    /// Starts with one violation.
+    pub fn of_one(violation: ProtobufViolation) -> Self {
         Self {
-            changes: changes_inside(&claim).collect(),
-            worst: Arc::new(claim),
+            changes: changes_inside(&violation).collect(),
+            worst: Arc::new(violation),
         }
     }
 
-    /// Sums up claims of one rule. Returns `None` if there are none.
-    pub(super) fn of_all(claims: Vec<ProtobufClaim>) -> Option<Self> {
-        let changes = Change::abridge(claims.iter().flat_map(changes_inside).collect());
-        let worst = claims
+    /// Sums up violations of one rule. Returns `None` if there are none.
+    pub(super) fn of_all(violations: Vec<ProtobufViolation>) -> Option<Self> {
+        let changes = Change::abridge(violations.iter().flat_map(changes_inside).collect());
+        let worst = violations
             .into_iter()
-            .min_by_key(|claim| Reverse(claim.impact))?;
+            .min_by_key(|violation| Reverse(violation.impact))?;
         Some(Self {
             worst: Arc::new(worst),
             changes,
@@ -122,15 +123,15 @@ impl InnerClaims {
     }
 }
 
-fn changes_inside(claim: &ProtobufClaim) -> impl Iterator<Item = Change> {
-    let changes = claim.changes.iter();
-    changes.map(|change| change.inside(claim.element.clone()))
+fn changes_inside(violation: &ProtobufViolation) -> impl Iterator<Item = Change> {
+    let changes = violation.changes.iter();
+    changes.map(|change| change.inside(violation.element.clone()))
 }
 
 fn describe(
     context: &mut Context<'_, '_>,
     types: OldNew<Target>,
-    worst: &ProtobufClaim,
+    worst: &ProtobufViolation,
 ) -> Description {
     if *worst.rule == not_compared::RULE {
         return not_compared::describe_types(context);
@@ -147,7 +148,7 @@ fn describe(
     let OldNew { old, new } = names;
 
     let message = format!("{} changed from `{old}` to `{new}`", context.subject());
-    let help = match context.site.declarations.new {
+    let help = match context.node.declarations.new {
         Some(ElementId::Method(..)) => {
             format!("keep `{old}`, and add a new method that uses `{new}`")
         }

@@ -6,28 +6,32 @@ use super::prelude::*;
 pub use crate::model::rules::added::RULE;
 use crate::model::rules::added::describe;
 
-/// Claims the additions that no other rule reports.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    if !claims.wants(&RULE) {
+/// Reports the additions that no other rule reports.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    if !violations.wants(&RULE) {
         return;
     }
     for edit in diff.edits() {
-        if is_plain_addition(edit, claims) {
+        if is_plain_addition(edit, violations) {
             // The old version has nothing to point at.
-            let site = Site {
+            let node = NodePair {
                 containers: OldNew::default(),
-                ..edit.site
+                ..edit.node
             };
             let changes = edit.changes.clone();
-            claims.add(Claim::about(&RULE, diff.pools, site, changes, |context| {
-                describe(context.site.noun(), context.element)
-            }));
+            violations.add(Violation::about(
+                &RULE,
+                diff.pools,
+                node,
+                changes,
+                |context| describe(context.node.noun(), context.element),
+            ));
         }
     }
 }
 
-/// Whether an edit adds a declaration, and no claim says more about that.
-pub fn is_plain_addition(edit: &Edit, claims: &Claims<'_>) -> bool {
+/// Whether an edit adds a declaration, and no violation says more about that.
+pub fn is_plain_addition(edit: &Edit, violations: &Collector<'_>) -> bool {
     let mut changes = edit.changes.iter();
-    edit.is_addition() && !changes.any(|change| claims.reports(edit.site, change))
+    edit.is_addition() && !changes.any(|change| violations.reports(edit.node, change))
 }

@@ -11,14 +11,14 @@ pub static RULE: Rule = rule!(
     "a field became repeated, or stopped being repeated"
 );
 
-/// Claims two fields with the same number if only one of them is repeated.
-pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+/// Reports two fields with the same number if only one of them is repeated.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.is_repeated == pair.fields.reader.is_repeated {
         return None;
     }
     // A list has no default, so losing one is part of the change.
     let properties = [Property::Label, Property::Default];
-    Some(reading.claim_fields(&RULE, pair, &properties, describe))
+    Some(reading.fields_violation(&RULE, pair, &properties, describe))
 }
 
 /// Returns `repeated` or `singular`.

@@ -14,9 +14,9 @@ pub static RULE: Rule = rule!(
     "the value of a missing field changed"
 );
 
-/// Claims two fields with the same number if their defaults differ. If that is only because their
-/// enum has another first value, the claim is about the enum.
-pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+/// Reports two fields with the same number if their defaults differ. If that is only because their
+/// enum has another first value, the violation is about the enum.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if !has_other_default(pair.fields) {
         return None;
     }
@@ -32,14 +32,14 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     let fields = reading.versions(pair.fields);
     if let Some(ids) = enums_with_new_first_value(reading.matching, fields) {
         let change = Change::new(Property::Default, enum_default_texts(pools.get(ids))?);
-        let site = Site::of(ids.map(ElementId::Enum));
-        return Some(reading.claim(&RULE, site, vec![change], Some(impact), describe_enum));
+        let node = NodePair::of(ids.map(ElementId::Enum));
+        return Some(reading.violation(&RULE, node, vec![change], Some(impact), describe_enum));
     }
 
     let change = Change::optional(Property::Default, default_texts(pools, fields));
-    let site = reading.site_of(pair, Aspect::Default);
-    let claim = reading.claim(&RULE, site, vec![change], Some(impact), describe_field);
-    Some(pair.adjust_concern(claim))
+    let node = reading.node_of(pair, Aspect::Default);
+    let violation = reading.violation(&RULE, node, vec![change], Some(impact), describe_field);
+    Some(pair.adjust_dedup_key(violation))
 }
 
 /// Whether both fields have a default, and these differ. Defaults of different types are only

@@ -6,30 +6,30 @@ use super::prelude::*;
 use crate::lang::protobuf::options::{self, OptionMeaning};
 pub use crate::model::rules::edited::RULE;
 
-/// Claims the changes that no other rule objects to, if they are known to be harmless. So this has
+/// Reports the changes that no other rule objects to, if they are known to be harmless. So this has
 /// to come after all rules that look for harm.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    if !claims.wants(&RULE) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    if !violations.wants(&RULE) {
         return;
     }
     for edit in diff.edits().filter(|edit| !edit.is_addition()) {
         for change in &edit.changes {
-            if !claims.objects_to(edit.site, change) && is_harmless(edit, change, claims) {
-                claims.add(claim(diff, edit, change));
+            if !violations.objects_to(edit.node, change) && is_harmless(edit, change, violations) {
+                violations.add(violation(diff, edit, change));
             }
         }
     }
 }
 
-/// Claims a change that is known to be harmless.
-pub(super) fn claim(diff: &Diff<'_>, edit: &Edit, change: &Change) -> ProtobufClaim {
-    diff.claim(&RULE, edit, change, |context| context.describe_change(""))
+/// Reports a change that is known to be harmless.
+pub(super) fn violation(diff: &Diff<'_>, edit: &Edit, change: &Change) -> ProtobufViolation {
+    diff.violation(&RULE, edit, change, |context| context.describe_change(""))
 }
 
 /// Whether a change hurts nobody, given that no rule reports it.
-pub(super) fn is_harmless(edit: &Edit, change: &Change, claims: &Claims<'_>) -> bool {
+pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'_>) -> bool {
     // A rule knows whom it affects, and the user does not ask about them.
-    if claims.understands(edit.site, change) {
+    if violations.understands(edit.node, change) {
         return true;
     }
 
@@ -49,7 +49,7 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, claims: &Claims<'_>) -> 
 
         Property::Option(name) => options::meaning(name) != OptionMeaning::Unknown,
 
-        // Rules claim these in all cases in which they do harm.
+        // Rules handle these in all cases in which they do harm.
         Property::Name
         | Property::JsonName
         | Property::File

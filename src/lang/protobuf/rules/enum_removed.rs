@@ -8,20 +8,20 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(ENUM_REMOVED, Api, "an enum was removed");
 
-/// Claims each enum that is gone, or has another simple name.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each enum that is gone, or has another simple name.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, _) in diff.changes_of(Property::Name) {
-        if let Some(old @ ElementId::Enum(_)) = edit.site.declarations.old {
+        if let Some(old @ ElementId::Enum(_)) = edit.node.declarations.old {
             let changes = edit.changes_among(&IDENTITY);
-            let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
-            claims.add(claim.named(diff.pools.old.full_name(old)));
+            let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe);
+            violations.add(violation.named(diff.pools.old.full_name(old)));
         }
     }
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.element;
-    let Some(successor) = context.site.declarations.new else {
+    let Some(successor) = context.node.declarations.new else {
         return super::field_removed::describe(context);
     };
 

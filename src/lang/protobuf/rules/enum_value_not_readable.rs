@@ -13,14 +13,14 @@ pub static RULE: Rule = rule!(
     "a reader misses an enum value, or reads another one"
 );
 
-/// Claims a `value` of the writer's enum that the reader does not get. `user` is a field of that
+/// Reports a `value` of the writer's enum that the reader does not get. `user` is a field of that
 /// enum, which an example needs.
-pub fn claim(
+pub fn violation(
     reading: &mut Reading<'_>,
     ids: WriterReader<EnumId>,
     value: UnreadableValue,
     user: Option<&FieldPair<'_>>,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let impact = reading.impacts.of_enum_value(ids, value);
     let evidence = user.and_then(|user| reading.evidence(user));
     let enums = reading.pools.get(ids);
@@ -30,7 +30,7 @@ pub fn claim(
             let numbers = enums
                 .zip(indices)
                 .map(|(owner, index)| number_at(owner, index));
-            claim_value(reading, ids, indices.map(Some), impact)
+            value_violation(reading, ids, indices.map(Some), impact)
                 .with_evidence(evidence.map(|evidence| evidence.with_renumbered_value(numbers)))
         }
         UnreadableValue::Unknown(index) => {
@@ -39,20 +39,20 @@ pub fn claim(
                 writer: Some(index),
                 reader: None,
             };
-            claim_value(reading, ids, indices, impact)
+            value_violation(reading, ids, indices, impact)
                 .with_evidence(evidence.map(|evidence| evidence.with_unknown_value(number)))
         }
-        UnreadableValue::AnyNumber => claim_enum(reading, ids, impact).with_evidence(evidence),
+        UnreadableValue::AnyNumber => enum_violation(reading, ids, impact).with_evidence(evidence),
     }
 }
 
-/// Claims the number of one value. `indices` say where it is in each enum that has it.
-fn claim_value(
+/// Reports the number of one value. `indices` say where it is in each enum that has it.
+fn value_violation(
     reading: &Reading<'_>,
     ids: WriterReader<EnumId>,
     indices: WriterReader<Option<u32>>,
     impact: Impact,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let ids = reading.versions(ids);
     let indices = reading.versions(indices);
     let enums = reading.matching.pools.get(ids);
@@ -60,23 +60,27 @@ fn claim_value(
     let values = ids
         .zip(indices)
         .map(|(id, index)| Some(ElementId::EnumValue(id, index?)));
-    let site = Site::inside(ids.map(ElementId::Enum), values);
+    let node = NodePair::inside(ids.map(ElementId::Enum), values);
 
     let numbers = enums
         .zip(indices)
         .map(|(owner, index)| Some(number_at(owner, index?)));
     let change = Change::optional(Property::Number, numbers);
-    reading.claim(&RULE, site, vec![change], Some(impact), describe_value)
+    reading.violation(&RULE, node, vec![change], Some(impact), describe_value)
 }
 
-/// Claims that the writer's enum is open, and the reader's is closed.
-fn claim_enum(reading: &Reading<'_>, ids: WriterReader<EnumId>, impact: Impact) -> ProtobufClaim {
+/// Reports that the writer's enum is open, and the reader's is closed.
+fn enum_violation(
+    reading: &Reading<'_>,
+    ids: WriterReader<EnumId>,
+    impact: Impact,
+) -> ProtobufViolation {
     let ids = reading.versions(ids);
     let enums = reading.matching.pools.get(ids);
 
-    let site = Site::of(ids.map(ElementId::Enum));
+    let node = NodePair::of(ids.map(ElementId::Enum));
     let change = Change::new(Property::EnumType, enums.map(enum_type));
-    reading.claim(&RULE, site, vec![change], Some(impact), describe_enum)
+    reading.violation(&RULE, node, vec![change], Some(impact), describe_enum)
 }
 
 fn number_at(enumeration: &Enum, index: u32) -> i32 {
@@ -93,7 +97,7 @@ fn describe_value(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     let name = context.name();
 
-    match context.site.declarations {
+    match context.node.declarations {
         OldNew { old: None, .. } => Description::new(
             format!("{subject} is a new value of a closed enum"),
             format!("upgrade all readers before any writer uses `{name}`, and accept the change"),

@@ -12,12 +12,12 @@ pub static RULE: Rule = rule!(
     "an enum value has a new name, and perhaps a new meaning"
 );
 
-/// Claims each enum value that has another name, but the same number.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each enum value that has another name, but the same number.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
-        let is_value = matches!(edit.site.declarations.old, Some(ElementId::EnumValue(..)));
+        let is_value = matches!(edit.node.declarations.old, Some(ElementId::EnumValue(..)));
         if is_value && !edit.has(&Property::Number) {
-            claims.add(diff.claim(&RULE, edit, change, describe));
+            violations.add(diff.violation(&RULE, edit, change, describe));
         }
     }
 }

@@ -11,10 +11,10 @@ pub static RULE: Rule = rule!(
     "an enum value has a new number, and a new prefix or case"
 );
 
-/// Claims each enum value that has both another number and another name. The matching only pairs
+/// Reports each enum value that has both another number and another name. The matching only pairs
 /// such values if their names mean the same, as `SENT` and `STATUS_SENT` do. A value that keeps its
 /// name is left to `ENUM_VALUE_NOT_READABLE`.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let all_types = diff.types_and_substitutes();
     for types in all_types.filter(|types| types.members.new.is_enum()) {
         for edit in &types.edits {
@@ -22,18 +22,18 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
                 && old.number != new.number
                 && old.name != new.name
             {
-                claims.add(claim(diff.pools, edit, old, &types.members.new));
+                violations.add(violation(diff.pools, edit, old, &types.members.new));
             }
         }
     }
 }
 
-fn claim(
+fn violation(
     pools: OldNew<&Pool>,
     edit: &Edit,
     old_value: Member<'_>,
     new_values: &Members<'_>,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let old_name = old_value.name.to_owned();
     let read_as = match new_values.numbered(old_value.number) {
         Some(value) => format!("`{}`", value.name),
@@ -41,7 +41,7 @@ fn claim(
     };
 
     let changes = edit.changes_among(&[Property::Number, Property::Name]);
-    Claim::about(&RULE, pools, edit.site, changes, move |context| {
+    Violation::about(&RULE, pools, edit.node, changes, move |context| {
         describe(context, &old_name, &read_as)
     })
 }

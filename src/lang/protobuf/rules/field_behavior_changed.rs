@@ -34,30 +34,30 @@ struct BrokenExpectation {
     consequence: &'static str,
 }
 
-/// Claims each field whose `google.api.field_behavior` changes, and each `REQUIRED` field that a
+/// Reports each field whose `google.api.field_behavior` changes, and each `REQUIRED` field that a
 /// request gains or loses.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
 
     for types in diff.types_and_substitutes() {
         let is_in_request = || in_requests.contains(&types.ids.old);
         for edit in &types.edits {
-            if let Some(claim) = check_edit(diff, edit, is_in_request) {
-                claims.add(claim);
+            if let Some(violation) = check_edit(diff, edit, is_in_request) {
+                violations.add(violation);
             }
         }
     }
 }
 
-/// Returns the claim about the behaviors of a kept, added or removed field, if there is one.
-/// A change that breaks no client is claimed as `EDITED`.
+/// Returns the violation about the behaviors of a kept, added or removed field, if there is one.
+/// A change that breaks no client is handled as `EDITED`.
 ///
 /// `is_in_request` says whether servers get the message that the field is in.
 fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,
     is_in_request: impl Fn() -> bool,
-) -> Option<ProtobufClaim> {
+) -> Option<ProtobufViolation> {
     let members = diff.members_of(edit);
     let behaviors = members.map(|member| Some(member?.field?.behaviors));
     let change = || Change::optional(Property::option(Behaviors::OPTION_NAME), behaviors);
@@ -65,17 +65,17 @@ fn check_edit(
     match (behaviors.old, behaviors.new) {
         (Some(old), Some(new)) if old != new => {
             let Some(broken) = broken_expectation(old, new) else {
-                return Some(edited::claim(diff, edit, &change()));
+                return Some(edited::violation(diff, edit, &change()));
             };
             let describe = move |context: &mut Context<'_, '_>| broken.describe(context);
-            Some(diff.claim(&RULE, edit, &change(), describe))
+            Some(diff.violation(&RULE, edit, &change(), describe))
         }
         (None, Some(new)) if new.has(Behavior::Required) && is_in_request() => {
-            Some(diff.claim(&RULE, edit, &change(), describe_added))
+            Some(diff.violation(&RULE, edit, &change(), describe_added))
         }
         (Some(old), None) if old.has(Behavior::Required) && is_in_request() => {
-            let claim = diff.claim(&RULE, edit, &change(), describe_removed);
-            Some(claim.refused_by_old_readers())
+            let violation = diff.violation(&RULE, edit, &change(), describe_removed);
+            Some(violation.rejected_by_old_readers())
         }
         _ => None,
     }

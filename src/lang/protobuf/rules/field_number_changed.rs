@@ -3,7 +3,7 @@
 //! `FIELD_NUMBER_CHANGED.md` explains it to users.
 
 use super::prelude::*;
-use crate::lang::protobuf::claim::Renames;
+use crate::lang::protobuf::violation::Renames;
 
 /// The rule.
 pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
@@ -34,12 +34,12 @@ pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldP
     Some(pair)
 }
 
-/// Claims a field that has [moved] between two `messages`.
-pub fn claim(
+/// Reports a field that has [moved] between two `messages`.
+pub fn violation(
     reading: &mut Reading<'_>,
     messages: &MessagePair<'_>,
     pair: &FieldPair<'_>,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     // If the old field is still there under a new name, no value is affected in binary data.
     let impact = if reading.renames == Renames::Recognized && messages.only_share_name(pair) {
         Impact::None
@@ -49,10 +49,10 @@ pub fn claim(
             .of_moved_field(messages.messages, pair.fields)
     };
 
-    let site = reading.site_of(pair, Aspect::Number);
+    let node = reading.node_of(pair, Aspect::Number);
     let changes = reading.changes_of(pair, &ABOUT_READING);
     reading
-        .claim(&RULE, site, changes, Some(impact), describe)
+        .violation(&RULE, node, changes, Some(impact), describe)
         .with_evidence(reading.evidence(pair))
 }
 

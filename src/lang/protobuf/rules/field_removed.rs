@@ -6,17 +6,17 @@ use super::prelude::*;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
-/// Claims each field that only the old version has.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each field that only the old version has.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::Field(..)) = edit.removed() {
-            claims.add(diff.claim(&RULE, edit, change, describe));
+            violations.add(diff.violation(&RULE, edit, change, describe));
         }
     }
 }
 
 /// Says that a field, an enum value or an enum was removed.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
-    let message = format!("{} `{}` was removed", context.site.noun(), context.element);
+    let message = format!("{} `{}` was removed", context.node.noun(), context.element);
     Description::new(message, context.keep_removed(WHILE_USED))
 }

@@ -11,18 +11,18 @@ pub static RULE: Rule = rule!(
     "a field has a new name, and perhaps a new meaning"
 );
 
-/// Claims each field that has another name.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each field that has another name.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
-        if let Some(ElementId::Field(..)) = edit.site.declarations.old {
-            claims.add(diff.claim(&RULE, edit, change, describe));
+        if let Some(ElementId::Field(..)) = edit.node.declarations.old {
+            violations.add(diff.violation(&RULE, edit, change, describe));
         }
     }
 }
 
 /// Says that a field or an enum value was renamed.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
-    let noun = context.site.noun();
+    let noun = context.node.noun();
     let old_name = context.values().old;
     let message = format!("{noun} `{old_name}` was renamed to `{}`", context.element);
     if context.has_other_type() {

@@ -27,30 +27,30 @@ const USERS: &str = "code that uses it";
 const IMPORTERS: &str = "code that imports it";
 const IMPORTING_SCHEMAS: &str = "a schema that imports it";
 
-/// Claims the changes that leave data as it is, but after which code or other schemas may stop
+/// Reports the changes that leave data as it is, but after which code or other schemas may stop
 /// compiling.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    check_dissolved_files(diff, claims);
-    check_declarations(diff, claims);
-    check_replacements(diff, claims);
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    check_dissolved_files(diff, violations);
+    check_declarations(diff, violations);
+    check_replacements(diff, violations);
 }
 
-/// Claims each old file that was split, or merged into another one. That is one claim for the file,
-/// instead of one for each declaration that left it.
-fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    for (file, moves) in moves_by_dissolved_file(diff, claims) {
+/// Reports each old file that was split, or merged into another one. That is one violation for the
+/// file, instead of one for each declaration that left it.
+fn check_dissolved_files(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for (file, moves) in moves_by_dissolved_file(diff, violations) {
         // For a single declaration, its name says more than that of the file.
         let [first, _, ..] = &moves[..] else {
             continue;
         };
 
-        let site = Site::of(first.files.map(ElementId::File));
+        let node = NodePair::of(first.files.map(ElementId::File));
         let one_per_destination = moves.iter().map(|moved| moved.change).unique();
         let changes = one_per_destination.cloned().collect();
-        let claim = Claim::about(&RULE, diff.pools, site, changes, describe_dissolved_file);
+        let violation = Violation::about(&RULE, diff.pools, node, changes, describe_dissolved_file);
 
-        let explained = moves.iter().map(|moved| (moved.site, moved.change));
-        claims.add_explaining(claim.named(file.to_owned()), explained);
+        let explained = moves.iter().map(|moved| (moved.node, moved.change));
+        violations.add_explaining(violation.named(file.to_owned()), explained);
     }
 }
 
@@ -58,7 +58,7 @@ fn check_dissolved_files(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 /// file. The moves that another rule reports are left out.
 fn moves_by_dissolved_file<'d>(
     diff: &'d Diff<'_>,
-    claims: &Claims<'_>,
+    violations: &Collector<'_>,
 ) -> BTreeMap<&'d str, Vec<DeclarationMove<'d>>> {
     let kept_files: HashSet<FileId> = diff.matching.files.iter().map(|ids| ids.old).collect();
 
@@ -67,10 +67,10 @@ fn moves_by_dissolved_file<'d>(
         let Some(files) = edit.kept().map(|ids| diff.pools.file_ids(ids)) else {
             continue;
         };
-        if !kept_files.contains(&files.old) && !claims.reports(edit.site, change) {
+        if !kept_files.contains(&files.old) && !violations.reports(edit.node, change) {
             let moves = moves_by_file.entry(change.texts().old).or_default();
             moves.push(DeclarationMove {
-                site: edit.site,
+                node: edit.node,
                 change,
                 files,
             });
@@ -79,14 +79,14 @@ fn moves_by_dissolved_file<'d>(
     moves_by_file
 }
 
-/// Claims each change of a declaration for which [`affected_code`] names something that may break.
-fn check_declarations(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each change of a declaration for which [`affected_code`] names something that may break.
+fn check_declarations(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for change in &edit.changes {
-            if !is_left_to_other_rule(edit, change, claims)
+            if !is_left_to_other_rule(edit, change, violations)
                 && let Some(affected) = affected_code(diff.pools, edit, change)
             {
-                claims.add(diff.claim(&RULE, edit, change, move |context| {
+                violations.add(diff.violation(&RULE, edit, change, move |context| {
                     describe(context, &affected)
                 }));
             }
@@ -94,31 +94,35 @@ fn check_declarations(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     }
 }
 
-fn is_left_to_other_rule(edit: &Edit, change: &Change, claims: &Claims<'_>) -> bool {
+fn is_left_to_other_rule(edit: &Edit, change: &Change, violations: &Collector<'_>) -> bool {
     // A new name or package explains why something is elsewhere, too.
-    if change.property.is_identity() && claims.reports(edit.site, change) {
+    if change.property.is_identity() && violations.reports(edit.node, change) {
         return true;
     }
     // For an enum that a field uses, it is the data that is affected.
-    change.property == Property::EnumType && claims.understands(edit.site, change)
+    change.property == Property::EnumType && violations.understands(edit.node, change)
 }
 
-/// Claims each field or method that uses another message or enum than before.
-fn check_replacements(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    for Replacement { site, change, .. } in &diff.replacements {
+/// Reports each field or method that uses another message or enum than before.
+fn check_replacements(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for Replacement { node, change, .. } in &diff.replacements {
         // If the old type is gone, or the new one has other members, another rule has said more.
-        if !claims.reports(*site, change) {
+        if !violations.reports(*node, change) {
             let changes = vec![change.clone()];
-            claims.add(Claim::about(&RULE, diff.pools, *site, changes, |context| {
-                describe(context, USERS)
-            }));
+            violations.add(Violation::about(
+                &RULE,
+                diff.pools,
+                *node,
+                changes,
+                |context| describe(context, USERS),
+            ));
         }
     }
 }
 
 /// A declaration that is in another file now.
 struct DeclarationMove<'d> {
-    site: Site,
+    node: NodePair,
     /// Its change of `file`.
     change: &'d Change,
     files: OldNew<FileId>,
@@ -140,7 +144,7 @@ fn describe_effect(affected: &str) -> String {
 fn affected_code(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<String> {
     let affected = match &change.property {
         Property::Option(name) => return code_that_uses_option(name),
-        Property::Name => code_that_uses_name(pools.old, edit.site.declarations.old?)?,
+        Property::Name => code_that_uses_name(pools.old, edit.node.declarations.old?)?,
         Property::File | Property::Parent => IMPORTERS,
         Property::Syntax | Property::Oneof | Property::EnumType => USERS,
         Property::Extensions if loses_extension_numbers(pools, edit.kept()?) => {
@@ -204,8 +208,8 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     let subject = context.subject();
     let effect = describe_effect(affected);
 
-    if change.property == Property::Name && context.site.declarations.new.is_none() {
-        let noun = context.site.noun();
+    if change.property == Property::Name && context.node.declarations.new.is_none() {
+        let noun = context.node.noun();
         return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP);
     }
 

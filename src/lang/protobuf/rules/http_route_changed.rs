@@ -20,25 +20,29 @@ pub static RULE: Rule = rule!(
 /// Connect serves `GET` only for methods with this `idempotency_level`.
 const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
 
-/// Claims each method that no longer serves some HTTP request as it did: through one of its routes,
-/// or through the `GET` that Connect offers for methods without side effects.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each method that no longer serves some HTTP request as it did: through one of its
+/// routes, or through the `GET` that Connect offers for methods without side effects.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for methods in suspect_methods(diff) {
         if let Some(broken) = http::broken_routes(diff.pools, methods) {
-            claims.add(claim_routes(diff.pools, Site::of(methods), broken));
+            violations.add(routes_violation(diff.pools, NodePair::of(methods), broken));
         }
     }
 
     for edit in &diff.other_edits {
         for (change, meaning) in edit.option_changes() {
             if meaning == OptionMeaning::Idempotency && change.texts().old == ALLOWS_GET {
-                claims.add(diff.claim(&RULE, edit, change, describe_lost_get));
+                violations.add(diff.violation(&RULE, edit, change, describe_lost_get));
             }
         }
     }
 }
 
-fn claim_routes(pools: OldNew<&Pool>, site: Site, broken: BrokenRoutes) -> ProtobufClaim {
+fn routes_violation(
+    pools: OldNew<&Pool>,
+    node: NodePair,
+    broken: BrokenRoutes,
+) -> ProtobufViolation {
     let routes = broken.routes.as_ref().map(|routes| {
         if routes.is_empty() {
             return None;
@@ -46,7 +50,7 @@ fn claim_routes(pools: OldNew<&Pool>, site: Site, broken: BrokenRoutes) -> Proto
         Some(routes.join("; "))
     });
     let change = Change::optional(Property::option(http::OPTION), routes);
-    Claim::about(&RULE, pools, site, vec![change], move |context| {
+    Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe_routes(context, &broken)
     })
 }

@@ -18,16 +18,16 @@ pub static RULE: Rule = rule!(
     "a route matches all requests of another method's route"
 );
 
-/// Claims each new or changed route that takes all requests of another method's route. A method
+/// Reports each new or changed route that takes all requests of another method's route. A method
 /// whose routes cannot be checked, because there are too many, becomes `OPTION_CHANGED`.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    if !claims.wants(&RULE) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    if !violations.wants(&RULE) {
         return;
     }
 
     let mut with_new_routes = diff.added_methods();
     for (edit, _) in diff.changes_of(Property::option(http::OPTION)) {
-        with_new_routes.extend(edit.site.declarations.new);
+        with_new_routes.extend(edit.node.declarations.new);
     }
 
     let predecessors = LazyCell::new(|| predecessors(diff.matching));
@@ -35,12 +35,12 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let found = http::shadowed_routes(diff.pools, &with_new_routes, predecessor);
 
     for shadowing in found.shadowings {
-        let site = site_of(predecessor(shadowing.method), shadowing.method);
-        claims.add(claim_shadowing(diff.pools, site, shadowing));
+        let node = node_of(predecessor(shadowing.method), shadowing.method);
+        violations.add(shadowing_violation(diff.pools, node, shadowing));
     }
     for method in found.unchecked {
-        let site = site_of(predecessor(method), method);
-        claims.add(claim_unchecked(diff.pools, site));
+        let node = node_of(predecessor(method), method);
+        violations.add(unchecked_violation(diff.pools, node));
     }
 }
 
@@ -50,8 +50,8 @@ fn predecessors(matching: &Matching<'_>) -> HashMap<ElementId, ElementId> {
     pairs.map(|ids| (ids.new, ids.old)).collect()
 }
 
-fn site_of(old: Option<ElementId>, new: ElementId) -> Site {
-    Site {
+fn node_of(old: Option<ElementId>, new: ElementId) -> NodePair {
+    NodePair {
         declarations: OldNew {
             old,
             new: Some(new),
@@ -60,18 +60,22 @@ fn site_of(old: Option<ElementId>, new: ElementId) -> Site {
     }
 }
 
-fn claim_shadowing(pools: OldNew<&Pool>, site: Site, shadowing: Shadowing) -> ProtobufClaim {
+fn shadowing_violation(
+    pools: OldNew<&Pool>,
+    node: NodePair,
+    shadowing: Shadowing,
+) -> ProtobufViolation {
     let change = Change::added(Property::option(http::OPTION), &shadowing.route);
-    let claim = Claim::about(&RULE, pools, site, vec![change], move |context| {
+    let violation = Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe(context, &shadowing)
     });
     // The method may also lose a route, which is another matter.
-    claim.concerning(Concern::Rule(RULE.id))
+    violation.with_dedup_key(DedupKey::Rule(RULE.id))
 }
 
-fn claim_unchecked(pools: OldNew<&Pool>, site: Site) -> ProtobufClaim {
+fn unchecked_violation(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
     let rule = &option_changed::RULE;
-    Claim::about(rule, pools, site, Vec::new(), describe_unchecked)
+    Violation::about(rule, pools, node, Vec::new(), describe_unchecked)
 }
 
 fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {

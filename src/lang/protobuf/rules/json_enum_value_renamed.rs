@@ -14,13 +14,13 @@ pub static RULE: Rule = rule!(
     "an enum value has a different name in JSON"
 );
 
-/// Claims each value of the writer's enum whose name the reader does not know, although it has the
+/// Reports each value of the writer's enum whose name the reader does not know, although it has the
 /// number.
-pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufClaim> {
+pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufViolation> {
     let enums = reading.pools.get(ids);
     let first_indices = enums.map(first_index_by_number);
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for (written, writer_index) in enums.writer.values.iter().zip(0..) {
         // If a number has aliases, writers use its first name, and readers know all of them.
         let is_used_in_json = first_indices.writer[&written.number] == writer_index;
@@ -32,19 +32,19 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufCl
                 writer: ElementId::EnumValue(ids.writer, writer_index),
                 reader: ElementId::EnumValue(ids.reader, reader_index),
             };
-            claims.push(claim(reading, reading.versions(values)));
+            violations.push(violation(reading, reading.versions(values)));
         }
     }
-    claims
+    violations
 }
 
-fn claim(reading: &Reading<'_>, values: OldNew<ElementId>) -> ProtobufClaim {
+fn violation(reading: &Reading<'_>, values: OldNew<ElementId>) -> ProtobufViolation {
     let sides = reading.matching.pools.zip(values);
     let names = sides.map(|(pool, id)| pool.simple_name(id));
     let changes = vec![Change::new(Property::Name, names)];
-    reading.claim(
+    reading.violation(
         &RULE,
-        Site::of(values),
+        NodePair::of(values),
         changes,
         Some(Impact::Refused),
         describe,

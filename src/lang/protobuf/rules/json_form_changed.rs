@@ -19,24 +19,24 @@ const OBJECT: &str = "an object with fields";
 const ANY_OBJECT: &str = "a free-form object";
 const ANY_VALUE: &str = "a free-form value";
 
-/// Claims two messages that look different in JSON, even if they have the same fields.
-pub fn check_messages(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufClaim> {
+/// Reports two messages that look different in JSON, even if they have the same fields.
+pub fn check_messages(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufViolation> {
     let forms = message_forms(pair.messages)?;
-    let site = Site::of(reading.versions(pair.ids.map(ElementId::Message)));
-    Some(claim(reading, site, forms))
+    let node = NodePair::of(reading.versions(pair.ids.map(ElementId::Message)));
+    Some(violation(reading, node, forms))
 }
 
-/// Claims each field that takes over the JSON name of a field with another number, if the values of
-/// the two look different in JSON. In binary data, these fields never meet.
-pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
-    let mut claims = Vec::new();
-    for namesakes in fields_with_reused_name(pair) {
-        if let Some(forms) = field_forms(namesakes.fields) {
-            let site = reading.site_of(&namesakes, Aspect::Whole);
-            claims.push(claim(reading, site, forms));
+/// Reports each field that takes over the JSON name of a field with another number, if the values
+/// of the two look different in JSON. In binary data, these fields never meet.
+pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufViolation> {
+    let mut violations = Vec::new();
+    for same_named in fields_with_reused_name(pair) {
+        if let Some(forms) = field_forms(same_named.fields) {
+            let node = reading.node_of(&same_named, Aspect::Whole);
+            violations.push(violation(reading, node, forms));
         }
     }
-    claims
+    violations
 }
 
 /// Pairs the fields that have the same name in JSON, and whose numbers only their own message has.
@@ -53,21 +53,25 @@ fn fields_with_reused_name<'a>(pair: &MessagePair<'a>) -> Vec<FieldPair<'a>> {
         return Vec::new();
     }
 
-    let mut namesakes = Vec::new();
+    let mut same_named = Vec::new();
     for (read, reader_index) in reader.fields.iter().zip(0..) {
         if writer.field(read.number).is_none()
             && let Some(&writer_index) = only_written.get(&read.json_name())
         {
-            namesakes.push(pair.pair(writer_index, reader_index));
+            same_named.push(pair.pair(writer_index, reader_index));
         }
     }
-    namesakes
+    same_named
 }
 
-fn claim(reading: &Reading<'_>, site: Site, forms: WriterReader<impl ToString>) -> ProtobufClaim {
+fn violation(
+    reading: &Reading<'_>,
+    node: NodePair,
+    forms: WriterReader<impl ToString>,
+) -> ProtobufViolation {
     let forms = reading.versions(forms).map(|form| form.to_string());
     let changes = vec![Change::new(Property::JsonForm, forms)];
-    reading.claim(&RULE, site, changes, Some(Impact::Refused), describe)
+    reading.violation(&RULE, node, changes, Some(Impact::Refused), describe)
 }
 
 /// Returns how two messages look in JSON, unless the reader can parse what the writer has.

@@ -12,28 +12,28 @@ pub static RULE: Rule = rule!(
     "a field has a different name in JSON"
 );
 
-/// Claims two fields with the same number in a pair of `messages` if the reader does not know the
+/// Reports two fields with the same number in a pair of `messages` if the reader does not know the
 /// name that the writer's field has in JSON.
 pub fn check(
     reading: &Reading<'_>,
     messages: &MessagePair<'_>,
     pair: &FieldPair<'_>,
-) -> Option<ProtobufClaim> {
+) -> Option<ProtobufViolation> {
     let WriterReader { writer, reader } = pair.fields;
     if accepts_name_of(reader, writer) {
         return None;
     }
     // If fields swapped their numbers, the names in JSON are still the same.
-    if let Some(namesake) = messages.reader_field_named(&writer.name)
-        && accepts_name_of(namesake, writer)
+    if let Some(with_same_name) = messages.reader_field_named(&writer.name)
+        && accepts_name_of(with_same_name, writer)
     {
         return None;
     }
 
     let names = reading.versions(pair.fields).map(Field::json_name);
     let changes = vec![Change::new(Property::JsonName, names)];
-    let site = reading.site_of(pair, Aspect::Whole);
-    Some(reading.claim(&RULE, site, changes, Some(Impact::Refused), describe))
+    let node = reading.node_of(pair, Aspect::Whole);
+    Some(reading.violation(&RULE, node, changes, Some(Impact::Refused), describe))
 }
 
 /// Whether a reader's field knows the name that a writer uses. Readers accept the JSON name and the

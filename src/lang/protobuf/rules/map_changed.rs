@@ -11,22 +11,22 @@ pub static RULE: Rule = rule!(
     "a field became a map, or stopped being a map"
 );
 
-/// Claims two fields with the same number if only one of them is a map.
-pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+/// Reports two fields with the same number if only one of them is a map.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.is_map == pair.fields.reader.is_map {
         return None;
     }
     let properties = [Property::Type, Property::Label, Property::Default];
-    let mut claim = reading.claim_fields(&RULE, pair, &properties, describe);
-    claim.changes.extend(changes_in_entries(reading, pair));
-    Some(claim)
+    let mut violation = reading.fields_violation(&RULE, pair, &properties, describe);
+    violation.changes.extend(changes_in_entries(reading, pair));
+    Some(violation)
 }
 
 /// Returns how the key and the value of a map differ from the fields 1 and 2 of the message that
 /// the other version has instead.
 ///
 /// A map is encoded like a list of such messages, so the edit may be safe if nothing differs. With
-/// these changes in the claim, accepting that edit does not also accept one with other types.
+/// these changes in the violation, accepting that edit does not also accept one with other types.
 fn changes_in_entries(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Vec<Change> {
     let pools = reading.matching.pools;
     let types = reading.versions(pair.fields.map(|field| field.target));

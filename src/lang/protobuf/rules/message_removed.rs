@@ -7,21 +7,21 @@ use std::cell::LazyCell;
 use foldhash::HashMap;
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::SitedChange;
+use crate::lang::protobuf::diff::LocatedChange;
 use crate::lang::protobuf::schema::FileId;
 pub use crate::model::rules::message_removed::RULE;
 use crate::model::rules::message_removed::describe_removed;
 
-/// What belongs to the claim about a renamed type. Its new place hardly matters then.
+/// What belongs to the violation about a renamed type. Its new place hardly matters then.
 pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
 
-/// Claims each message that is gone, or has another simple name.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each message that is gone, or has another simple name.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
     let replacements = replacements_by_types(diff);
 
     for (edit, _) in diff.changes_of(Property::Name) {
-        let Some(ElementId::Message(old)) = edit.site.declarations.old else {
+        let Some(ElementId::Message(old)) = edit.node.declarations.old else {
             continue;
         };
 
@@ -29,35 +29,35 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         // that looks the same.
         let shape = MessageShape::of_removed(&diff.pools.old[old], edit);
         if let Some(lookalike) = shape.and_then(|shape| added_by_shape.get(&shape).copied()) {
-            let mut site = edit.site;
-            site.containers.new = lookalike.added();
+            let mut node = edit.node;
+            node.containers.new = lookalike.added();
             let explained = changes_of_rename(old, lookalike, &replacements);
-            claims.add_explaining(claim(diff, edit, old, site), explained);
+            violations.add_explaining(violation(diff, edit, old, node), explained);
         } else {
-            claims.add(claim(diff, edit, old, edit.site));
+            violations.add(violation(diff, edit, old, edit.node));
         }
     }
 }
 
-fn claim(diff: &Diff<'_>, edit: &Edit, old: MessageId, site: Site) -> ProtobufClaim {
+fn violation(diff: &Diff<'_>, edit: &Edit, old: MessageId, node: NodePair) -> ProtobufViolation {
     let changes = edit.changes_among(&IDENTITY);
-    let claim = Claim::about(&RULE, diff.pools, site, changes, describe)
+    let violation = Violation::about(&RULE, diff.pools, node, changes, describe)
         .named(diff.pools.old[old].name.to_string());
 
     if diff.matching.roots.is_some_and(|roots| roots.old == old) {
-        return claim.concerning(Concern::Root);
+        return violation.with_dedup_key(DedupKey::Root);
     }
-    claim
+    violation
 }
 
 /// The changes of the fields and methods that use another type now, by the old and the new type.
-type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<SitedChange<'d>>>;
+type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<LocatedChange<'d>>>;
 
 fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
     let mut by_types = ReplacementsByTypes::default();
     for replacement in &diff.replacements {
         let changes = by_types.entry(replacement.types).or_default();
-        changes.push((replacement.site, &replacement.change));
+        changes.push((replacement.node, &replacement.change));
     }
     by_types
 }
@@ -68,8 +68,8 @@ fn changes_of_rename<'d>(
     old: MessageId,
     addition: &'d Edit,
     replacements: &ReplacementsByTypes<'d>,
-) -> Vec<SitedChange<'d>> {
-    let mut changes: Vec<SitedChange<'d>> = addition.sited_changes().collect();
+) -> Vec<LocatedChange<'d>> {
+    let mut changes: Vec<LocatedChange<'d>> = addition.located_changes().collect();
     if let Some(ElementId::Message(new)) = addition.added()
         && let Some(uses) = replacements.get(&OldNew { old, new }.map(Target::Message))
     {
@@ -97,7 +97,7 @@ impl<'p> MessageShape<'p> {
     /// Returns the shape that an old message would have under a new name. Returns `None` unless the
     /// edit removes it from a file that is still there.
     fn of_removed(message: &'p Message, edit: &Edit) -> Option<Self> {
-        match (edit.removed(), edit.site.containers.new) {
+        match (edit.removed(), edit.node.containers.new) {
             (Some(_), Some(ElementId::File(file))) => Self::new(message, file),
             _ => None,
         }
@@ -137,7 +137,7 @@ fn added_by_shape<'d>(diff: &'d Diff<'_>) -> HashMap<MessageShape<'d>, &'d Edit>
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.element;
-    let Some(ElementId::Message(successor)) = context.site.positions().new else {
+    let Some(ElementId::Message(successor)) = context.node.positions().new else {
         return describe_removed("message", name).labels("", format!("without `{name}` now"));
     };
 

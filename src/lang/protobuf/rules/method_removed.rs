@@ -11,14 +11,14 @@ pub static RULE: Rule = rule!(
     "a method was removed from a service, or renamed"
 );
 
-/// Claims an edit if it removes a method. Old clients fail in both directions: they send requests,
+/// Reports an edit if it removes a method. Old clients fail in both directions: they send requests,
 /// and read responses.
-pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
+pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     let ElementId::Method(..) = edit.removed()? else {
         return None;
     };
     let changes = edit.changes.clone();
-    Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))
+    Some(reading.violation(&RULE, edit.node, changes, Some(Impact::Refused), describe))
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -11,10 +11,10 @@ pub static RULE: Rule = rule!(
     "a method started or stopped streaming"
 );
 
-/// Claims an edit if it changes whether a method streams its requests or its responses.
-pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
+/// Reports an edit if it changes whether a method streams its requests or its responses.
+pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     let changes = vec![edit.change(&Property::Streaming)?.clone()];
-    Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))
+    Some(reading.violation(&RULE, edit.node, changes, Some(Impact::Refused), describe))
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -5,23 +5,23 @@
 //!
 //! - A rule about *reading* looks at a declaration of a writer and one of a reader. `read` decides
 //!   where to look, in each direction.
-//! - A rule about *edits* looks through the whole diff. [`claim_edits`] calls them.
+//! - A rule about *edits* looks through the whole diff. [`handle_edits`] calls them.
 //!
 //! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
 //! it.
 
 /// What rules are written with.
 mod prelude {
-    pub use crate::lang::protobuf::claim::{
-        Claims, Context, FieldPair, MessagePair, ProtobufClaim, Reading,
-    };
-    pub use crate::lang::protobuf::diff::{Diff, Edit, Site};
+    pub use crate::lang::protobuf::diff::{Diff, Edit, NodePair};
     pub use crate::lang::protobuf::matching::{Matching, Member, Members};
     pub use crate::lang::protobuf::schema::{
         Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
     };
+    pub use crate::lang::protobuf::violation::{
+        Collector, Context, FieldPair, MessagePair, ProtobufViolation, Reading,
+    };
     pub(crate) use crate::model::{
-        Change, Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule,
+        Change, DedupKey, Description, Direction, Impact, OldNew, Property, Rule, Violation,
         WriterReader, rule,
     };
 }
@@ -70,8 +70,8 @@ pub mod unsupported_feature;
 pub mod utf8_validation_added;
 pub mod validation_tightened;
 
-use super::claim::Claims;
-use super::diff::{Diff, Memory};
+use super::diff::{Diff, UsedMembers};
+use super::violation::Collector;
 use crate::model::Rule;
 
 /// All rules. Those about reading come first, in the order of the contract (section 2).
@@ -119,38 +119,39 @@ pub static RULES: &[&Rule] = &[
     &edited::RULE,
 ];
 
-/// Applies the rules about edits. `claims` must already have those about reading.
+/// Applies the rules about edits. `violations` must already have those about reading.
 ///
-/// Afterwards, every change of the diff is part of a claim, unless the user does not want it.
-pub fn claim_edits(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    // If several rules have the same concern at the same level, the first one is reported.
-    not_compared::check_unknown_types(diff, claims);
-    enum_value_renumbered::check(diff, claims);
-    http_route_changed::check(diff, claims);
-    validation_tightened::check(diff, claims);
-    field_behavior_changed::check(diff, claims);
-    presence_changed::check(diff, claims);
-    field_renamed::check(diff, claims);
-    enum_value_renamed::check(diff, claims);
-    package_renamed::check(diff, claims);
-    type_replaced::check(diff, claims);
-    message_removed::check(diff, claims);
-    not_reserved::check(diff, claims);
-    if claims.wants(&number_reused::RULE) || claims.wants(&name_reused::RULE) {
-        let memory = Memory::new(diff, claims.request().earlier);
-        number_reused::check(diff, &memory, claims);
-        name_reused::check(diff, &memory, claims);
+/// Afterwards, every change of the diff is part of a violation, unless the user does not want it.
+pub fn handle_edits(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    // If several rules have the same deduplication key at the same level, the first one is
+    // reported.
+    not_compared::check_unknown_types(diff, violations);
+    enum_value_renumbered::check(diff, violations);
+    http_route_changed::check(diff, violations);
+    validation_tightened::check(diff, violations);
+    field_behavior_changed::check(diff, violations);
+    presence_changed::check(diff, violations);
+    field_renamed::check(diff, violations);
+    enum_value_renamed::check(diff, violations);
+    package_renamed::check(diff, violations);
+    type_replaced::check(diff, violations);
+    message_removed::check(diff, violations);
+    not_reserved::check(diff, violations);
+    if violations.wants(&number_reused::RULE) || violations.wants(&name_reused::RULE) {
+        let used_members = UsedMembers::new(diff, violations.request().earlier);
+        number_reused::check(diff, &used_members, violations);
+        name_reused::check(diff, &used_members, violations);
     }
-    http_route_shadowed::check(diff, claims);
-    field_removed::check(diff, claims);
-    enum_value_removed::check(diff, claims);
-    enum_removed::check(diff, claims);
-    generated_code_changed::check(diff, claims);
-    deprecated::check(diff, claims);
+    http_route_shadowed::check(diff, violations);
+    field_removed::check(diff, violations);
+    enum_value_removed::check(diff, violations);
+    enum_removed::check(diff, violations);
+    generated_code_changed::check(diff, violations);
+    deprecated::check(diff, violations);
 
     // These take what the others have left.
-    added::check(diff, claims);
-    option_changed::check(diff, claims);
-    edited::check(diff, claims);
-    not_compared::check_rest(diff, claims);
+    added::check(diff, violations);
+    option_changed::check(diff, violations);
+    edited::check(diff, violations);
+    not_compared::check_rest(diff, violations);
 }

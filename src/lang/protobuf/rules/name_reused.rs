@@ -4,7 +4,7 @@
 //! The rule is shared by all languages, and documented in `model/rules/NAME_REUSED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::{BranchPrecedent, Memory};
+use crate::lang::protobuf::diff::{BranchPrecedent, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;
 
 /// Why a new member cannot have its name.
@@ -14,19 +14,20 @@ struct NameConflict {
     help: String,
 }
 
-/// Claims each field or enum value with a new name that another version reserves, or has with
+/// Reports each field or enum value with a new name that another version reserves, or has with
 /// another number.
-pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
+pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mut Collector<'_>) {
     for types in &diff.types {
-        for (edit, member) in diff.newcomers(types) {
-            if let Some(conflict) = find_conflict(&types.members, member, memory) {
+        for (edit, member) in diff.added_members(types) {
+            if let Some(conflict) = find_conflict(&types.members, member, used_members) {
                 let changes = edit.changes_among(&[Property::Number, Property::Name]);
                 let number = member.number;
-                let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
-                    describe(context, number, &conflict)
-                });
+                let violation =
+                    Violation::about(&RULE, diff.pools, edit.node, changes, move |context| {
+                        describe(context, number, &conflict)
+                    });
                 // If the name was reserved, dropping the reservation is part of this.
-                claims.add_explaining(claim, types.reserved_change());
+                violations.add_explaining(violation, types.reserved_change());
             }
         }
     }
@@ -35,10 +36,10 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
 fn find_conflict(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NameConflict> {
-    let conflict = conflict_with_past(members, member, memory)
-        .or_else(|| conflict_with_branch(members, member, memory))?;
+    let conflict = conflict_with_past(members, member, used_members)
+        .or_else(|| conflict_with_branch(members, member, used_members))?;
 
     // If the old version still has the name, the rules about reading report its new number.
     if members.old.named(member.name).is_some() {
@@ -51,9 +52,9 @@ fn find_conflict(
 fn conflict_with_past(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NameConflict> {
-    let reason = match memory.of_name(&member) {
+    let reason = match used_members.of_name(&member) {
         Some(past) if past.member.number == member.number => return None,
         Some(past) => format!("had number {} {}", past.member.number, past.when),
         None if members.old.reserved.has_name(member.name) => "was reserved".to_owned(),
@@ -70,12 +71,12 @@ fn conflict_with_past(
 fn conflict_with_branch(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NameConflict> {
     // A removed member may come back, although the other branches still reserve its name.
     let was_reserved = members.old.reserved.has_name(member.name);
 
-    for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
+    for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
         if let Some(other) = &precedent.with_name
             && other.number != member.number
         {

@@ -11,13 +11,13 @@ pub use crate::model::rules::not_compared::RULE;
 const SUPPLY_THE_TYPE: &str =
     "check the names of the types, or add the directory with their files: `-I DIR`";
 
-/// Claims the changes that cannot be judged without the type of their field, if that type is in a
+/// Reports the changes that cannot be judged without the type of their field, if that type is in a
 /// missing import.
-pub(super) fn check_unknown_types(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         if keeps_unknown_type(diff.pools, edit) {
             for change in changes_that_depend_on_type(edit) {
-                claims.add(diff.claim(&RULE, edit, change, |context| {
+                violations.add(diff.violation(&RULE, edit, change, |context| {
                     describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
                 }));
             }
@@ -46,13 +46,13 @@ fn changes_that_depend_on_type(edit: &Edit) -> impl Iterator<Item = &Change> {
     features.chain(edit.change(&Property::Default))
 }
 
-/// Claims whatever no rule understands and is not known to be harmless. This comes last, so that no
-/// change is ever dropped.
-pub(super) fn check_rest(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports whatever no rule understands and is not known to be harmless. This comes last, so that
+/// no change is ever dropped.
+pub(super) fn check_rest(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits().filter(|edit| !edit.is_addition()) {
         for change in &edit.changes {
-            if !edited::is_harmless(edit, change, claims) {
-                claims.add(diff.claim(&RULE, edit, change, |context| {
+            if !edited::is_harmless(edit, change, violations) {
+                violations.add(diff.violation(&RULE, edit, change, |context| {
                     let help = "compare the versions yourself, and accept the change";
                     describe_change(context, "but no rule can judge that", help)
                 }));
@@ -61,9 +61,9 @@ pub(super) fn check_rest(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     }
 }
 
-/// Claims two fields if one is encoded like an enum, and the type of the other cannot be found: it
+/// Reports two fields if one is encoded like an enum, and the type of the other cannot be found: it
 /// may be an enum, too.
-pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     let WriterReader { writer, reader } = pair.fields;
     let sides = reading.pools.zip(pair.fields);
     let may_be_enum = sides.map(|(pool, field)| match field.target {
@@ -76,20 +76,23 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
         return None;
     }
 
-    let site = reading.site_of(pair, Aspect::Type);
+    let node = reading.node_of(pair, Aspect::Type);
     let changes = reading.changes_of(pair, &[Property::Type, Property::Default]);
-    let claim = reading.claim(&RULE, site, changes, None, describe_types);
-    Some(pair.adjust_concern(claim))
+    let violation = reading.violation(&RULE, node, changes, None, describe_types);
+    Some(pair.adjust_dedup_key(violation))
 }
 
-/// Claims two messages that are not versions of each other, if only the name of one is known.
-pub fn claim_messages(reading: &Reading<'_>, ids: WriterReader<MessageId>) -> ProtobufClaim {
+/// Reports two messages that are not versions of each other, if only the name of one is known.
+pub fn messages_violation(
+    reading: &Reading<'_>,
+    ids: WriterReader<MessageId>,
+) -> ProtobufViolation {
     let ids = reading.versions(ids);
     let names = reading.matching.pools.get(ids).map(|message| &message.name);
     let changes = vec![Change::new(Property::Name, names)];
-    reading.claim(
+    reading.violation(
         &RULE,
-        Site::of(ids.map(ElementId::Message)),
+        NodePair::of(ids.map(ElementId::Message)),
         changes,
         None,
         describe_types,
@@ -104,8 +107,8 @@ pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
     Description::new(message, SUPPLY_THE_TYPE)
 }
 
-fn describe_change(context: &Context<'_, '_>, obstacle: &str, help: &str) -> Description {
+fn describe_change(context: &Context<'_, '_>, reason: &str, help: &str) -> Description {
     let mut description = context.describe_change(help);
-    description.message = format!("{}, {obstacle}", description.message);
+    description.message = format!("{}, {reason}", description.message);
     description
 }

@@ -13,41 +13,41 @@ pub static RULE: Rule = rule!(
     "a removed number or name is not reserved"
 );
 
-/// Claims each removed field or enum value whose number or name is free to be used again, and each
+/// Reports each removed field or enum value whose number or name is free to be used again, and each
 /// message or enum that no longer reserves something.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    if !claims.wants(&RULE) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    if !violations.wants(&RULE) {
         return;
     }
     // A name is only reserved so that nobody uses it again. If the user does not mind that, a free
     // name alone is not reported.
-    let names_matter = claims.wants(&name_reused::RULE);
+    let names_matter = violations.wants(&name_reused::RULE);
 
     for types in &diff.types {
         let new_members = &types.members.new;
         for edit in &types.edits {
             if let Some(removed) = edit.removed().and_then(|id| Member::of(diff.pools.old, id))
                 && (names_matter || new_members.is_free_number(removed.number))
-                && let Some(claim) = check_removed(diff, edit, removed, new_members)
+                && let Some(violation) = check_removed(diff, edit, removed, new_members)
             {
-                claims.add(claim);
+                violations.add(violation);
             }
             if let Some(change) = edit.change(&Property::Reserved)
-                && let Some(claim) = check_reservations(diff, edit, change, &types.members)
+                && let Some(violation) = check_reservations(diff, edit, change, &types.members)
             {
-                claims.add(claim);
+                violations.add(violation);
             }
         }
     }
 }
 
-/// Claims a `removed` member if its type could reserve its number or its name, but does not.
+/// Reports a `removed` member if its type could reserve its number or its name, but does not.
 fn check_removed(
     diff: &Diff<'_>,
     edit: &Edit,
     removed: Member<'_>,
     new_members: &Members<'_>,
-) -> Option<ProtobufClaim> {
+) -> Option<ProtobufViolation> {
     // A number that is still in use cannot be reserved, and neither can that of an extension.
     let Member { number, name, .. } = removed;
     if new_members.numbered(number).is_some()
@@ -75,20 +75,20 @@ fn check_removed(
     let statements = new_members.reserving(free_ranges, free_names).join(" ");
 
     let changes = edit.changes.clone();
-    let claim = Claim::about(&RULE, diff.pools, edit.site, changes, move |context| {
+    let violation = Violation::about(&RULE, diff.pools, edit.node, changes, move |context| {
         describe_removed(context, state, &statements)
     });
-    Some(claim.with_fix(free_ranges, free_names))
+    Some(violation.with_fix(free_ranges, free_names))
 }
 
-/// Claims the `change` of what a type reserves if that leaves numbers or names free. Those that a
+/// Reports the `change` of what a type reserves if that leaves numbers or names free. Those that a
 /// member has now are not free, and are left to other rules.
 fn check_reservations(
     diff: &Diff<'_>,
     edit: &Edit,
     change: &Change,
     members: &OldNew<Members<'_>>,
-) -> Option<ProtobufClaim> {
+) -> Option<ProtobufViolation> {
     let OldNew { old, new } = members;
 
     let taken = new.taken_numbers();
@@ -102,16 +102,16 @@ fn check_reservations(
         return None;
     }
     let statements = new.reserving(&free_ranges, &free_names).join(" ");
-    let claim = diff.claim(&RULE, edit, change, move |context| {
+    let violation = diff.violation(&RULE, edit, change, move |context| {
         let message = format!("`{statements}` was removed from {}", context.subject());
         Description::new(message, format!("add `{statements}`"))
     });
-    Some(claim.with_fix(&free_ranges, &free_names))
+    Some(violation.with_fix(&free_ranges, &free_names))
 }
 
 /// `state` says how far the member is reserved, and `statements` would reserve the rest.
 fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
-    let noun = context.site.noun();
+    let noun = context.node.noun();
     let message = format!("{noun} {} was removed but {state}", context.subject());
 
     // Reserving is only enough if the removal itself is no error.

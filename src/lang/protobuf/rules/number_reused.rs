@@ -3,7 +3,7 @@
 //! The rule is shared by all languages, and documented in `model/rules/NUMBER_REUSED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::{BranchPrecedent, FormerMember, Memory, TypeDiff};
+use crate::lang::protobuf::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
 pub use crate::model::rules::number_reused::RULE;
 
 /// Why a new member cannot have its number.
@@ -14,17 +14,19 @@ struct NumberConflict {
     further_help: String,
 }
 
-/// Claims each field or enum value with a new number that another version reserves, or has for a
+/// Reports each field or enum value with a new number that another version reserves, or has for a
 /// different member.
-pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
+pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mut Collector<'_>) {
     for types in &diff.types {
-        for (edit, member) in diff.newcomers(types) {
-            if let Some(conflict) = find_conflict(diff.pools.new, &types.members, member, memory) {
+        for (edit, member) in diff.added_members(types) {
+            if let Some(conflict) =
+                find_conflict(diff.pools.new, &types.members, member, used_members)
+            {
                 let changes = edit.changes_among(&[Property::Number]);
-                let describe = describer(types, member, memory, conflict);
-                let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
+                let describe = describer(types, member, used_members, conflict);
+                let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe);
                 // If the number was reserved, dropping the reservation is part of this.
-                claims.add_explaining(claim, types.reserved_change());
+                violations.add_explaining(violation, types.reserved_change());
             }
         }
     }
@@ -34,10 +36,10 @@ fn find_conflict(
     new_pool: &Pool,
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NumberConflict> {
-    let conflict = conflict_with_past(new_pool, members, member, memory)
-        .or_else(|| conflict_with_branch(new_pool, members, member, memory))?;
+    let conflict = conflict_with_past(new_pool, members, member, used_members)
+        .or_else(|| conflict_with_branch(new_pool, members, member, used_members))?;
 
     // If the old version still has the number, the rules about reading compare the two members.
     if members.old.numbered(member.number).is_some() {
@@ -46,17 +48,17 @@ fn find_conflict(
     Some(conflict)
 }
 
-/// Returns the function that puts a conflict into words. It keeps what it needs of the `memory`,
-/// which is gone by the time that it is called.
+/// Returns the function that puts a conflict into words. It keeps what it needs of the
+/// `used_members`, which is gone by the time that it is called.
 fn describer(
     types: &TypeDiff<'_>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
     conflict: NumberConflict,
 ) -> impl Fn(&mut Context<'_, '_>) -> Description + use<> {
     let number = member.number;
-    let highest = memory.highest_number(types);
-    let needs = if has_known_name(&types.members, member, memory) {
+    let highest = used_members.highest_number(types);
+    let needs = if has_known_name(&types.members, member, used_members) {
         "a new name and a new number"
     } else {
         "a new number"
@@ -74,11 +76,17 @@ fn describer(
 
 /// Whether another version uses or reserves the name of a new member. With another number, it would
 /// then be a reused name.
-fn has_known_name(members: &OldNew<Members<'_>>, member: Member<'_>, memory: &Memory) -> bool {
-    let is_on_branch = memory.on_branches(&member).iter().any(|on_branch| {
+fn has_known_name(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    used_members: &UsedMembers,
+) -> bool {
+    let is_on_branch = used_members.on_branches(&member).iter().any(|on_branch| {
         on_branch.precedent.with_name.is_some() || on_branch.precedent.reserves_name
     });
-    is_on_branch || memory.of_name(&member).is_some() || members.old.reserved.has_name(member.name)
+    is_on_branch
+        || used_members.of_name(&member).is_some()
+        || members.old.reserved.has_name(member.name)
 }
 
 /// Finds out whether the number of a new member was reserved, or that of a removed one.
@@ -86,10 +94,10 @@ fn conflict_with_past(
     new_pool: &Pool,
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NumberConflict> {
     let number = member.number;
-    let past = memory.of_number(&member);
+    let past = used_members.of_number(&member);
     let reason = match past {
         Some(past) => {
             let other = name_if_different(&past.member, member, new_pool)?;
@@ -116,12 +124,12 @@ fn conflict_with_branch(
     new_pool: &Pool,
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    memory: &Memory,
+    used_members: &UsedMembers,
 ) -> Option<NumberConflict> {
     // A removed member may come back, although the other branches still reserve its number.
     let was_reserved = members.old.reserved.has_number(member.number);
 
-    for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
+    for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
         let reason = if let Some(former) = &precedent.with_number
             && let Some(other) = name_if_different(former, member, new_pool)
         {

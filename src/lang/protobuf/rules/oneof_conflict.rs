@@ -15,9 +15,13 @@ pub static RULE: Rule = rule!(
     "fields that a writer can set together share a oneof in the reader"
 );
 
-/// Claims the reader's oneof with this index if the writer can set two of its fields together. The
+/// Reports the reader's oneof with this index if the writer can set two of its fields together. The
 /// reader keeps only one of them.
-pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
+pub fn check(
+    reading: &Reading<'_>,
+    pair: &MessagePair<'_>,
+    index: u32,
+) -> Option<ProtobufViolation> {
     let WriterReader { writer, reader } = pair.messages;
     let oneof = &reader.oneofs[index as usize];
     if oneof.synthetic {
@@ -26,8 +30,8 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
     let conflicting_index = set_with_another(pair.messages, oneof)?;
 
     // In the writer, the field that causes the conflict is the best place to look.
-    let mut site = pair.site_in_reader(ElementId::Oneof(pair.ids.reader, index));
-    site.containers = reading.versions(WriterReader {
+    let mut node = pair.node_in_reader(ElementId::Oneof(pair.ids.reader, index));
+    node.containers = reading.versions(WriterReader {
         writer: Some(ElementId::Field(
             pair.ids.writer,
             conflicting_index,
@@ -49,8 +53,8 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
         Direction::Backward => describe_joined,
         Direction::Forward => describe_split,
     };
-    let claim = reading.claim(&RULE, site, changes, Some(Impact::Lost), describe);
-    Some(claim.with_evidence(evidence))
+    let violation = reading.violation(&RULE, node, changes, Some(Impact::Lost), describe);
+    Some(violation.with_evidence(evidence))
 }
 
 /// Returns the writer's oneof that has the name of the reader's, and shares a field with it.

@@ -10,27 +10,27 @@ use crate::lang::protobuf::options::OptionMeaning;
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
 
-/// Claims the changes of options that no other rule understands: those of a declaration itself,
+/// Reports the changes of options that no other rule understands: those of a declaration itself,
 /// those of the file that it moved to, and those inside the type that replaces its old one.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
-            if is_unknown(diff, edit, meaning) && !claims.understands(edit.site, change) {
-                claims.add(claim(diff.pools, edit.site_of(change), change.clone()));
+            if is_unknown(diff, edit, meaning) && !violations.understands(edit.node, change) {
+                violations.add(violation(diff.pools, edit.node_of(change), change.clone()));
             }
         }
     }
 
     for edit in &diff.file_substitutes {
         for change in unknown_options(edit) {
-            claims.add(diff.claim(&RULE, edit, change, describe_move));
+            violations.add(diff.violation(&RULE, edit, change, describe_move));
         }
     }
 
     let inner_changes = changes_inside_substitutes(diff);
     for replacement in &diff.replacements {
         for change in inner_changes.get(&replacement.types).into_iter().flatten() {
-            claims.add(claim(diff.pools, replacement.site, change.clone()));
+            violations.add(violation(diff.pools, replacement.node, change.clone()));
         }
     }
 }
@@ -43,7 +43,7 @@ fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Ch
         let changes = by_types.entry(substitute.outermost).or_default();
         for edit in &substitute.diff.edits {
             for change in unknown_options(edit) {
-                changes.push(change.inside(edit.site.element(diff.pools)));
+                changes.push(change.inside(edit.node.element(diff.pools)));
             }
         }
     }
@@ -62,7 +62,7 @@ fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     match meaning {
-        // The behaviors that we know are claimed by now.
+        // The behaviors that we know are handled by now.
         OptionMeaning::Unknown | OptionMeaning::Behavior => true,
         OptionMeaning::Route => edit
             .kept()
@@ -71,16 +71,16 @@ fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     }
 }
 
-/// Claims the change of an option whose effect cannot be decided.
-pub(super) fn claim(pools: OldNew<&Pool>, site: Site, change: Change) -> ProtobufClaim {
-    Claim::about(&RULE, pools, site, vec![change], |context| {
+/// Reports the change of an option whose effect cannot be decided.
+pub(super) fn violation(pools: OldNew<&Pool>, node: NodePair, change: Change) -> ProtobufViolation {
+    Violation::about(&RULE, pools, node, vec![change], |context| {
         context.describe_change(HELP)
     })
 }
 
 fn describe_move(context: &mut Context<'_, '_>) -> Description {
     let change = context.describe_change(HELP).message;
-    let Some(files) = context.site.declarations.both() else {
+    let Some(files) = context.node.declarations.both() else {
         return Description::new(change, HELP);
     };
 

@@ -5,20 +5,20 @@
 use std::collections::BTreeMap;
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::SitedChange;
+use crate::lang::protobuf::diff::LocatedChange;
 pub use crate::model::rules::package_renamed::RULE;
 use crate::model::rules::package_renamed::describe_names;
 
-/// Claims the messages and enums that are in another package now. All that have the same old and
-/// the same new package share one claim, which points at the first of them.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports the messages and enums that are in another package now. All that have the same old and
+/// the same new package share one violation, which points at the first of them.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (rename, edits) in edits_by_rename(diff) {
         if let Some(first_type) = edits.iter().find(|edit| !is_edit_of_file(edit)) {
             let changes = first_type.changes_among(&[Property::Package]);
-            let claim = Claim::about(&RULE, diff.pools, first_type.site, changes, describe);
+            let violation = Violation::about(&RULE, diff.pools, first_type.node, changes, describe);
 
             let explained = edits.iter().flat_map(|edit| changes_due_to_rename(edit));
-            claims.add_explaining(claim.named(rename.new.to_owned()), explained);
+            violations.add_explaining(violation.named(rename.new.to_owned()), explained);
         }
     }
 }
@@ -44,13 +44,13 @@ fn edits_by_rename<'d>(diff: &'d Diff<'_>) -> BTreeMap<PackageRename<'d>, Vec<&'
 }
 
 fn is_edit_of_file(edit: &Edit) -> bool {
-    matches!(edit.site.declarations.new, Some(ElementId::File(_)))
+    matches!(edit.node.declarations.new, Some(ElementId::File(_)))
 }
 
 /// Returns the changes of an edit that come with a new package. Files usually move to the directory
 /// of that package, so a file has another name, and a type is in another file.
-fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = SitedChange<'_>> {
-    let changes = edit.sited_changes();
+fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>> {
+    let changes = edit.located_changes();
     changes.filter(|(_, change)| match change.property {
         Property::Package | Property::File => true,
         Property::Name => is_edit_of_file(edit),

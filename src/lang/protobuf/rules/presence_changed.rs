@@ -7,11 +7,11 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(PRESENCE_CHANGED, Risk, "a field gained or lost presence");
 
-/// Claims each field for which only one version can tell zero from a missing value.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each field for which only one version can tell zero from a missing value.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.types_and_substitutes().flat_map(|types| &types.edits) {
         if let Some(change) = edit.change(&Property::Presence) {
-            claims.add(diff.claim(&RULE, edit, change, describe));
+            violations.add(diff.violation(&RULE, edit, change, describe));
         }
     }
 }

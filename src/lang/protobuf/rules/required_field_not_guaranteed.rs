@@ -11,9 +11,13 @@ pub static RULE: Rule = rule!(
     "a reader requires a field that writers may leave out"
 );
 
-/// Claims the reader's field with this index if it is required, and the writer's field with its
+/// Reports the reader's field with this index if it is required, and the writer's field with its
 /// number is not, or does not exist.
-pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
+pub fn check(
+    reading: &Reading<'_>,
+    pair: &MessagePair<'_>,
+    index: u32,
+) -> Option<ProtobufViolation> {
     let read = pair.reader_field(index);
     if !read.is_required {
         return None;
@@ -28,25 +32,29 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
 
     match pair.by_number(index) {
         Some(both) if both.fields.writer.is_required => None,
-        Some(both) => Some(claim_other_label(reading, &both, impact)),
-        None => Some(claim_only_in_reader(reading, pair, index, impact)),
+        Some(both) => Some(other_label_violation(reading, &both, impact)),
+        None => Some(only_in_reader_violation(reading, pair, index, impact)),
     }
 }
 
-/// Claims a field that both versions have, but only the reader requires.
-fn claim_other_label(reading: &Reading<'_>, pair: &FieldPair<'_>, impact: Impact) -> ProtobufClaim {
-    let site = reading.site_of(pair, Aspect::Label);
+/// Reports a field that both versions have, but only the reader requires.
+fn other_label_violation(
+    reading: &Reading<'_>,
+    pair: &FieldPair<'_>,
+    impact: Impact,
+) -> ProtobufViolation {
+    let node = reading.node_of(pair, Aspect::Label);
     let changes = reading.changes_of(pair, &[Property::Label]);
-    pair.adjust_concern(reading.claim(&RULE, site, changes, Some(impact), describe))
+    pair.adjust_dedup_key(reading.violation(&RULE, node, changes, Some(impact), describe))
 }
 
-/// Claims the required field with this index, which the writer does not have at all.
-fn claim_only_in_reader(
+/// Reports the required field with this index, which the writer does not have at all.
+fn only_in_reader_violation(
     reading: &Reading<'_>,
     pair: &MessagePair<'_>,
     index: u32,
     impact: Impact,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let only_in_reader = |property, value: String| {
         let values = WriterReader {
             writer: None,
@@ -62,9 +70,9 @@ fn claim_only_in_reader(
         ),
     ];
 
-    let site = pair.site_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Label));
-    let claim = reading.claim(&RULE, site, changes, Some(impact), describe);
-    claim.concerning(Concern::Identity)
+    let node = pair.node_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Label));
+    let violation = reading.violation(&RULE, node, changes, Some(impact), describe);
+    violation.with_dedup_key(DedupKey::Identity)
 }
 
 /// Says that a required field was added or removed, or that a field has another label.

@@ -11,8 +11,8 @@ pub static RULE: Rule = rule!(
     "the root message's full name changed"
 );
 
-/// Claims the root messages, if there are any and their full names differ.
-pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufClaim> {
+/// Reports the root messages, if there are any and their full names differ.
+pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
     let roots = reading.matching.roots?;
     let names = reading.matching.pools.get(roots).map(|root| &root.name);
     if names.old == names.new {
@@ -21,10 +21,10 @@ pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufClaim> {
 
     // The name is not part of a value, but the fields may differ, too.
     let impact = reading.impacts.of_message(reading.roles(roots));
-    let site = Site::of(roots.map(ElementId::Message));
+    let node = NodePair::of(roots.map(ElementId::Message));
     let changes = vec![Change::new(Property::Name, names)];
-    let claim = reading.claim(&RULE, site, changes, Some(impact), describe);
-    Some(claim.concerning(Concern::Root))
+    let violation = reading.violation(&RULE, node, changes, Some(impact), describe);
+    Some(violation.with_dedup_key(DedupKey::Root))
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

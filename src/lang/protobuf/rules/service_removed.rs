@@ -11,10 +11,10 @@ pub static RULE: Rule = rule!(
     "a service was removed, or its full name changed"
 );
 
-/// Claims an edit if it removes or renames a service that has methods. Old clients fail in both
+/// Reports an edit if it removes or renames a service that has methods. Old clients fail in both
 /// directions: they send requests, and read responses.
-pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
-    let ElementId::Service(id) = edit.site.declarations.old? else {
+pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
+    let ElementId::Service(id) = edit.node.declarations.old? else {
         return None;
     };
     let old = reading.matching.pools.old;
@@ -22,17 +22,17 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
         return None;
     }
     // No client depends on a service that is deleted together with its test or third-party file.
-    if edit.site.positions().new.is_none() && old[old[id].file].is_test_or_third_party() {
+    if edit.node.positions().new.is_none() && old[old[id].file].is_test_or_third_party() {
         return None;
     }
 
     let changes = edit.changes_among(&[Property::Name, Property::File]);
-    Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))
+    Some(reading.violation(&RULE, edit.node, changes, Some(Impact::Refused), describe))
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
-    let description = if context.site.declarations.new.is_some() {
+    let description = if context.node.declarations.new.is_some() {
         let names = context.values();
         let new_name = names.new;
         Description::new(

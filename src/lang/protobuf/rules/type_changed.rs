@@ -7,13 +7,13 @@ use super::prelude::*;
 /// The rule.
 pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
 
-/// Claims two fields with the same number if their kinds differ, such as `int32` and `string`. All
+/// Reports two fields with the same number if their kinds differ, such as `int32` and `string`. All
 /// messages are one kind, and so are all enums. A message with the delimited encoding is a group.
-pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.kind == pair.fields.reader.kind {
         return None;
     }
-    Some(reading.claim_fields(&RULE, pair, &[Property::Type], describe))
+    Some(reading.fields_violation(&RULE, pair, &[Property::Type], describe))
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -27,9 +27,9 @@ struct LackingMember {
     number: i32,
 }
 
-/// Claims each field or method that uses another message or enum than before, if the new type lacks
-/// members of the old one, or looks different in JSON.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+/// Reports each field or method that uses another message or enum than before, if the new type
+/// lacks members of the old one, or looks different in JSON.
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     // Many fields may use the same large types.
     let mut lacking_by_types = HashMap::default();
 
@@ -40,18 +40,18 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             .or_insert_with(|| first_lacking_members(diff.pools, types));
 
         if !lacking.is_empty() || has_other_json_form(diff.pools, types) {
-            claims.add(claim(diff.pools, replacement, lacking.clone()));
+            violations.add(violation(diff.pools, replacement, lacking.clone()));
         }
     }
 }
 
-/// Claims a replacement. Its changes include the `lacking` members, so that accepting it does not
+/// Reports a replacement. Its changes include the `lacking` members, so that accepting it does not
 /// also accept a type that lacks other ones.
-fn claim(
+fn violation(
     pools: OldNew<&Pool>,
     replacement: &Replacement,
     lacking: Vec<LackingMember>,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let types = replacement.types;
     let type_names = pools.type_names(types).unwrap_or_default();
 
@@ -69,7 +69,7 @@ fn claim(
         changes.push(sizes.inside(type_names.new.to_owned()));
     }
 
-    Claim::about(&RULE, pools, replacement.site, changes, move |context| {
+    Violation::about(&RULE, pools, replacement.node, changes, move |context| {
         describe(context, types, &lacking)
     })
 }

@@ -13,17 +13,17 @@ pub static RULE: Rule = rule!(
     "the broker does not cover something that a schema uses"
 );
 
-/// Claims that an element cannot be compared because of a construct at a site.
-pub fn claim(
+/// Reports that an element cannot be compared because of a construct at a node.
+pub fn violation(
     reading: &Reading<'_>,
-    site: Site,
+    node: NodePair,
     element: String,
     construct: Unsupported,
-) -> ProtobufClaim {
-    let claim = reading.claim(&RULE, site, Vec::new(), None, move |context| {
+) -> ProtobufViolation {
+    let violation = reading.violation(&RULE, node, Vec::new(), None, move |context| {
         describe(context.element, &construct)
     });
-    claim.named(element)
+    violation.named(element)
 }
 
 fn describe(element: &str, construct: &Unsupported) -> Description {

@@ -11,8 +11,8 @@ pub static RULE: Rule = rule!(
     "only the reader requires valid UTF-8"
 );
 
-/// Claims two fields with the same number and type if only the reader's demands valid UTF-8.
-pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+/// Reports two fields with the same number and type if only the reader's demands valid UTF-8.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.utf8_validated || !pair.fields.reader.utf8_validated {
         return None;
     }
@@ -20,7 +20,7 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         Direction::Backward => describe_gained,
         Direction::Forward => describe_lost,
     };
-    Some(reading.claim_fields(&RULE, pair, &[Property::Utf8Validation], describe))
+    Some(reading.fields_violation(&RULE, pair, &[Property::Utf8Validation], describe))
 }
 
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {

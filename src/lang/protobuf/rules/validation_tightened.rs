@@ -1,4 +1,4 @@
-//! Validation refuses a value that it accepted. Without such a value, a change is only
+//! Validation rejects a value that it accepted. Without such a value, a change is only
 //! `OPTION_CHANGED`.
 //!
 //! `VALIDATION_TIGHTENED.md` explains it to users.
@@ -22,16 +22,16 @@ pub static RULE: Rule = rule!(
     "validation refuses values that it accepted"
 );
 
-/// Claims each message, field or oneof whose validation certainly refuses something that it
+/// Reports each message, field or oneof whose validation certainly rejects something that it
 /// accepted. If it only may do so, the change becomes `OPTION_CHANGED`.
-pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    if !claims.wants(&RULE) && !claims.wants(&option_changed::RULE) {
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    if !violations.wants(&RULE) && !violations.wants(&option_changed::RULE) {
         return;
     }
 
     let mut check = ValidationCheck {
         diff,
-        claims,
+        violations,
         validator: Validator::new(diff.pools),
         in_requests: OnceCell::new(),
     };
@@ -49,7 +49,7 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 
 struct ValidationCheck<'c, 'a, 'r> {
     diff: &'c Diff<'a>,
-    claims: &'c mut Claims<'r>,
+    violations: &'c mut Collector<'r>,
     validator: Validator<'a>,
     /// The old types that servers get.
     in_requests: OnceCell<HashSet<Target>>,
@@ -59,7 +59,7 @@ impl ValidationCheck<'_, '_, '_> {
     /// Compares the validation of an edited message or field, if either version of it has rules.
     fn check_edit(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>, edit: &Edit) {
         let pools = self.diff.pools;
-        let declarations = edit.site.declarations;
+        let declarations = edit.node.declarations;
         if !has_rules(pools.old, declarations.old) && !has_rules(pools.new, declarations.new) {
             return;
         }
@@ -77,7 +77,7 @@ impl ValidationCheck<'_, '_, '_> {
             }
             _ => return,
         };
-        self.report(edit.site, Some(edit), strictness);
+        self.report(edit.node, Some(edit), strictness);
     }
 
     /// New clients no longer send a removed field, but old servers may demand it.
@@ -88,8 +88,8 @@ impl ValidationCheck<'_, '_, '_> {
             return;
         }
         let strictness = self.validator.removed_field(field);
-        for claim in self.claims_for(edit.site, Some(edit), strictness) {
-            self.claims.add(claim.refused_by_old_readers());
+        for violation in self.violations_for(edit.node, Some(edit), strictness) {
+            self.violations.add(violation.rejected_by_old_readers());
         }
     }
 
@@ -103,7 +103,7 @@ impl ValidationCheck<'_, '_, '_> {
         let edit_by_declaration: HashMap<Option<ElementId>, &Edit> = types
             .edits
             .iter()
-            .map(|edit| (edit.site.declarations.new, edit))
+            .map(|edit| (edit.node.declarations.new, edit))
             .collect();
 
         for (oneof, index) in oneofs.iter().zip(0..) {
@@ -112,17 +112,17 @@ impl ValidationCheck<'_, '_, '_> {
             }
             let id = ElementId::Oneof(messages.new, index);
             let edit = edit_by_declaration.get(&Some(id)).copied();
-            let site = match edit {
-                Some(edit) => edit.site,
-                None => Site::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
+            let node = match edit {
+                Some(edit) => edit.node,
+                None => NodePair::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
             };
             let strictness = self.validator.oneof(messages, index);
-            self.report(site, edit, strictness);
+            self.report(node, edit, strictness);
         }
     }
 
     /// Compares each field with rules whose enum has lost a number. With `defined_only`, the field
-    /// refuses that number now, although it was not edited itself.
+    /// rejects that number now, although it was not edited itself.
     fn check_enum_fields(&mut self) {
         let pools = self.diff.pools;
         let shrunk_enums: HashSet<Target> = self
@@ -144,68 +144,68 @@ impl ValidationCheck<'_, '_, '_> {
                         new: ElementId::Field(messages.new, new_index, Aspect::Whole),
                     };
                     let strictness = self.validator.field(ids);
-                    self.report(Site::of(ids), None, strictness);
+                    self.report(NodePair::of(ids), None, strictness);
                 }
             }
         }
     }
 
-    fn report(&mut self, site: Site, edit: Option<&Edit>, strictness: Strictness) {
-        for claim in self.claims_for(site, edit, strictness) {
-            self.claims.add(claim);
+    fn report(&mut self, node: NodePair, edit: Option<&Edit>, strictness: Strictness) {
+        for violation in self.violations_for(node, edit, strictness) {
+            self.violations.add(violation);
         }
     }
 
-    /// Returns the claims for how the validation of a declaration compares. The declaration itself
-    /// need not have an `edit`.
-    fn claims_for(
+    /// Returns the violations for how the validation of a declaration compares. The declaration
+    /// itself need not have an `edit`.
+    fn violations_for(
         &self,
-        site: Site,
+        node: NodePair,
         edit: Option<&Edit>,
         strictness: Strictness,
-    ) -> Vec<ProtobufClaim> {
+    ) -> Vec<ProtobufViolation> {
         let pools = self.diff.pools;
         match (strictness, edit) {
-            (Strictness::Tighter(proof), _) => vec![claim_tighter(pools, site, edit, proof)],
-            (Strictness::Undecided, Some(edit)) => claim_undecided(pools, edit),
+            (Strictness::Tighter(proof), _) => vec![tighter_violation(pools, node, edit, proof)],
+            (Strictness::Undecided, Some(edit)) => undecided_violation(pools, edit),
             (Strictness::Undecided, None) | (Strictness::NotTighter, _) => Vec::new(),
         }
     }
 }
 
-fn claim_tighter(
+fn tighter_violation(
     pools: OldNew<&Pool>,
-    site: Site,
+    node: NodePair,
     edit: Option<&Edit>,
     proof: Proof,
-) -> ProtobufClaim {
+) -> ProtobufViolation {
     let changes = match edit {
         Some(edit) => option_changes(pools, edit),
         None => Vec::new(),
     };
     if changes.is_empty() {
-        return claim_same_rules(pools, site, proof);
+        return same_rules_violation(pools, node, proof);
     }
-    Claim::about(&RULE, pools, site, changes, move |context| {
+    Violation::about(&RULE, pools, node, changes, move |context| {
         describe(context, &proof)
     })
 }
 
-/// Claims as `OPTION_CHANGED` whatever in an edit may have made the validation tighter.
-fn claim_undecided(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufClaim> {
+/// Reports as `OPTION_CHANGED` whatever in an edit may have made the validation tighter.
+fn undecided_violation(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufViolation> {
     let changes = option_changes(pools, edit);
     if changes.is_empty() {
-        return Vec::from_iter(claim_lost_presence(pools, edit));
+        return Vec::from_iter(lost_presence_violation(pools, edit));
     }
     changes
         .into_iter()
-        .map(|change| option_changed::claim(pools, edit.site, change))
+        .map(|change| option_changed::violation(pools, edit.node, change))
         .collect()
 }
 
-/// Returns the claim for a declaration that refuses more because of another edit than one of its own
-/// options, for example because its enum has lost a value.
-fn claim_same_rules(pools: OldNew<&Pool>, site: Site, proof: Proof) -> ProtobufClaim {
+/// Returns the violation for a declaration that rejects more because of another edit than one of
+/// its own options, for example because its enum has lost a value.
+fn same_rules_violation(pools: OldNew<&Pool>, node: NodePair, proof: Proof) -> ProtobufViolation {
     let example = wording::shorten_value(proof.example.clone());
     let values = OldNew {
         old: format!("accepts {example}"),
@@ -222,12 +222,12 @@ fn claim_same_rules(pools: OldNew<&Pool>, site: Site, proof: Proof) -> ProtobufC
         )
         .consequence(valid_only_before(context, &proof))
     };
-    Claim::about(&RULE, pools, site, vec![change], describe)
+    Violation::about(&RULE, pools, node, vec![change], describe)
 }
 
-/// Without presence, the same rules also apply to a field that is not set. Returns the claim for
-/// rules that may refuse that, or `None` if the presence is the same.
-fn claim_lost_presence(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufClaim> {
+/// Without presence, the same rules also apply to a field that is not set. Returns the violation
+/// for rules that may reject that, or `None` if the presence is the same.
+fn lost_presence_violation(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufViolation> {
     let changes = vec![edit.change(&Property::Presence)?.clone()];
     let describe = |context: &mut Context<'_, '_>| {
         let subject = context.subject();
@@ -236,8 +236,8 @@ fn claim_lost_presence(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufClai
             "make sure that its rules accept a zero or empty value, and accept the change",
         )
     };
-    let claim = Claim::about(&option_changed::RULE, pools, edit.site, changes, describe);
-    Some(claim.concerning(Concern::Rule(RULE.id)))
+    let violation = Violation::about(&option_changed::RULE, pools, edit.node, changes, describe);
+    Some(violation.with_dedup_key(DedupKey::Rule(RULE.id)))
 }
 
 fn has_rules(pool: &Pool, declaration: Option<ElementId>) -> bool {
@@ -257,7 +257,7 @@ fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
         return validation.map(|(change, _)| change.clone()).collect();
     }
 
-    let sides = pools.zip(edit.site.declarations);
+    let sides = pools.zip(edit.node.declarations);
     let options = sides.map(|(pool, id)| Some(pool.options(id?)));
     let of_only_version = options.new.or(options.old);
     let Some(name) = of_only_version.and_then(validation::option_name) else {
@@ -270,7 +270,7 @@ fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
     vec![Change::optional(Property::option(name), values)]
 }
 
-/// Says what the validation refuses now, and gives the example of the proof.
+/// Says what the validation rejects now, and gives the example of the proof.
 fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     let subject = context.subject();
     let fields = context.fields();

@@ -52,7 +52,7 @@ pub struct File {
     /// compared.
     pub is_broken: bool,
     /// Why the reference runtime cannot build the file or one of its imports. This can be set in a
-    /// file that is not broken, because the runtime refuses some editions that `protoward` reads.
+    /// file that is not broken, because the runtime rejects some editions that `protoward` reads.
     pub error: Option<Arc<LinkError>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,

@@ -48,7 +48,7 @@ impl BundledFile {
     }
 }
 
-/// Includes a file of the folder `bundled`.
+/// Includes a file of the directory `bundled`.
 macro_rules! include_proto {
     ($name:literal) => {
         BundledFile {

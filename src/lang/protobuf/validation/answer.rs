@@ -28,7 +28,7 @@ impl From<bool> for Answer {
 pub enum Inclusion {
     /// It certainly does.
     Holds,
-    /// It refuses this example, which is given in words.
+    /// It rejects this example, which is given in words.
     Fails(String),
     /// Neither is certain.
     Unknown,

@@ -26,7 +26,7 @@ impl Domain {
     }
 
     /// Whether the rules for another domain can be asked about the values of this one.
-    pub fn is_judged_by(self, other: Self) -> bool {
+    pub fn is_evaluated_by(self, other: Self) -> bool {
         match (self, other) {
             (Self::Number(one), Self::Number(other)) if one.is_integer() => other.is_integer(),
             (Self::String, Self::Bytes) => true,

@@ -1,8 +1,8 @@
-//! Whether new validation rules refuse what the old ones accept.
+//! Whether new validation rules reject what the old ones accept.
 //!
 //! The rules are those of protovalidate and protoc-gen-validate. They are compared by the values
 //! that they accept, and nothing is guessed: new rules are only *tighter* if there is an example
-//! that the old ones certainly accept and the new ones certainly refuse, and only *not tighter* if
+//! that the old ones certainly accept and the new ones certainly reject, and only *not tighter* if
 //! there certainly is none. Everything else, such as a changed CEL expression, is undecided.
 //!
 //! Start at [`Validator`]. `read` turns options into `constraint`s, each of which has a check of a
@@ -47,7 +47,7 @@ pub enum Strictness {
 /// Shows that new rules are tighter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
-    /// The option that refuses the example, such as `(buf.validate.field)`.
+    /// The option that rejects the example, such as `(buf.validate.field)`.
     pub option: &'static str,
     /// The rules that are gone, and the tighter ones: `max_len = 10`.
     pub rules: OldNew<BTreeSet<String>>,
@@ -56,7 +56,7 @@ pub struct Proof {
 }
 
 impl Proof {
-    /// Makes the proof that one new rule refuses an example.
+    /// Makes the proof that one new rule rejects an example.
     fn new(option: &'static str, rule: String, example: String) -> Self {
         let rules = OldNew {
             old: BTreeSet::new(),

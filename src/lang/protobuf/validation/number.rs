@@ -83,7 +83,7 @@ impl Scale {
             Self::Double => self.float_position(value.word().parse().ok()?),
             Self::Duration | Self::Timestamp => read_nanoseconds(value)?,
         };
-        // This also refuses NaN, whose bits lie beyond those of infinity.
+        // This also rejects NaN, whose bits lie beyond those of infinity.
         if !self.positions().contains(&position) {
             return None;
         }
@@ -253,7 +253,7 @@ impl NumberCheck {
         match (self, number) {
             (Self::Inside(allowed), _) => is_inside(&positions, allowed),
             (Self::FromNow(allowed), _) => is_inside(&from_now, allowed),
-            (Self::Outside(refused), _) => match is_inside(&positions, refused) {
+            (Self::Outside(rejected), _) => match is_inside(&positions, rejected) {
                 Answer::Yes => Answer::No,
                 Answer::Unknown => Answer::Unknown,
                 Answer::No => Answer::Yes,

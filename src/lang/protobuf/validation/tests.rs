@@ -1,4 +1,5 @@
-//! Runs the cases in `cases.txt`. `tests/e2e/validation/` asks protovalidate itself about random ones.
+//! Runs the cases in `cases.txt`. `tests/e2e/validation/` asks protovalidate itself about random
+//! ones.
 
 use itertools::Itertools;
 

@@ -52,7 +52,7 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     details
 }
 
-/// Lists a registry's names for what it refuses. Returns `None` if there are none.
+/// Lists a registry's names for what it rejects. Returns `None` if there are none.
 pub(super) fn registry_reasons(finding: &Finding) -> Option<String> {
     if finding.registry_reasons.is_empty() {
         return None;

@@ -1,4 +1,4 @@
-//! Gives findings, input errors and notices one shape, for the formats that list them side by side.
+//! Gives findings, input errors and notes one shape, for the formats that list them side by side.
 
 mod severity;
 mod impact;
@@ -16,7 +16,7 @@ use crate::model::{Finding, InputError, Location, Origin};
 use crate::output::parts::view::{ReportView, ResultView};
 use crate::vfs::RepoPaths;
 
-/// One thing to report: a finding, an input error or a notice.
+/// One thing to report: a finding, an input error or a note.
 #[derive(Clone, Copy)]
 pub struct Entry<'a> {
     pub severity: Severity,
@@ -36,7 +36,7 @@ pub enum EntrySource<'a> {
     /// A finding and its result. A run-level finding has no result.
     Finding(Option<ResultView<'a>>, &'a Finding),
     Error(&'a InputError),
-    Notice,
+    Note,
 }
 
 impl<'a> Entry<'a> {
@@ -89,22 +89,22 @@ impl<'a> Entry<'a> {
     }
 
     /// Makes the entry for a note about the run.
-    pub fn from_notice(message: &'a str) -> Self {
+    pub fn from_note(message: &'a str) -> Self {
         Self {
-            severity: Severity::Notice,
+            severity: Severity::Note,
             message,
             help: None,
             input: None,
             location: None,
-            source: EntrySource::Notice,
+            source: EntrySource::Note,
         }
     }
 
-    /// Returns the finding, or `None` for an error or a notice.
+    /// Returns the finding, or `None` for an error or a note.
     pub fn finding(&self) -> Option<&'a Finding> {
         match self.source {
             EntrySource::Finding(_, finding) => Some(finding),
-            EntrySource::Error(_) | EntrySource::Notice => None,
+            EntrySource::Error(_) | EntrySource::Note => None,
         }
     }
 
@@ -126,7 +126,7 @@ impl<'a> Entry<'a> {
                 let kind = serde_json::json!(error.kind);
                 kind.as_str().unwrap_or_default().to_owned()
             }
-            EntrySource::Notice => "note".to_owned(),
+            EntrySource::Note => "note".to_owned(),
         }
     }
 
@@ -139,12 +139,12 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the edited declaration, the input with an error, or the text of a notice.
+    /// Returns the edited declaration, the input with an error, or the text of a note.
     pub fn element(&self) -> String {
         match self.source {
             EntrySource::Finding(_, finding) => finding.element.clone(),
             EntrySource::Error(error) => error.input.to_string(),
-            EntrySource::Notice => self.message.to_owned(),
+            EntrySource::Note => self.message.to_owned(),
         }
     }
 
@@ -156,7 +156,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the position or, without one, the name of the input. A notice has neither.
+    /// Returns the position or, without one, the name of the input. A note has neither.
     pub fn position_or_input(&self) -> Option<String> {
         match self.location {
             Some(location) => Some(words::position(location)),
@@ -205,7 +205,7 @@ impl<'a> Entry<'a> {
             EntrySource::Finding(result, finding) => {
                 finding_details(result.map(ResultView::subject), finding)
             }
-            EntrySource::Error(_) | EntrySource::Notice => Vec::new(),
+            EntrySource::Error(_) | EntrySource::Note => Vec::new(),
         };
         if let Some(help) = self.help {
             details.push(Detail::new("help", help));
@@ -275,7 +275,7 @@ impl<'a> Entry<'a> {
             EntrySource::Error(_) if self.annotated_range().is_none() => {
                 Some(Detail::new("input", self.position_or_input()?))
             }
-            EntrySource::Error(_) | EntrySource::Notice => None,
+            EntrySource::Error(_) | EntrySource::Note => None,
         }
     }
 }
@@ -314,8 +314,8 @@ pub fn has_errors(report: ReportView<'_>) -> bool {
 }
 
 /// Returns an entry for each note.
-pub fn notices(notes: &[String]) -> impl Iterator<Item = Entry<'_>> {
-    notes.iter().map(|note| Entry::from_notice(note))
+pub fn notes(notes: &[String]) -> impl Iterator<Item = Entry<'_>> {
+    notes.iter().map(|note| Entry::from_note(note))
 }
 
 /// Returns whether a file is in the work tree or staged, so that an editor or a code host shows the

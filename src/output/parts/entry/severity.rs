@@ -19,7 +19,7 @@ pub enum Severity {
     /// A harmless change.
     Info,
     /// A note about the run.
-    Notice,
+    Note,
 }
 
 impl Severity {
@@ -40,7 +40,7 @@ impl Severity {
         match self {
             Self::Invalid | Self::Error | Self::Undecided => Level::Error,
             Self::Warning => Level::Warning,
-            Self::Accepted | Self::Info | Self::Notice => Level::Info,
+            Self::Accepted | Self::Info | Self::Note => Level::Info,
         }
     }
 
@@ -61,7 +61,7 @@ impl Severity {
             Self::Warning => "warning",
             Self::Accepted => "accepted",
             Self::Info => "info",
-            Self::Notice => "note",
+            Self::Note => "note",
         }
     }
 
@@ -71,7 +71,7 @@ impl Severity {
             Self::Invalid | Self::Error => Color::Red,
             Self::Undecided => Color::Magenta,
             Self::Warning => Color::Yellow,
-            Self::Accepted | Self::Info | Self::Notice => Color::Cyan,
+            Self::Accepted | Self::Info | Self::Note => Color::Cyan,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What the registry refuses in Protobuf.
+//! What the registry rejects in Protobuf.
 //!
 //! A subject is one file. Start at `walk`, which compares two versions of it. `scopes` and `fields`
 //! show declarations as the registry sees them, and `reason` has the names and the words for what
@@ -13,58 +13,59 @@ mod path;
 mod identity;
 
 pub use identity::{are_same, source_digests};
-pub use path::claim_at_path;
+pub use path::violation_at_path;
 use scopes::MessageScopes;
 use walk::RegistryWalk;
 
 use super::words::{INVALID_SCHEMA, describe_invalid};
 use crate::lang::protobuf::descriptor::features::EDITION_2023;
 use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
-use crate::lang::protobuf::{FileSet, ProtobufClaim};
-use crate::model::{Change, Direction, OldNew, Property, StatedClaim, WriterReader};
+use crate::lang::protobuf::{FileSet, ProtobufViolation};
+use crate::model::{Change, Direction, FileViolation, OldNew, Property, WriterReader};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Returns what the registry refuses in each direction, if each pair of files is two versions of
+/// Returns what the registry rejects in each direction, if each pair of files is two versions of
 /// one subject.
-pub fn refusals(pools: OldNew<&Pool>, subjects: &[OldNew<FileId>]) -> Vec<ProtobufClaim> {
+pub fn rejections(pools: OldNew<&Pool>, subjects: &[OldNew<FileId>]) -> Vec<ProtobufViolation> {
     let scopes = pools.map(MessageScopes::new);
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for direction in Direction::BOTH {
         let mut walk = RegistryWalk::new(pools, scopes.as_ref(), direction);
         for &files in subjects {
             walk.compare_files(WriterReader::from_versions(files, direction));
         }
-        claims.extend(walk.finish());
+        violations.extend(walk.finish());
     }
-    claims
+    violations
 }
 
-/// Returns a claim for each of the `uploaded` files that the registry cannot parse, because it is
-/// written in Editions.
+/// Returns a violation for each of the `uploaded` files that the registry cannot parse, because it
+/// is written in Editions.
 pub fn invalid_files(
     proposed: &FileSet,
     uploaded: impl Iterator<Item = FileId>,
-) -> Vec<StatedClaim> {
+) -> Vec<FileViolation> {
     let pool = &**proposed.pool();
 
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for id in uploaded.filter(|&id| pool[id].edition >= EDITION_2023) {
         let description = describe_invalid(
             "it does not know Editions",
             "write the file in proto3 or proto2",
         );
-        let mut claim = StatedClaim::stated(&registry_rejects::RULE, &*pool[id].name, description);
+        let mut violation =
+            FileViolation::file_level(&registry_rejects::RULE, &*pool[id].name, description);
         let change = Change::added(Property::Syntax, &pool[id].dialect);
-        claim.changes.push(change);
+        violation.changes.push(change);
 
         let location = proposed.locate(ElementId::File(id));
-        claims.push(
-            claim
+        violations.push(
+            violation
                 .affecting([pool[id].to_source_file()])
                 .located(location)
-                .refused_as(Some(INVALID_SCHEMA)),
+                .rejected_as(Some(INVALID_SCHEMA)),
         );
     }
-    claims
+    violations
 }

@@ -2,45 +2,45 @@
 
 use super::scopes::MessageScopes;
 use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
-use crate::lang::protobuf::{ProtobufClaim, Site};
+use crate::lang::protobuf::{NodePair, ProtobufViolation};
 use crate::model::{Change, OldNew, Property, to_u32};
 use crate::registry::confluent::answer::LiveReason;
 use crate::registry::confluent::words::describe_live;
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Makes a claim about the declaration that a reason names, in two versions of the subject.
+/// Makes a violation about the declaration that a reason names, in two versions of the subject.
 /// Returns `None` if it has no path, or neither version has that declaration.
-pub fn claim_at_path(
+pub fn violation_at_path(
     reason: &LiveReason,
     pools: OldNew<&Pool>,
     files: OldNew<FileId>,
-) -> Option<ProtobufClaim> {
+) -> Option<ProtobufViolation> {
     let path = reason.path.as_deref()?;
     let sides = pools.zip(files);
     let ends = sides.map(|(pool, file)| follow_path(path, pool, file));
-    let site = Site {
+    let node = NodePair {
         declarations: ends.map(|end| end.declaration),
         containers: ends.map(|end| end.container),
     };
-    if site.declarations.old.is_none() && site.declarations.new.is_none() {
+    if node.declarations.old.is_none() && node.declarations.new.is_none() {
         return None;
     }
 
     // Which property the registry objects to is not known, so its name for the reason stands in.
     let property = Property::option(reason.name.as_deref().unwrap_or("refusal"));
-    let sides = pools.zip(site.declarations);
+    let sides = pools.zip(node.declarations);
     let values = sides.map(|(pool, declaration)| Some(summary(pool, declaration?)));
     let changes = vec![Change::optional(property, values)];
 
     let why = reason.sentence.clone();
-    let claim = ProtobufClaim::about(
+    let violation = ProtobufViolation::about(
         &registry_rejects::RULE,
         pools,
-        site,
+        node,
         changes,
         move |context| describe_live(&format!("the edit of `{}`", context.element), &why),
     );
-    Some(claim.refused_as(reason.name.as_deref()))
+    Some(violation.rejected_as(reason.name.as_deref()))
 }
 
 /// How far a path leads in one version.
@@ -88,7 +88,8 @@ fn member(pool: &Pool, owner: ElementId, step: &str) -> Option<ElementId> {
     Some(ElementId::Oneof(id, to_u32(index)))
 }
 
-/// Returns what a declaration is like, so that accepting one refusal does not accept another edit.
+/// Returns what a declaration is like, so that accepting one rejection does not accept another
+/// edit.
 fn summary(pool: &Pool, declaration: ElementId) -> String {
     if let ElementId::Oneof(id, index) = declaration {
         let oneof = &pool[id].oneofs[index as usize];

@@ -1,15 +1,15 @@
-//! The edits of a `.proto` file that the registry refuses: its names for them, and our words.
+//! The edits of a `.proto` file that the registry rejects: its names for them, and our words.
 
 use crate::model::{Change, Description, Direction, OldNew};
 use crate::registry::confluent::words::describe_edit;
 
-/// Why the registry refuses an edit. Each variant is named as the registry does it.
+/// Why the registry rejects an edit. Each variant is named as the registry does it.
 ///
 /// The names fit the direction BACKWARD. For FORWARD, the registry exchanges the versions, so that
 /// a new message counts as a removed one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
-pub(super) enum RefusalReason {
+pub(super) enum ConfluentReason {
     /// The file has another package.
     PackageChanged,
     /// The file lacks a message, whether that was used or not.
@@ -31,8 +31,8 @@ pub(super) enum RefusalReason {
     FieldMovedToExistingOneof,
 }
 
-impl RefusalReason {
-    /// Puts the refusal of a `change` to an `element` into words.
+impl ConfluentReason {
+    /// Puts the rejection of a `change` to an `element` into words.
     pub(super) fn describe(
         self,
         element: &str,

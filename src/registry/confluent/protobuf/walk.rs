@@ -8,19 +8,19 @@ use foldhash::{HashMap, HashSet};
 use super::fields::{
     RegistryType, is_plain, name_in_package, plain_fields, visible_field, written_label,
 };
-use super::reason::RefusalReason;
+use super::reason::ConfluentReason;
 use super::scopes::MessageScopes;
 use crate::lang::protobuf::schema::{
     Aspect, ElementId, Field, FileId, Message, MessageId, Oneof, Pool,
 };
-use crate::lang::protobuf::{ProtobufClaim, Site, oneof_membership, type_texts};
+use crate::lang::protobuf::{NodePair, ProtobufViolation, oneof_membership, type_texts};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader, to_u32};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Limits the memory. One refusal is enough for the verdict, and a report lists fewer than these.
-const MAX_REFUSALS: usize = 50_000;
+/// Limits the memory. One rejection is enough for the verdict, and a report lists fewer than these.
+const MAX_REJECTIONS: usize = 50_000;
 
-/// Finds what is refused in one direction.
+/// Finds what is rejected in one direction.
 pub(super) struct RegistryWalk<'a> {
     pools: WriterReader<&'a Pool>,
     scopes: WriterReader<&'a MessageScopes<'a>>,
@@ -29,7 +29,7 @@ pub(super) struct RegistryWalk<'a> {
     pending: Vec<WriterReader<MessageId>>,
     /// Those that are or were pending. Many files may use the same imported message.
     seen: HashSet<WriterReader<MessageId>>,
-    claims: Vec<ProtobufClaim>,
+    violations: Vec<ProtobufViolation>,
 }
 
 impl<'a> RegistryWalk<'a> {
@@ -44,7 +44,7 @@ impl<'a> RegistryWalk<'a> {
             direction,
             pending: Vec::new(),
             seen: HashSet::default(),
-            claims: Vec::new(),
+            violations: Vec::new(),
         }
     }
 
@@ -59,7 +59,7 @@ impl<'a> RegistryWalk<'a> {
         self.compare_packages(ids);
         self.compare_scopes(ids.map(ElementId::File));
         while let Some(messages) = self.pending.pop()
-            && self.claims.len() < MAX_REFUSALS
+            && self.violations.len() < MAX_REJECTIONS
         {
             self.compare_scopes(messages.map(ElementId::Message));
             self.compare_plain_fields(messages);
@@ -67,9 +67,9 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Returns a claim for each refusal.
-    pub(super) fn finish(self) -> Vec<ProtobufClaim> {
-        self.claims
+    /// Returns a violation for each rejection.
+    pub(super) fn finish(self) -> Vec<ProtobufViolation> {
+        self.violations
     }
 
     fn compare_packages(&mut self, ids: WriterReader<FileId>) {
@@ -79,14 +79,14 @@ impl<'a> RegistryWalk<'a> {
             return;
         }
 
-        let site = Site::of(ids.map(ElementId::File).versions(self.direction));
+        let node = NodePair::of(ids.map(ElementId::File).versions(self.direction));
         let change = Change::new(Property::Package, packages);
-        let mut claim = self.claim(RefusalReason::PackageChanged, site, change);
+        let mut violation = self.violation(ConfluentReason::PackageChanged, node, change);
         // `PACKAGE_RENAMED` is about the new package, too, and not about each of its files.
         if !packages.new.is_empty() {
-            claim = claim.named(packages.new.to_owned());
+            violation = violation.named(packages.new.to_owned());
         }
-        self.claims.push(claim);
+        self.violations.push(violation);
     }
 
     /// Pairs the messages that are declared in two files or messages.
@@ -106,8 +106,8 @@ impl<'a> RegistryWalk<'a> {
                 reader: None,
             };
             let change = Change::optional(Property::Name, names.versions(self.direction));
-            let site = self.site(scopes, declarations);
-            self.refuse(RefusalReason::MessageRemoved, site, change);
+            let node = self.node(scopes, declarations);
+            self.reject(ConfluentReason::MessageRemoved, node, change);
         }
     }
 
@@ -128,7 +128,7 @@ impl<'a> RegistryWalk<'a> {
                     self.compare_fields(ids, field.number);
                 }
                 None if field.is_required => {
-                    self.refuse_number(RefusalReason::RequiredFieldRemoved, ids, field.number);
+                    self.reject_number(ConfluentReason::RequiredFieldRemoved, ids, field.number);
                 }
                 _ => {}
             }
@@ -136,7 +136,7 @@ impl<'a> RegistryWalk<'a> {
         for field in plain_fields(messages.reader) {
             let written = messages.writer.field(field.number);
             if field.is_required && !written.is_some_and(|old| is_plain(messages.writer, old)) {
-                self.refuse_number(RefusalReason::RequiredFieldAdded, ids, field.number);
+                self.reject_number(ConfluentReason::RequiredFieldAdded, ids, field.number);
             }
         }
     }
@@ -151,17 +151,17 @@ impl<'a> RegistryWalk<'a> {
             .collect();
 
         for (index, oneof) in messages.reader.declared_oneofs() {
-            let namesake = written.get(&*oneof.name).copied();
-            if let Some(reason) = refused_move(messages, oneof) {
+            let with_same_name = written.get(&*oneof.name).copied();
+            if let Some(reason) = rejected_move(messages, oneof) {
                 let oneofs = WriterReader {
-                    writer: namesake,
+                    writer: with_same_name,
                     reader: Some(oneof),
                 };
-                self.refuse_move(reason, ids, oneofs, index);
+                self.reject_move(reason, ids, oneofs, index);
             }
 
-            if let Some(namesake) = namesake {
-                self.compare_oneof_members(ids, namesake, index);
+            if let Some(with_same_name) = with_same_name {
+                self.compare_oneof_members(ids, with_same_name, index);
             }
         }
     }
@@ -174,13 +174,13 @@ impl<'a> RegistryWalk<'a> {
             if member.is_some_and(|member| member.oneof == Some(index)) {
                 self.compare_fields(ids, number);
             } else {
-                self.refuse_number(RefusalReason::OneofFieldRemoved, ids, number);
+                self.reject_number(ConfluentReason::OneofFieldRemoved, ids, number);
             }
         }
     }
 
-    /// Refuses the field with a number, which both messages have, if it has another type. If not,
-    /// it is refused if it is numeric and has another label.
+    /// Rejects the field with a number, which both messages have, if it has another type. If not,
+    /// it is rejected if it is numeric and has another label.
     fn compare_fields(&mut self, ids: WriterReader<MessageId>, number: i32) {
         let messages = self.pools.get(ids);
         let Some(fields) = messages.map(|message| message.field(number)).both() else {
@@ -190,16 +190,16 @@ impl<'a> RegistryWalk<'a> {
             return;
         };
         let declarations = field_ids.versions(self.direction);
-        let site = Site::of(declarations);
+        let node = NodePair::of(declarations);
 
         if let Some(reason) = self.compare_types(fields) {
             let pools = self.pools.versions(self.direction);
             let texts = type_texts(pools, declarations, fields.versions(self.direction));
             let change = Change::new(Property::Type, texts);
-            self.refuse(reason, site.with_aspect(Aspect::Type), change);
+            self.reject(reason, node.with_aspect(Aspect::Type), change);
         } else if let Some(change) = self.numeric_label_change(messages, fields) {
-            let site = site.with_aspect(Aspect::Label);
-            self.refuse(RefusalReason::FieldNumericLabelChanged, site, change);
+            let node = node.with_aspect(Aspect::Label);
+            self.reject(ConfluentReason::FieldNumericLabelChanged, node, change);
         }
     }
 
@@ -226,7 +226,7 @@ impl<'a> RegistryWalk<'a> {
 
     /// Returns why one type cannot replace the other. Messages with the same name are queued, to be
     /// compared later.
-    fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<RefusalReason> {
+    fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<ConfluentReason> {
         let types = self
             .pools
             .zip(fields)
@@ -236,7 +236,7 @@ impl<'a> RegistryWalk<'a> {
                 if writer == reader {
                     return None;
                 }
-                Some(RefusalReason::FieldScalarKindChanged)
+                Some(ConfluentReason::FieldScalarKindChanged)
             }
             (RegistryType::Message(writer), RegistryType::Message(reader)) => {
                 self.compare_named_types(WriterReader { writer, reader })
@@ -244,16 +244,16 @@ impl<'a> RegistryWalk<'a> {
             (RegistryType::Map(writer), RegistryType::Map(reader)) => {
                 self.compare_entries(WriterReader { writer, reader })
             }
-            _ => Some(RefusalReason::FieldKindChanged),
+            _ => Some(ConfluentReason::FieldKindChanged),
         }
     }
 
     /// Compares the names of two messages that a field uses. If these are the same, the messages
-    /// are compared later, so that a refusal points at the edit inside them.
-    fn compare_named_types(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
+    /// are compared later, so that a rejection points at the edit inside them.
+    fn compare_named_types(&mut self, ids: WriterReader<MessageId>) -> Option<ConfluentReason> {
         let WriterReader { writer, reader } = self.pools;
         if name_in_package(writer, ids.writer) != name_in_package(reader, ids.reader) {
-            return Some(RefusalReason::FieldNamedTypeChanged);
+            return Some(ConfluentReason::FieldNamedTypeChanged);
         }
 
         // The registry has one copy of the well-known types for all versions.
@@ -264,8 +264,8 @@ impl<'a> RegistryWalk<'a> {
         None
     }
 
-    /// Compares the keys and the values of two maps. If both are refused, the values count.
-    fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<RefusalReason> {
+    /// Compares the keys and the values of two maps. If both are rejected, the values count.
+    fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<ConfluentReason> {
         let entries = self.pools.get(ids);
 
         let mut last_reason = None;
@@ -281,9 +281,14 @@ impl<'a> RegistryWalk<'a> {
         last_reason
     }
 
-    /// Refuses the field with a number. If both messages have it, the change is that of its oneof.
+    /// Rejects the field with a number. If both messages have it, the change is that of its oneof.
     /// Otherwise, it is that the field was added or removed.
-    fn refuse_number(&mut self, reason: RefusalReason, ids: WriterReader<MessageId>, number: i32) {
+    fn reject_number(
+        &mut self,
+        reason: ConfluentReason,
+        ids: WriterReader<MessageId>,
+        number: i32,
+    ) {
         let messages = self.pools.get(ids).versions(self.direction);
         let fields = messages.map(|message| message.field(number));
         let change = match fields.both() {
@@ -298,14 +303,14 @@ impl<'a> RegistryWalk<'a> {
             None => Change::optional(Property::Number, fields.map(|field| Some(field?.number))),
         };
 
-        let site = self.site(ids.map(ElementId::Message), self.field_ids(ids, number));
-        self.refuse(reason, site, change);
+        let node = self.node(ids.map(ElementId::Message), self.field_ids(ids, number));
+        self.reject(reason, node, change);
     }
 
-    /// Refuses that fields moved into the reader's oneof with this index.
-    fn refuse_move(
+    /// Rejects that fields moved into the reader's oneof with this index.
+    fn reject_move(
         &mut self,
-        reason: RefusalReason,
+        reason: ConfluentReason,
         ids: WriterReader<MessageId>,
         oneofs: WriterReader<Option<&Oneof>>,
         index: u32,
@@ -318,36 +323,41 @@ impl<'a> RegistryWalk<'a> {
             writer: None,
             reader: Some(ElementId::Oneof(ids.reader, index)),
         };
-        let site = self.site(ids.map(ElementId::Message), declarations);
-        self.refuse(reason, site, change);
+        let node = self.node(ids.map(ElementId::Message), declarations);
+        self.reject(reason, node, change);
     }
 
-    fn refuse(&mut self, reason: RefusalReason, site: Site, change: Change) {
-        self.claims.push(self.claim(reason, site, change));
+    fn reject(&mut self, reason: ConfluentReason, node: NodePair, change: Change) {
+        self.violations.push(self.violation(reason, node, change));
     }
 
-    fn claim(&self, reason: RefusalReason, site: Site, change: Change) -> ProtobufClaim {
+    fn violation(
+        &self,
+        reason: ConfluentReason,
+        node: NodePair,
+        change: Change,
+    ) -> ProtobufViolation {
         let direction = self.direction;
         let pools = self.pools.versions(direction);
         let changes = vec![change.clone()];
-        ProtobufClaim::about(
+        ProtobufViolation::about(
             &registry_rejects::RULE,
             pools,
-            site,
+            node,
             changes,
             move |context| reason.describe(context.element, &change, direction),
         )
-        .refused_as(Some(reason.into()))
+        .rejected_as(Some(reason.into()))
         .in_direction(direction)
     }
 
-    /// Returns the site of a declaration that one of two files or messages may lack.
-    fn site(
+    /// Returns the node of a declaration that one of two files or messages may lack.
+    fn node(
         &self,
         owners: WriterReader<ElementId>,
         declarations: WriterReader<Option<ElementId>>,
-    ) -> Site {
-        Site::inside(
+    ) -> NodePair {
+        NodePair::inside(
             owners.versions(self.direction),
             declarations.versions(self.direction),
         )
@@ -367,7 +377,7 @@ impl<'a> RegistryWalk<'a> {
 }
 
 /// Returns why the fields that moved into a oneof of the reader may not be there, if that is so.
-fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<RefusalReason> {
+fn rejected_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<ConfluentReason> {
     let mut plain_before = 0;
     let mut in_oneof_before = 0;
     for number in messages.reader.numbers_in(oneof) {
@@ -381,7 +391,7 @@ fn refused_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<Refus
     match plain_before {
         0 => None,
         1 if in_oneof_before == 0 => None,
-        1 => Some(RefusalReason::FieldMovedToExistingOneof),
-        _ => Some(RefusalReason::MultipleFieldsMovedToOneof),
+        1 => Some(ConfluentReason::FieldMovedToExistingOneof),
+        _ => Some(ConfluentReason::MultipleFieldsMovedToOneof),
     }
 }

@@ -7,7 +7,7 @@ use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, utf8_validation_added,
 };
 use crate::lang::protobuf::schema::{Enum, Field};
-use crate::lang::protobuf::{ProtobufClaim, UnreadableValue};
+use crate::lang::protobuf::{ProtobufViolation, UnreadableValue};
 use crate::model::{BrokerFacts, Rule, WriterReader};
 use crate::wording::cut_utf16;
 
@@ -20,8 +20,8 @@ const MAX_VALUE: usize = 256;
 /// How much of a default it prints.
 const MAX_DEFAULT: usize = 64;
 
-impl ProtobufClaim {
-    /// Says that the broker rejects the claim, and what it logs.
+impl ProtobufViolation {
+    /// Says that the broker rejects the violation, and what it logs.
     pub(super) fn rejected(mut self, facts: BrokerFacts) -> Self {
         self.broker_rejection = Some(Box::new(facts));
         self

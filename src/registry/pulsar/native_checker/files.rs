@@ -9,23 +9,23 @@ use crate::lang::protobuf;
 use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::lang::protobuf::{
-    Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, ProtobufClaim, Reading,
-    Renames,
+    Collector, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation,
+    Reading, Renames,
 };
 use crate::model::{Levels, OldNew, Side};
 
-/// Compares all declarations of a matching, and marks the claims that the broker would reject.
+/// Compares all declarations of a matching, and marks the violations that the broker would reject.
 /// Unsupported constructs are only reported in messages that changed.
 pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
     let matching = diff.matching;
-    let mut claims = Claims::new(request);
+    let mut violations = Collector::new(request);
 
-    for claim in protobuf::read::claims(diff, &request, Renames::Ignored) {
-        if is_rejected(diff.pools, &claim) {
-            let facts = facts::at_path(&claim.element, None);
-            claims.add(claim.rejected(facts));
+    for violation in protobuf::read::violations(diff, &request, Renames::Ignored) {
+        if is_rejected(diff.pools, &violation) {
+            let facts = facts::at_path(&violation.element, None);
+            violations.add(violation.rejected(facts));
         } else {
-            claims.add(claim);
+            violations.add(violation);
         }
     }
 
@@ -37,27 +37,27 @@ pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
             Renames::Ignored,
             ImpactDepth::OwnChanges,
         );
-        for claim in unsupported_in(&reading, &changed) {
-            claims.add(claim);
+        for violation in unsupported_in(&reading, &changed) {
+            violations.add(violation);
         }
     }
-    Compared::with_reading_claims(diff, claims)
+    Compared::with_reading_violations(diff, violations)
 }
 
-/// Whether the broker has the rule of a claim, and would get to its declaration.
-fn is_rejected(pools: OldNew<&Pool>, claim: &ProtobufClaim) -> bool {
-    if claim.levels != Levels::Break {
+/// Whether the broker has the rule of a violation, and would get to its declaration.
+fn is_rejected(pools: OldNew<&Pool>, violation: &ProtobufViolation) -> bool {
+    if violation.levels != Levels::Break {
         return false;
     }
 
-    // The broker only gets to an enum through a field. A claim has evidence if there is one.
-    let location = claim.site.location;
+    // The broker only gets to an enum through a field. A violation has evidence if there is one.
+    let location = violation.node.location;
     let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
-    if *claim.rule == enum_value_not_readable::RULE && !is_about_method {
-        return claim.site.evidence.is_some();
+    if *violation.rule == enum_value_not_readable::RULE && !is_about_method {
+        return violation.node.evidence.is_some();
     }
 
-    // The broker never compares an extension: it refuses a message with extensions as a whole.
+    // The broker never compares an extension: it rejects a message with extensions as a whole.
     !is_extension(pools, location.declarations)
 }
 
@@ -92,7 +92,7 @@ fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
 /// descriptor of its message as it is.
 fn types_with_other_descriptors(diff: &Diff<'_>) -> HashSet<OldNew<Target>> {
     let changes_descriptor =
-        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.site.declarations);
+        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.node.declarations);
 
     diff.types
         .iter()
@@ -108,48 +108,48 @@ fn support_differs(files: OldNew<&File>) -> bool {
         || old.unsupported_feature != new.unsupported_feature
 }
 
-/// Returns the claims about unsupported constructs in both versions of some messages. If that is
-/// too much work, a claim says so, and the remaining messages are skipped.
-fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufClaim> {
+/// Returns the violations about unsupported constructs in both versions of some messages. If that
+/// is too much work, a violation says so, and the remaining messages are skipped.
+fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufViolation> {
     let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
 
     for &versions in messages {
         for side in [Side::Writer, Side::Reader] {
             if budget.is_stopped() {
-                return claims;
+                return violations;
             }
-            claims.extend(unsupported_on_side(reading, versions, side, &mut budget));
+            violations.extend(unsupported_on_side(reading, versions, side, &mut budget));
         }
     }
-    claims
+    violations
 }
 
 /// Scans the one of two `versions` of a message that the writer or the reader has, and returns a
-/// claim for each objection.
+/// violation for each objection.
 fn unsupported_on_side(
     reading: &Reading<'_>,
     versions: OldNew<MessageId>,
     side: Side,
     budget: &mut WorkBudget,
-) -> Vec<ProtobufClaim> {
+) -> Vec<ProtobufViolation> {
     let pool = reading.pools.of(side);
     let id = reading.roles(versions).of(side);
     let mut scanner = Scanner::new(pool, budget);
     scanner.scan_message(id);
 
     let new_name = &reading.matching.pools.new[versions.new].name;
-    let mut claims = Vec::new();
+    let mut violations = Vec::new();
     for mut objection in scanner.objections {
         // Both versions of a moved message are one finding, under the new name.
         if let Objection::Unsupported(unsupported) = &mut objection {
             unsupported.path = renamed(&unsupported.path, &pool[id].name, new_name);
         }
-        let mut claim = objection.into_claim(reading, side);
-        claim.site.location.containers = versions.map(|id| Some(ElementId::Message(id)));
-        claims.push(claim);
+        let mut violation = objection.into_violation(reading, side);
+        violation.node.location.containers = versions.map(|id| Some(ElementId::Message(id)));
+        violations.push(violation);
     }
-    claims
+    violations
 }
 
 /// Replaces the name of a message at the start of a path.

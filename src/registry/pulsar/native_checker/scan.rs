@@ -9,7 +9,7 @@ use crate::lang::protobuf::rules::{comparison_limit_exceeded, unsupported_featur
 use crate::lang::protobuf::schema::{
     Aspect, ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported,
 };
-use crate::lang::protobuf::{ProtobufClaim, Reading, Site};
+use crate::lang::protobuf::{NodePair, ProtobufViolation, Reading};
 use crate::model::{BrokerFacts, Direction, OldNew, Role, Side};
 
 /// What the scan finds in one schema.
@@ -69,23 +69,27 @@ pub(super) enum Objection {
 }
 
 impl Objection {
-    /// Makes the claim for an objection to the schema of one `side`.
-    pub(super) fn into_claim(self, reading: &Reading<'_>, side: Side) -> ProtobufClaim {
+    /// Makes the violation for an objection to the schema of one `side`.
+    pub(super) fn into_violation(self, reading: &Reading<'_>, side: Side) -> ProtobufViolation {
         match self {
-            Self::Unsupported(unsupported) => unsupported.into_claim(reading, side),
-            Self::TooMuchWork { path, excess } => limit_claim(reading, path, excess),
+            Self::Unsupported(unsupported) => unsupported.into_violation(reading, side),
+            Self::TooMuchWork { path, excess } => limit_violation(reading, path, excess),
         }
     }
 }
 
-/// Claims that the work exceeded its limit at a path.
-pub(super) fn limit_claim(reading: &Reading<'_>, path: String, excess: Excess) -> ProtobufClaim {
+/// Reports that the work exceeded its limit at a path.
+pub(super) fn limit_violation(
+    reading: &Reading<'_>,
+    path: String,
+    excess: Excess,
+) -> ProtobufViolation {
     let facts = facts::of_excess(&path, excess);
-    comparison_limit_exceeded::claim(reading, path).rejected(facts)
+    comparison_limit_exceeded::violation(reading, path).rejected(facts)
 }
 
 impl UnsupportedUse {
-    fn into_claim(self, reading: &Reading<'_>, side: Side) -> ProtobufClaim {
+    fn into_violation(self, reading: &Reading<'_>, side: Side) -> ProtobufViolation {
         let is_in_existing = (side == Side::Writer) == (reading.direction == Direction::Backward);
         let facts = BrokerFacts {
             schema: Some(if is_in_existing {
@@ -103,14 +107,15 @@ impl UnsupportedUse {
         } else {
             OldNew::only_new(self.declaration)
         };
-        let location = Site {
+        let location = NodePair {
             declarations,
-            ..Site::default()
+            ..NodePair::default()
         };
 
-        let mut claim = unsupported_feature::claim(reading, location, self.path, self.construct);
-        claim.blames_existing = is_in_existing;
-        claim.rejected(facts)
+        let mut violation =
+            unsupported_feature::violation(reading, location, self.path, self.construct);
+        violation.blames_existing = is_in_existing;
+        violation.rejected(facts)
     }
 }
 

@@ -7,15 +7,15 @@ use foldhash::HashSet;
 
 use super::budget::{BROKER_LIMIT, WorkBudget};
 use super::facts;
-use super::scan::{Scanner, limit_claim};
-use crate::lang::protobuf::read::{InnerClaims, TypeUser, compare_fields};
+use super::scan::{Scanner, limit_violation};
+use crate::lang::protobuf::read::{InnerViolations, TypeUser, compare_fields};
 use crate::lang::protobuf::rules::{
     enum_value_not_readable, field_number_changed, not_compared, oneof_conflict,
     required_field_not_guaranteed, root_message_changed,
 };
 use crate::lang::protobuf::schema::{Aspect, ElementId, EnumId, MessageId, Target};
 use crate::lang::protobuf::{
-    FieldPair, ImpactDepth, Matching, MessagePair, ProtobufClaim, Reading, Renames,
+    FieldPair, ImpactDepth, Matching, MessagePair, ProtobufViolation, Reading, Renames,
     set_with_another, unreadable_values,
 };
 use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
@@ -36,8 +36,8 @@ const ROOT_STEP: usize = 0;
 /// The result of the broker's comparison in one direction.
 #[derive(Default)]
 pub struct BrokerReading {
-    /// What it objects to. The first claim is what it reports.
-    pub claims: Vec<ProtobufClaim>,
+    /// What it objects to. The first violation is what it reports.
+    pub violations: Vec<ProtobufViolation>,
     /// `None` if it would not have finished.
     pub work: Option<Work>,
 }
@@ -61,8 +61,9 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     walk.scan(Side::Writer, roots.writer);
     walk.scan(Side::Reader, roots.reader);
 
-    // The broker stops at a claim from those checks. We go on, but our work is then not the same.
-    let broker_starts_walk = walk.claims.is_empty();
+    // The broker stops at a violation from those checks. We go on, but our work is then not the
+    // same.
+    let broker_starts_walk = walk.violations.is_empty();
     walk.compare_reachable_pairs();
 
     let work = if broker_starts_walk && !walk.budget.is_exceeded {
@@ -71,7 +72,7 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
         None
     };
     BrokerReading {
-        claims: walk.claims,
+        violations: walk.violations,
         work,
     }
 }
@@ -80,7 +81,7 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
 struct Walk<'a> {
     reading: Reading<'a>,
     budget: WorkBudget,
-    claims: Vec<ProtobufClaim>,
+    violations: Vec<ProtobufViolation>,
     /// The pairs in the order in which they are compared. Methods refer to them by their indices.
     steps: Vec<WalkStep<'a>>,
     queued: HashSet<WriterReader<MessageId>>,
@@ -123,7 +124,8 @@ struct WalkPosition<'a> {
     name: &'a str,
     /// The number of the field that the broker prints.
     number: i32,
-    /// The fields that a claim belongs to, if it is about the inside of a type that was replaced.
+    /// The fields that a violation belongs to, if it is about the inside of a type that was
+    /// replaced.
     user: Option<FieldPair<'a>>,
 }
 
@@ -133,7 +135,7 @@ impl<'a> Walk<'a> {
         Self {
             reading,
             budget: WorkBudget::with_limit(BROKER_LIMIT),
-            claims: Vec::new(),
+            violations: Vec::new(),
             steps: vec![WalkStep::at_roots(roots)],
             queued: HashSet::from_iter([roots]),
             compared_enums: HashSet::default(),
@@ -141,10 +143,10 @@ impl<'a> Walk<'a> {
     }
 
     fn compare_root_names(&mut self, roots: WriterReader<MessageId>) {
-        if let Some(claim) = root_message_changed::check(&mut self.reading) {
+        if let Some(violation) = root_message_changed::check(&mut self.reading) {
             let names = self.reading.pools.get(roots).map(|root| &*root.name);
             let facts = facts::of_values(names.writer, None, names);
-            self.claims.push(claim.rejected(facts));
+            self.violations.push(violation.rejected(facts));
         }
     }
 
@@ -153,7 +155,8 @@ impl<'a> Walk<'a> {
         let mut scanner = Scanner::new(self.reading.pools.of(side), &mut self.budget);
         scanner.scan_from(&[root]);
         for objection in scanner.objections {
-            self.claims.push(objection.into_claim(&self.reading, side));
+            self.violations
+                .push(objection.into_violation(&self.reading, side));
         }
     }
 
@@ -177,9 +180,9 @@ impl<'a> Walk<'a> {
         if self.reading.pools.has_incomplete(ids) {
             // If one of the messages replaces the other, the field is reported as not compared.
             if let Some(user) = user {
-                let claim = not_compared::claim_messages(&self.reading, ids);
-                let claim = self.for_user(claim, &user);
-                self.claims.push(claim);
+                let violation = not_compared::messages_violation(&self.reading, ids);
+                let violation = self.for_user(violation, &user);
+                self.violations.push(violation);
             }
             return;
         }
@@ -212,8 +215,8 @@ impl<'a> Walk<'a> {
     fn compare_number(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let position = self.field_position(step, pair, index);
         if let Some(moved) = field_number_changed::moved(pair, index) {
-            let claim = field_number_changed::claim(&mut self.reading, pair, &moved);
-            self.reject(claim, position, moved.fields.map(|field| field.number));
+            let violation = field_number_changed::violation(&mut self.reading, pair, &moved);
+            self.reject(violation, position, moved.fields.map(|field| field.number));
             return;
         }
 
@@ -229,23 +232,23 @@ impl<'a> Walk<'a> {
             reader: position.number,
         };
         if numbers.writer != numbers.reader {
-            let claim = self.claim_other_number(pair, index, numbers);
-            self.reject(claim, position, numbers);
+            let violation = self.other_number_violation(pair, index, numbers);
+            self.reject(violation, position, numbers);
         }
     }
 
-    /// Claims that a field of the reader has another number than an extension with its name.
-    fn claim_other_number(
+    /// Reports that a field of the reader has another number than an extension with its name.
+    fn other_number_violation(
         &self,
         pair: &MessagePair<'a>,
         index: u32,
         numbers: WriterReader<i32>,
-    ) -> ProtobufClaim {
+    ) -> ProtobufViolation {
         let field = ElementId::Field(pair.ids.reader, index, Aspect::Number);
         let change = Change::new(Property::Number, self.reading.versions(numbers));
-        self.reading.claim(
+        self.reading.violation(
             &field_number_changed::RULE,
-            pair.site_in_reader(field),
+            pair.node_in_reader(field),
             vec![change],
             Some(Impact::Lost),
             field_number_changed::describe,
@@ -254,7 +257,8 @@ impl<'a> Walk<'a> {
 
     /// Rejects the reader's field at `index` if it is required, and the writer may leave it out.
     fn compare_requirement(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
-        let Some(claim) = required_field_not_guaranteed::check(&self.reading, pair, index) else {
+        let Some(violation) = required_field_not_guaranteed::check(&self.reading, pair, index)
+        else {
             return;
         };
         let values = WriterReader {
@@ -265,7 +269,7 @@ impl<'a> Walk<'a> {
             },
             reader: "required",
         };
-        self.reject(claim, self.field_position(step, pair, index), values);
+        self.reject(violation, self.field_position(step, pair, index), values);
     }
 
     /// Rejects the reader's oneof at `index` if the writer can set two of its members at once.
@@ -278,7 +282,7 @@ impl<'a> Walk<'a> {
         self.charge(oneof.members.len().saturating_mul(2), step, None);
 
         if let Some(offender) = set_with_another(pair.messages, oneof)
-            && let Some(claim) = oneof_conflict::check(&self.reading, pair, index)
+            && let Some(violation) = oneof_conflict::check(&self.reading, pair, index)
         {
             let position = WalkPosition {
                 step,
@@ -290,7 +294,7 @@ impl<'a> Walk<'a> {
                 writer: "independent groups",
                 reader: "oneof",
             };
-            self.reject(claim, position, values);
+            self.reject(violation, position, values);
         }
     }
 
@@ -303,9 +307,9 @@ impl<'a> Walk<'a> {
             user: self.steps[step].user,
         };
         let compared = compare_fields(&mut self.reading, fields);
-        for claim in compared.claims {
-            let values = facts::field_values(claim.rule, fields.fields);
-            self.reject(claim, position, values);
+        for violation in compared.violations {
+            let values = facts::field_values(violation.rule, fields.fields);
+            self.reject(violation, position, values);
         }
 
         let Some(types) = compared.types else {
@@ -320,8 +324,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns the fields that claims about the inside of two types belong to: none if the types
-    /// are versions of each other, and otherwise the outermost ones whose type was replaced.
+    /// Returns the fields that violations about the inside of two types belong to: none if the
+    /// types are versions of each other, and otherwise the outermost ones whose type was replaced.
     fn user_inside(
         &self,
         position: WalkPosition<'a>,
@@ -363,8 +367,9 @@ impl<'a> Walk<'a> {
         }
 
         for value in unreadable_values(enums) {
-            let claim = enum_value_not_readable::claim(&mut self.reading, ids, value, Some(fields));
-            self.reject(claim, position, facts::enum_values(enums, value));
+            let violation =
+                enum_value_not_readable::violation(&mut self.reading, ids, value, Some(fields));
+            self.reject(violation, position, facts::enum_values(enums, value));
         }
     }
 
@@ -408,38 +413,43 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Adds a claim that the broker rejects. `values` are what it prints for writer and reader.
+    /// Adds a violation that the broker rejects. `values` are what it prints for writer and reader.
     fn reject(
         &mut self,
-        claim: ProtobufClaim,
+        violation: ProtobufViolation,
         position: WalkPosition<'a>,
         values: WriterReader<impl Display>,
     ) {
-        let claim = match &position.user {
-            Some(user) => self.for_user(claim, user),
-            None => claim,
+        let violation = match &position.user {
+            Some(user) => self.for_user(violation, user),
+            None => violation,
         };
-        if *claim.rule == not_compared::RULE {
-            self.claims.push(claim);
+        if *violation.rule == not_compared::RULE {
+            self.violations.push(violation);
             return;
         }
 
         let path = self.path(position.step, Some(position.name));
         let facts = facts::of_values(&path, Some(position.number), values);
-        self.claims.push(claim.rejected(facts));
+        self.violations.push(violation.rejected(facts));
     }
 
-    /// Turns a claim about the inside of a replaced type into one about the fields that use it.
-    fn for_user(&mut self, claim: ProtobufClaim, user: &FieldPair<'_>) -> ProtobufClaim {
+    /// Turns a violation about the inside of a replaced type into one about the fields that use it.
+    fn for_user(
+        &mut self,
+        violation: ProtobufViolation,
+        user: &FieldPair<'_>,
+    ) -> ProtobufViolation {
         let user = TypeUser::of_fields(&mut self.reading, user);
-        user.claim(&self.reading, &InnerClaims::of_one(claim))
+        user.violation(&self.reading, &InnerViolations::of_one(violation))
     }
 
     /// Charges work at a step, or at a member of its reader's message.
     fn charge(&mut self, amount: usize, step: usize, member: Option<&str>) {
         if let Some(excess) = self.budget.charge(amount) {
             let path = self.path(step, member);
-            self.claims.push(limit_claim(&self.reading, path, excess));
+            self.violations
+                .push(limit_violation(&self.reading, path, excess));
         }
     }
 

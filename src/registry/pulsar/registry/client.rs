@@ -1,4 +1,4 @@
-//! The clients of an existing topic that the broker may refuse once it applies PIP-246.
+//! The clients of an existing topic that the broker may reject once it applies PIP-246.
 //!
 //! Older brokers only compare the names of root messages, so a topic may have versions that the
 //! strict checker would never have accepted. That shows when a client connects with one of them.
@@ -6,12 +6,12 @@
 use std::ops::Range;
 
 use crate::model::{Broker, Checker, Operation, Strategy};
-use crate::registry::question::compared_version_count;
+use crate::registry::request::compared_version_count;
 
 /// A client that connects with a schema that is already registered.
 ///
 /// A producer that sends the registered bytes is not among them. Its version is reused, so it is
-/// never refused.
+/// never rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReturningClient {
     /// A consumer, which is checked even though its schema is registered.

@@ -4,9 +4,10 @@
 //! compared and in which order, and it accepts or rejects some schemas without any comparison.
 //!
 //! Start with [`SchemaProposal::plan`]. Its result, a [`RegistryPlan`], lists the comparisons and
-//! each [`Refusal`]. `client` knows what is proposed when an existing client connects again.
+//! each [`SchemaRejection`]. `client` knows what is proposed when an existing client connects
+//! again.
 
-mod refusal;
+mod rejection;
 mod plan;
 mod proposal;
 mod client;
@@ -14,4 +15,3 @@ mod client;
 pub use client::ReturningClient;
 pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use proposal::{ExistingVersion, SchemaProposal};
-pub use refusal::Refusal;

@@ -1,9 +1,9 @@
-//! The list of comparisons and refusals that a proposed schema leads to.
+//! The list of comparisons and rejections that a proposed schema leads to.
 //!
 //! Deciding what to compare is separate from comparing it: `proposal` makes a plan, and `topic`
 //! carries it out.
 
-use super::refusal::Refusal;
+use super::rejection::SchemaRejection;
 use crate::model::{Component, Strategy};
 
 /// What is to be done with a proposed schema.
@@ -17,7 +17,7 @@ pub struct RegistryPlan {
     pub reused: Option<usize>,
 }
 
-/// One comparison or refusal.
+/// One comparison or rejection.
 #[derive(Debug)]
 pub struct PlannedStep {
     /// The index in the history of the existing version that it is about, if any.
@@ -36,7 +36,7 @@ pub enum Action {
     /// The checker would be called with this strategy, but the schemas are identical.
     Skip(Strategy),
     /// The schema is rejected without a comparison.
-    Refuse(Refusal),
+    Reject(SchemaRejection),
 }
 
 impl RegistryPlan {
@@ -50,28 +50,32 @@ impl RegistryPlan {
     }
 
     /// Rejects the whole proposed schema, for a reason that no existing version is to blame for.
-    pub fn refuse(&mut self, refusal: impl Into<Refusal>) {
-        self.refuse_component(None, refusal);
+    pub fn reject(&mut self, rejection: impl Into<SchemaRejection>) {
+        self.reject_component(None, rejection);
     }
 
-    /// Does the same as [`Self::refuse`] for the key or the value, if a `component` is given.
-    pub(super) fn refuse_component(
+    /// Does the same as [`Self::reject`] for the key or the value, if a `component` is given.
+    pub(super) fn reject_component(
         &mut self,
         component: Option<Component>,
-        refusal: impl Into<Refusal>,
+        rejection: impl Into<SchemaRejection>,
     ) {
-        self.add(None, component, Action::Refuse(refusal.into()));
+        self.add(None, component, Action::Reject(rejection.into()));
     }
 
     /// Rejects the whole proposed schema because of the existing version with this index.
-    pub(super) fn refuse_because_of(&mut self, existing: usize, refusal: impl Into<Refusal>) {
-        self.add(Some(existing), None, Action::Refuse(refusal.into()));
+    pub(super) fn reject_because_of(
+        &mut self,
+        existing: usize,
+        rejection: impl Into<SchemaRejection>,
+    ) {
+        self.add(Some(existing), None, Action::Reject(rejection.into()));
     }
 
     /// Whether any step rejects the schema without a comparison.
-    pub fn has_refusal(&self) -> bool {
+    pub fn has_rejection(&self) -> bool {
         self.steps
             .iter()
-            .any(|step| matches!(step.action, Action::Refuse(_)))
+            .any(|step| matches!(step.action, Action::Reject(_)))
     }
 }

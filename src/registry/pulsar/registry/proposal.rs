@@ -5,12 +5,12 @@
 use std::cell::LazyCell;
 
 use super::plan::{Action, RegistryPlan};
-use super::refusal::Refusal;
+use super::rejection::SchemaRejection;
 use crate::lang::protobuf::schema::Schema;
 use crate::model::{Broker, Checker, Component, OldNew, Operation, Profile, Strategy};
 use crate::registry::pulsar::rules::registry_rejects::RejectionReason;
 use crate::registry::pulsar::stored::{KeyValue, SchemaPart, SchemaType, StoredSchema, Unreadable};
-use crate::registry::question::compared_version_count;
+use crate::registry::request::compared_version_count;
 
 /// A schema that is proposed for a topic, with everything that the registry's answer depends on.
 #[derive(Clone, Copy, Debug)]
@@ -65,24 +65,24 @@ impl SchemaProposal<'_> {
         let is_consumer = operation == Operation::Consume;
 
         if !is_consumer {
-            self.refuse_invalid_parts(plan);
-            if plan.has_refusal() {
+            self.reject_invalid_parts(plan);
+            if plan.has_rejection() {
                 return;
             }
         }
         if self.strategy == Strategy::Undefined {
-            plan.refuse(Refusal::UnknownStrategy);
+            plan.reject(SchemaRejection::UnknownStrategy);
             return;
         }
 
         // A schema that is already registered is reused, even under ALWAYS_INCOMPATIBLE.
         if operation == Operation::Register {
             self.plan_reuse(plan);
-            if plan.reused.is_some() || plan.has_refusal() {
+            if plan.reused.is_some() || plan.has_rejection() {
                 return;
             }
             if self.broker.no_auto_update {
-                plan.refuse(RejectionReason::NoAutoUpdate);
+                plan.reject(RejectionReason::NoAutoUpdate);
                 return;
             }
         }
@@ -93,7 +93,7 @@ impl SchemaProposal<'_> {
         // Any schema can be the first of a topic, but a consumer needs one to be checked against.
         if self.is_first {
             if is_consumer {
-                plan.refuse(RejectionReason::NoSchema);
+                plan.reject(RejectionReason::NoSchema);
             }
             return;
         }
@@ -112,7 +112,7 @@ impl SchemaProposal<'_> {
     /// Plans what the broker's checker does without the registry around it (contract, section 1).
     fn plan_checker_alone(&self, plan: &mut RegistryPlan) {
         if self.strategy == Strategy::Undefined {
-            plan.refuse(Refusal::UnknownStrategy);
+            plan.reject(SchemaRejection::UnknownStrategy);
             return;
         }
 
@@ -121,8 +121,8 @@ impl SchemaProposal<'_> {
         let compares_versions = !self.strategy.directions().is_empty();
         let is_unchecked_first_version = self.is_first && compares_versions;
         if is_unchecked_first_version || self.proposed.schema_type().is_avro() {
-            self.refuse_invalid_parts(plan);
-            if plan.has_refusal() {
+            self.reject_invalid_parts(plan);
+            if plan.has_rejection() {
                 return;
             }
         }
@@ -132,26 +132,26 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Refuses the proposed schema, or its key or its value, if that is invalid in itself.
-    fn refuse_invalid_parts(&self, plan: &mut RegistryPlan) {
+    /// Rejects the proposed schema, or its key or its value, if that is invalid in itself.
+    fn reject_invalid_parts(&self, plan: &mut RegistryPlan) {
         for part in self.proposed.parts() {
-            if let Err(refusal) = self.validate(part.schema) {
-                plan.refuse_component(part.component, refusal);
+            if let Err(rejection) = self.validate(part.schema) {
+                plan.reject_component(part.component, rejection);
             }
         }
     }
 
     /// Checks that the registry would store a schema of this type, whatever it has stored before.
-    fn validate(&self, schema: &StoredSchema) -> Result<(), Refusal> {
+    fn validate(&self, schema: &StoredSchema) -> Result<(), SchemaRejection> {
         let schema_type = schema.schema_type();
-        let invalid = |unreadable| Refusal::Invalid(schema_type.clone(), unreadable);
+        let invalid = |unreadable| SchemaRejection::Invalid(schema_type.clone(), unreadable);
 
         if schema_type.is_native() {
             schema.protobuf(self.profile).map_err(invalid)?;
         } else if schema_type.is_avro() {
             let avro = schema.avro().map_err(invalid)?;
             if avro.is_union() && self.is_stored_with_type_avro(schema) {
-                return Err(Refusal::Union);
+                return Err(SchemaRejection::Union);
             }
         } else if schema_type.is_primitive() {
             let data = schema.data().unwrap_or_default();
@@ -183,7 +183,7 @@ impl SchemaProposal<'_> {
     }
 
     /// Sets `plan.reused` to the oldest registered version that the registry takes for the proposed
-    /// schema, if there is one. Looking for an Avro schema can also add a refusal to the plan.
+    /// schema, if there is one. Looking for an Avro schema can also add a rejection to the plan.
     fn plan_reuse(&self, plan: &mut RegistryPlan) {
         if self.registered.is_empty() {
             return;
@@ -203,14 +203,14 @@ impl SchemaProposal<'_> {
     /// Sets `plan.reused` to the oldest registered Avro schema that is equal to the proposed one.
     ///
     /// The registry parses the schemas strictly for this. At the first one with an invalid default,
-    /// it stops looking and refuses the proposed schema.
+    /// it stops looking and rejects the proposed schema.
     fn plan_avro_reuse(&self, plan: &mut RegistryPlan) {
         // An `.avsc` file does not say its type, and takes that of the latest version.
         let typed_schema = self.schema_deciding_type(self.proposed);
         let proposed = match self.proposed.parse_avro_strictly() {
             Ok(proposed) => proposed,
             Err(unreadable) => {
-                plan.refuse(self.invalid_avro(self.proposed, unreadable));
+                plan.reject(self.invalid_avro(self.proposed, unreadable));
                 return;
             }
         };
@@ -222,7 +222,7 @@ impl SchemaProposal<'_> {
             let registered = match schema.parse_avro_strictly() {
                 Ok(registered) => registered,
                 Err(unreadable) => {
-                    plan.refuse_because_of(index, self.invalid_avro(schema, unreadable));
+                    plan.reject_because_of(index, self.invalid_avro(schema, unreadable));
                     return;
                 }
             };
@@ -236,11 +236,11 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Returns the refusal of an Avro schema that cannot be parsed, with the type that the registry
-    /// would give to it.
-    fn invalid_avro(&self, schema: &StoredSchema, unreadable: Unreadable) -> Refusal {
+    /// Returns the rejection of an Avro schema that cannot be parsed, with the type that the
+    /// registry would give to it.
+    fn invalid_avro(&self, schema: &StoredSchema, unreadable: Unreadable) -> SchemaRejection {
         let schema_type = self.schema_deciding_type(schema).schema_type();
-        Refusal::Invalid(schema_type.clone(), unreadable)
+        SchemaRejection::Invalid(schema_type.clone(), unreadable)
     }
 }
 
@@ -267,8 +267,8 @@ impl SchemaProposal<'_> {
 
     /// Plans the comparisons with the selected versions that have the type of the proposed schema.
     ///
-    /// If there are versions of another type, the oldest of them causes a refusal. The broker stops
-    /// there, but we still compare the other versions, if there are any.
+    /// If there are versions of another type, the oldest of them causes a rejection. The broker
+    /// stops there, but we still compare the other versions, if there are any.
     fn plan_comparisons(&self, strategy: Strategy, plan: &mut RegistryPlan) {
         // An `.avsc` file does not say its type, and takes that of the latest version.
         let typed_schema = self.schema_deciding_type(self.proposed);
@@ -282,7 +282,7 @@ impl SchemaProposal<'_> {
                 old: version.schema.schema_type().clone(),
                 new: typed_schema.schema_type().clone(),
             });
-            plan.refuse_because_of(version.index, reason);
+            plan.reject_because_of(version.index, reason);
             if comparable.is_empty() {
                 return;
             }
@@ -302,7 +302,7 @@ impl SchemaProposal<'_> {
     /// Plans the comparisons of `KEY_VALUE` schemas: first of all keys, then of all values.
     ///
     /// Unlike for other types, the registry starts with the newest version. If there are versions
-    /// whose key or value has another type, the newest of them causes a refusal.
+    /// whose key or value has another type, the newest of them causes a rejection.
     fn plan_key_value_comparisons(
         &self,
         existing: &[ExistingVersion<'_>],
@@ -319,7 +319,7 @@ impl SchemaProposal<'_> {
                 old: version.schema.components().map(component_types),
                 new: Some(component_types(proposed)),
             });
-            plan.refuse_because_of(version.index, reason);
+            plan.reject_because_of(version.index, reason);
             if comparable.is_empty() {
                 return;
             }
@@ -357,9 +357,9 @@ impl SchemaProposal<'_> {
         if strategy == Strategy::AlwaysIncompatible {
             // The checker for native schemas has its own wording for this.
             if schema_type.is_native() {
-                plan.refuse(Refusal::AlwaysIncompatible);
+                plan.reject(SchemaRejection::AlwaysIncompatible);
             } else {
-                plan.refuse_component(proposed.component, RejectionReason::AlwaysIncompatible);
+                plan.reject_component(proposed.component, RejectionReason::AlwaysIncompatible);
             }
             return;
         }
@@ -373,7 +373,7 @@ impl SchemaProposal<'_> {
 
     /// Plans the comparisons of a native Protobuf schema with each existing one.
     ///
-    /// A schema that cannot be built causes a refusal instead of a comparison. The broker builds
+    /// A schema that cannot be built causes a rejection instead of a comparison. The broker builds
     /// the proposed schema only when a version differs from it. So if none does, it is accepted
     /// even if it is invalid (contract, section 1).
     fn plan_native_comparisons(
@@ -386,7 +386,7 @@ impl SchemaProposal<'_> {
         let component = proposed.component;
         let checker = self.broker.checker;
         let built_proposed = LazyCell::new(|| proposed.schema.protobuf(self.profile));
-        let mut has_refused_proposed = false;
+        let mut has_rejected_proposed = false;
 
         for &ExistingVersion { index, schema } in existing {
             // Only the advanced checker has this shortcut.
@@ -395,17 +395,17 @@ impl SchemaProposal<'_> {
                 continue;
             }
 
-            // An invalid proposed schema is refused once. The loop goes on, because each invalid
-            // existing version gets a refusal of its own.
-            if !has_refused_proposed && let Err(unreadable) = &*built_proposed {
-                plan.refuse_component(component, invalid_native(unreadable.clone()));
-                has_refused_proposed = true;
+            // An invalid proposed schema is rejected once. The loop goes on, because each invalid
+            // existing version gets a rejection of its own.
+            if !has_rejected_proposed && let Err(unreadable) = &*built_proposed {
+                plan.reject_component(component, invalid_native(unreadable.clone()));
+                has_rejected_proposed = true;
             }
             let old = match schema.protobuf(self.profile) {
                 Ok(old) => old,
                 Err(unreadable) => {
-                    let refusal = invalid_native(unreadable);
-                    plan.add(Some(index), component, Action::Refuse(refusal));
+                    let rejection = invalid_native(unreadable);
+                    plan.add(Some(index), component, Action::Reject(rejection));
                     continue;
                 }
             };
@@ -416,22 +416,22 @@ impl SchemaProposal<'_> {
             // This checker looks at nothing but the name of the root message. Our own rules still
             // need the comparison.
             if checker == Checker::RootName
-                && let Err(refusal) = check_root_names(&old, new)
+                && let Err(rejection) = check_root_names(&old, new)
             {
-                plan.add(Some(index), component, Action::Refuse(refusal));
+                plan.add(Some(index), component, Action::Reject(rejection));
             }
             plan.add(Some(index), component, Action::Compare(strategy));
         }
     }
 }
 
-/// Returns the refusal of a native schema that cannot be built.
-fn invalid_native(unreadable: Unreadable) -> Refusal {
-    Refusal::Invalid(SchemaType::PROTOBUF_NATIVE, unreadable)
+/// Returns the rejection of a native schema that cannot be built.
+fn invalid_native(unreadable: Unreadable) -> SchemaRejection {
+    SchemaRejection::Invalid(SchemaType::PROTOBUF_NATIVE, unreadable)
 }
 
 /// Checks that the root messages of two schemas have the same full name.
-fn check_root_names(old: &Schema, new: &Schema) -> Result<(), Refusal> {
+fn check_root_names(old: &Schema, new: &Schema) -> Result<(), SchemaRejection> {
     if old.root_name() == new.root_name() {
         return Ok(());
     }
@@ -445,7 +445,7 @@ fn check_root_names(old: &Schema, new: &Schema) -> Result<(), Refusal> {
 /// Plans the comparisons of an Avro schema with each existing one.
 ///
 /// The broker parses all schemas before it compares any, so the first one that is invalid causes a
-/// refusal, and nothing is compared. Otherwise, it starts with the last of the existing ones.
+/// rejection, and nothing is compared. Otherwise, it starts with the last of the existing ones.
 fn plan_avro_comparisons(
     existing: &[ExistingVersion<'_>],
     proposed: SchemaPart<'_>,
@@ -455,13 +455,13 @@ fn plan_avro_comparisons(
     let component = proposed.component;
 
     for version in existing {
-        if let Err(refusal) = validate_avro(version.schema) {
-            plan.add(Some(version.index), component, Action::Refuse(refusal));
+        if let Err(rejection) = validate_avro(version.schema) {
+            plan.add(Some(version.index), component, Action::Reject(rejection));
             return;
         }
     }
-    if let Err(refusal) = validate_avro(proposed.schema) {
-        plan.refuse_component(component, refusal);
+    if let Err(rejection) = validate_avro(proposed.schema) {
+        plan.reject_component(component, rejection);
         return;
     }
 
@@ -471,10 +471,13 @@ fn plan_avro_comparisons(
 }
 
 /// Checks that an Avro schema can be parsed.
-fn validate_avro(schema: &StoredSchema) -> Result<(), Refusal> {
+fn validate_avro(schema: &StoredSchema) -> Result<(), SchemaRejection> {
     match schema.avro() {
         Ok(_) => Ok(()),
-        Err(unreadable) => Err(Refusal::Invalid(schema.schema_type().clone(), unreadable)),
+        Err(unreadable) => Err(SchemaRejection::Invalid(
+            schema.schema_type().clone(),
+            unreadable,
+        )),
     }
 }
 

@@ -1,7 +1,7 @@
 //! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains
 //! it to users.
 //!
-//! The rule is not only Pulsar's: `confluent` reports the refusals of its registry with it, too.
+//! The rule is not only Pulsar's: `confluent` reports the rejections of its registry with it, too.
 //! The reasons in this file are those of Pulsar.
 
 use crate::model::rules::always_incompatible;

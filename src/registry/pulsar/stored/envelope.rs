@@ -1,7 +1,7 @@
 //! Reads the envelope of native schema data: a JSON object that contains a descriptor set, and
 //! names its root message (contract, section 7).
 //!
-//! This code accepts the same unusual JSON as the broker, and rejects the same mistakes. That is
+//! This code accepts the same unusual JSON as the broker, and rejects the same errors. That is
 //! why it looks at the raw text of each value, and does not derive `Deserialize`.
 
 use std::borrow::Cow;

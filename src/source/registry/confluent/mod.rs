@@ -2,7 +2,7 @@
 //!
 //! `question` then asks the registry whether it would take a proposed schema.
 
-mod question;
+mod compatibility;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,12 +12,12 @@ use foldhash::HashSet;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
-use self::question::NoVerdict;
+use self::compatibility::NoVerdict;
 use super::history::{self, BuiltInFile};
 use super::response::{Reference, Response, parse_confluent_text};
 use crate::lang::protobuf::ImportResolver;
 use crate::model::rules::not_compared;
-use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
+use crate::model::{ErrorKind, FileViolation, InputError, Origin, Result, Strategy, Version};
 use crate::source::context::LoadContext;
 use crate::source::history::{History, Input, NewSchema, ProposedSchema};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
@@ -88,7 +88,7 @@ struct FetchedVersions {
     /// The Protobuf and Avro schemas: first the requested versions, then their references.
     responses: Vec<Response>,
     /// One finding for each schema in another language, which cannot be compared.
-    unsupported: Vec<StatedClaim>,
+    unsupported: Vec<FileViolation>,
 }
 
 impl ConfluentSubject<'_> {
@@ -129,7 +129,7 @@ impl ConfluentSubject<'_> {
         if !fetched.unsupported.is_empty() {
             // Schemas in other languages are left out, so the history may well be empty.
             history.evidence_of_new = Some(NewSchema::NotRegistered);
-            history.claims.extend(fetched.unsupported);
+            history.violations.extend(fetched.unsupported);
         }
 
         // The registry is only asked about a schema that we can read ourselves.
@@ -259,7 +259,7 @@ impl ConfluentSubject<'_> {
         &self,
         version: SubjectVersion,
         answer: VersionAnswer,
-    ) -> Result<Response, StatedClaim> {
+    ) -> Result<Response, FileViolation> {
         let SubjectVersion { subject, number } = version;
         let text = answer.text.into_bytes();
         let version = Arc::new(Version {

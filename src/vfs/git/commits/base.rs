@@ -13,7 +13,7 @@ use itertools::Itertools;
 use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
-use crate::model::{InputError, Result, Unseen, UnseenCause, UnseenPart};
+use crate::model::{Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::disk;
 use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
@@ -92,7 +92,7 @@ impl ComparisonBase {
 
     /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
     /// the base. Returns `None` unless the clone lacks the target branch or its history.
-    pub fn unseen(repository: &Repository, what: UnseenPart) -> Result<Option<Unseen>> {
+    pub fn incomplete(repository: &Repository, what: MissingData) -> Result<Option<Incomplete>> {
         let branch = CheckedBranch {
             repository,
             remote: remote_with_commits(repository)?,
@@ -100,9 +100,9 @@ impl ComparisonBase {
             revision: CheckedRevision::WorkTree,
             head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
         };
-        match branch.unseen_without_target(what.clone())? {
-            Some(unseen) => Ok(Some(unseen)),
-            None => repository.unseen_if_shallow(what),
+        match branch.incomplete_without_target(what.clone())? {
+            Some(incomplete) => Ok(Some(incomplete)),
+            None => repository.incomplete_if_shallow(what),
         }
     }
 
@@ -128,7 +128,7 @@ pub struct OtherBranches {
     /// The target branch and the default branch, if the clone has them and they have diverged.
     pub tips: Vec<BranchTip>,
     /// That the clone lacks the target branch, if it does.
-    pub unseen: Option<Unseen>,
+    pub incomplete: Option<Incomplete>,
 }
 
 impl OtherBranches {
@@ -138,7 +138,7 @@ impl OtherBranches {
         let mut found = Self {
             base: repository.require_commit(base, FetchDepth::OneCommit)?,
             tips: Vec::new(),
-            unseen: None,
+            incomplete: None,
         };
 
         // The proposed schemas may be from another repository.
@@ -159,7 +159,7 @@ impl OtherBranches {
                 found.add(tip, &branch)?;
             }
         }
-        found.unseen = branch.unseen_without_target(UnseenPart::EarlierVersions)?;
+        found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
         Ok(found)
     }
 
@@ -416,7 +416,7 @@ impl CheckedBranch<'_> {
     }
 
     /// If the clone has not fetched the target branch, says that `what` cannot be seen without it.
-    fn unseen_without_target(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+    fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
         let Some(remote) = &self.remote else {
             return Ok(None);
         };
@@ -430,11 +430,11 @@ impl CheckedBranch<'_> {
             None => find_default_branch_command(remote),
         };
         let why = if self.repository.is_shallow()? {
-            UnseenCause::ShallowClone(command)
+            IncompleteCause::ShallowClone(command)
         } else {
-            UnseenCause::MissingBranch(command)
+            IncompleteCause::MissingBranch(command)
         };
-        Ok(Some(Unseen { what, why }))
+        Ok(Some(Incomplete { what, why }))
     }
 
     /// Returns the default branch without the name of the remote, if it is known.

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 
 use super::tags::{self, Releases};
-use crate::model::{ErrorKind, InputError, Result, Unseen, UnseenPart, with_slashes};
+use crate::model::{ErrorKind, Incomplete, InputError, MissingData, Result, with_slashes};
 use crate::vfs::git::fetch::FetchDepth;
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
@@ -22,9 +22,9 @@ pub struct NamedCommits {
     /// Oldest first. There are none if the repository has no commit or release yet.
     pub snapshots: Vec<Snapshot>,
     /// Why there are none, if that is so.
-    pub notice: Option<String>,
+    pub note: Option<String>,
     /// Why there may be more.
-    pub unseen: Option<Unseen>,
+    pub incomplete: Option<Incomplete>,
 }
 
 impl NamedCommits {
@@ -57,16 +57,17 @@ impl NamedCommits {
                     name_or_head(to),
                     path,
                 )?,
-                notice: None,
-                unseen: repository.unseen_if_shallow(UnseenPart::Commits(revision.to_string()))?,
+                note: None,
+                incomplete: repository
+                    .incomplete_if_shallow(MissingData::Commits(revision.to_string()))?,
             },
             Revision::Tags { first, pattern } => {
                 match tags::releases(repository, first.as_deref(), pattern, checked_commit)? {
                     Releases::Found(snapshots) => Self {
                         snapshots,
-                        notice: None,
+                        note: None,
                         // Nothing tells whether a shallow clone has fetched all tags.
-                        unseen: repository.unseen_if_shallow(UnseenPart::Tags)?,
+                        incomplete: repository.incomplete_if_shallow(MissingData::Tags)?,
                     },
                     Releases::NoneYet(reason) => {
                         Self::none(format!("there is nothing to compare: {reason}"))
@@ -93,9 +94,9 @@ impl NamedCommits {
     }
 
     /// Returns no commits, for a reason that users are told.
-    fn none(notice: String) -> Self {
+    fn none(note: String) -> Self {
         Self {
-            notice: Some(notice),
+            note: Some(note),
             ..Self::default()
         }
     }
@@ -154,7 +155,7 @@ fn snapshots_in_range(
         "--end-of-options",
         &format!("{from_id}..{to_id}"),
         "--",
-        // Git refuses an empty path.
+        // Git rejects an empty path.
         if path.is_empty() { "." } else { &path },
     ])?;
 

@@ -208,7 +208,7 @@ impl<'a> ReleaseSearch<'a> {
         tags
     }
 
-    /// Says why it is normal that no tag was selected. Returns `None` if that may be a mistake, or
+    /// Says why it is normal that no tag was selected. Returns `None` if that may be an error, or
     /// if the tags may not have been fetched.
     fn reason_to_expect_no_tag(&self) -> Result<Option<String>> {
         // Nothing comes before the release at which the user has told the history to start.

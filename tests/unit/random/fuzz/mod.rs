@@ -100,11 +100,11 @@ fn mutate_envelope(input: &mut Vec<u8>, random: &mut Random) {
 /// The committed seeds of a target. Sources also start from those that are compared with `protoc`.
 fn seeds(name: &str) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut folders = vec![root.join("fuzz/corpus").join(name)];
-    folders.extend((name == "proto").then(|| root.join("tests/data/proto/micro")));
-    let entries = folders
+    let mut directories = vec![root.join("fuzz/corpus").join(name)];
+    directories.extend((name == "proto").then(|| root.join("tests/data/proto/micro")));
+    let entries = directories
         .iter()
-        .flat_map(|folder| fs::read_dir(folder).expect("seeds"));
+        .flat_map(|directory| fs::read_dir(directory).expect("seeds"));
     let mut paths: Vec<_> = entries.map(|entry| entry.expect("a seed").path()).collect();
     paths.sort();
     paths
@@ -206,11 +206,11 @@ fn assert_seeds_get_through(name: &str, target: fn(&[u8]) -> bool) {
 
 #[test]
 fn every_target_is_a_libfuzzer_target() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz");
-    let manifest = fs::read_to_string(folder.join("Cargo.toml")).expect("a manifest");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz");
+    let manifest = fs::read_to_string(directory.join("Cargo.toml")).expect("a manifest");
     for (name, _) in targets::TARGETS {
         let file =
-            fs::read_to_string(folder.join(format!("fuzz_targets/{name}.rs"))).expect("a file");
+            fs::read_to_string(directory.join(format!("fuzz_targets/{name}.rs"))).expect("a file");
         assert!(
             file.contains(&format!("\"{name}\""))
                 && manifest.contains(&format!("name = \"{name}\""))

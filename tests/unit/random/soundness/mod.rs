@@ -109,7 +109,7 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
             file,
             is_safe,
         };
-        check(&pair, reading.claims.iter().map(finding).collect());
+        check(&pair, reading.violations.iter().map(finding).collect());
     }
 }
 

@@ -28,7 +28,7 @@ impl<'a> IdlPreamble<'a> {
     }
 }
 
-/// Parses a file, and stops at its first mistake.
+/// Parses a file, and stops at its first error.
 ///
 /// All offsets, including that of an error, count as if the text began at the offset `start`.
 pub(in crate::lang::avro::parse) fn parse(
@@ -235,7 +235,7 @@ fn message(
     preamble: IdlPreamble<'_>,
 ) -> Result<JsonMember, ParseError> {
     let mut object = preamble.annotations;
-    object.refuse(&RESERVED_FOR_MESSAGES)?;
+    object.reject(&RESERVED_FOR_MESSAGES)?;
     object.set_optional("doc", preamble.first.doc());
 
     let response = if tokens.next.text == "void" {

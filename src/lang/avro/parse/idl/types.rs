@@ -120,7 +120,7 @@ fn simple_type(
     // `@logicalType` may repeat what the keyword says, but not contradict it.
     let logical_type = JsonNode::string(offset, logical_type);
     if annotations.get("logicalType") != Some(&logical_type) {
-        annotations.refuse(&["logicalType"])?;
+        annotations.reject(&["logicalType"])?;
     }
     annotations.set("logicalType", logical_type);
     Ok(unnamed_type(offset, primitive, annotations)?.into_node(offset))
@@ -168,8 +168,8 @@ fn unnamed_type(
     keyword: &str,
     annotations: IdlObject,
 ) -> Result<IdlObject, ParseError> {
-    // These are a common mistake: the aliases of a field stand after its type.
-    annotations.refuse(&["aliases", "namespace"])?;
+    // These are a common error: the aliases of a field stand after its type.
+    annotations.reject(&["aliases", "namespace"])?;
     type_object(offset, keyword, annotations)
 }
 
@@ -179,7 +179,7 @@ pub(super) fn type_object(
     keyword: &str,
     mut object: IdlObject,
 ) -> Result<IdlObject, ParseError> {
-    object.refuse(&RESERVED_FOR_TYPES)?;
+    object.reject(&RESERVED_FOR_TYPES)?;
     object.set("type", JsonNode::string(offset, keyword));
 
     // Avro's compiler always writes the scale of a decimal.
@@ -225,7 +225,7 @@ fn variable(
 ) -> Result<JsonNode, ParseError> {
     let doc = tokens.next.doc().or_else(|| first.doc());
     let mut field = value::annotations(tokens)?;
-    field.refuse(&RESERVED_FOR_FIELDS)?;
+    field.reject(&RESERVED_FOR_FIELDS)?;
 
     let name = tokens.take_name()?;
     let offset = name.offset;

@@ -35,7 +35,7 @@ impl IdlObject {
     }
 
     /// Fails if an annotation has one of the keys that the syntax itself provides.
-    pub(super) fn refuse(&self, reserved: &[&str]) -> Result<(), ParseError> {
+    pub(super) fn reject(&self, reserved: &[&str]) -> Result<(), ParseError> {
         for key in reserved {
             if let Some(node) = self.get(key) {
                 let message = format!("`@{}` is not allowed here", wording::cut(key));

@@ -73,7 +73,7 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
 fn distinct_leaves<'a>(resolution: &'a Resolution<'_>) -> Vec<&'a LeafUse> {
     let identity = |leaf: &&LeafUse| match resolution.schemas.types(leaf.ids).reader.name {
         Some(_) => (leaf.ids, None),
-        None => (leaf.ids, Some((leaf.site.owner, leaf.site.field_indices))),
+        None => (leaf.ids, Some((leaf.node.owner, leaf.node.field_indices))),
     };
     resolution.leaves.iter().unique_by(identity).collect()
 }

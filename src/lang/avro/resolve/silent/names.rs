@@ -64,7 +64,7 @@ fn type_changes_at(
     direction: Direction,
 ) -> Vec<ChangeKey> {
     uses.iter()
-        .filter_map(|record_use| resolution.new_declaration(record_use.site, direction))
+        .filter_map(|record_use| resolution.new_declaration(record_use.node, direction))
         .map(|declaration| ChangeKey::new(declaration, Property::Type))
         .collect()
 }

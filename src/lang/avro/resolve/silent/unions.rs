@@ -18,8 +18,8 @@ use crate::model::{Change, Direction, Property, WriterReader};
 pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId> {
     // A pair can be used in many unions, but its fields should only be compared once.
     let mut confused = HashSet::new();
-    for RecordUse { site, pair } in &resolution.record_uses {
-        if site.writer_union.is_some() {
+    for RecordUse { node, pair } in &resolution.record_uses {
+        if node.writer_union.is_some() {
             confused.insert(*pair);
         }
     }
@@ -27,8 +27,8 @@ pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairI
 
     // `Refund` was not renamed to `Payment` if the writer's union has a `Payment` as well.
     let writer_members = named_members(resolution.schemas.writer);
-    for RecordUse { site, pair } in &resolution.record_uses {
-        let Some(union) = site.writer_union else {
+    for RecordUse { node, pair } in &resolution.record_uses {
+        let Some(union) = node.writer_union else {
             continue;
         };
         let reader_name = name_or_empty(resolution.records(*pair).reader);

@@ -43,7 +43,7 @@ fn changed_value(
     // The diff lists the changes of a type without a name under the field or schema that has it.
     let declaration = match types.in_new_version(direction).name {
         Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
-        None => resolution.new_declaration(leaf.site, direction)?,
+        None => resolution.new_declaration(leaf.node, direction)?,
     };
 
     let element = element_name(leaf, resolution, direction);
@@ -80,7 +80,7 @@ fn changed_unit(types: WriterReader<&AvroType>, direction: Direction) -> Option<
 /// offset of its own, so it gets that of its field.
 fn offsets(leaf: &LeafUse, resolution: &Resolution<'_>) -> WriterReader<usize> {
     let types = resolution.schemas.types(leaf.ids);
-    let fields = leaf.site.fields_in(resolution.records(leaf.site.owner));
+    let fields = leaf.node.fields_in(resolution.records(leaf.node.owner));
     let offset = |avro_type: &AvroType, field: Option<&AvroField>| match field {
         Some(field) if avro_type.offset == 0 => field.offset,
         _ => avro_type.offset,
@@ -102,8 +102,8 @@ fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Directio
         return name.to_owned();
     }
 
-    let records = resolution.records(leaf.site.owner);
-    match leaf.site.fields_in(records).in_new_version(direction) {
+    let records = resolution.records(leaf.node.owner);
+    match leaf.node.fields_in(records).in_new_version(direction) {
         Some(field) => {
             let record_name = records.in_new_version(direction).label();
             format!("{record_name}.{}", field.name)

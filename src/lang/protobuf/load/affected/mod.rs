@@ -3,21 +3,21 @@
 //! This is one way for all changes and all sizes, in git and on disk. The findings are the same as
 //! if every file were read, which a random test checks.
 //!
-//! `survey` scans how the files depend on each other, and
+//! `import_graph` scans how the files depend on each other, and
 //! `reach` follows that from the changed files.
 
 mod changes;
-mod survey;
+mod import_graph;
 mod reach;
 
 use std::path::PathBuf;
 
-use survey::{Age, Survey};
+use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::FileSelection;
-use crate::model::{Exclusions, OldNew, Result, Unseen, UnseenPart};
+use crate::model::{Exclusions, Incomplete, MissingData, OldNew, Result};
 use crate::vfs::TreePath;
 
 /// What has to be parsed of two directories.
@@ -25,7 +25,7 @@ pub struct AffectedFiles {
     /// The files of each version.
     pub chosen: OldNew<ChosenFiles>,
     /// The files that could not be scanned, because a partial clone lacks them.
-    pub unseen: Option<Unseen>,
+    pub incomplete: Option<Incomplete>,
 }
 
 /// The `.proto` files of a directory that a change can affect.
@@ -42,20 +42,20 @@ pub fn affected_files(
     loader: &Loader,
     directories: OldNew<TreePath>,
 ) -> Result<Option<AffectedFiles>> {
-    let Some(survey) = Survey::new(loader, &directories)? else {
+    let Some(import_graph) = ImportGraph::new(loader, &directories)? else {
         return Ok(None);
     };
-    let files = &survey.files;
+    let files = &import_graph.files;
 
     let mut is_chosen = reach::files_to_parse(files);
-    let mut unseen = None;
+    let mut incomplete = None;
 
     // A file that cannot be scanned may use a changed one. So it is chosen, and reading it reports
     // the error. But a partial clone is expected to lack files, which then only count as unseen.
     let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
     if unscanned_count > 0 && files.iter().any(|file| file.is_changed) {
-        unseen = unseen_in_partial_clone(&directories.old, unscanned_count)?;
-        if unseen.is_none() {
+        incomplete = incomplete_in_partial_clone(&directories.old, unscanned_count)?;
+        if incomplete.is_none() {
             for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
                 *is_chosen |= file.is_unscanned;
             }
@@ -65,27 +65,30 @@ pub fn affected_files(
     let exclusions = &loader.options.exclusions;
     let OldNew { old, new } = directories.map(|directory| directory.path);
     let chosen = OldNew {
-        old: chosen_files(Age::Old, old, &survey, &is_chosen, exclusions),
-        new: chosen_files(Age::New, new, &survey, &is_chosen, exclusions),
+        old: chosen_files(Age::Old, old, &import_graph, &is_chosen, exclusions),
+        new: chosen_files(Age::New, new, &import_graph, &is_chosen, exclusions),
     };
-    Ok(Some(AffectedFiles { chosen, unseen }))
+    Ok(Some(AffectedFiles { chosen, incomplete }))
 }
 
 /// Says that some files were not seen, if their `directory` is in a commit of a partial clone.
-fn unseen_in_partial_clone(directory: &TreePath, file_count: usize) -> Result<Option<Unseen>> {
+fn incomplete_in_partial_clone(
+    directory: &TreePath,
+    file_count: usize,
+) -> Result<Option<Incomplete>> {
     let Some(snapshot) = directory.tree.snapshot() else {
         return Ok(None);
     };
     snapshot
         .repository
-        .unseen_if_partial(UnseenPart::Files(file_count))
+        .incomplete_if_partial(MissingData::Files(file_count))
 }
 
 /// Lists the chosen files of the version in a `directory`, and counts the others.
 fn chosen_files(
     age: Age,
     directory: PathBuf,
-    survey: &Survey,
+    import_graph: &ImportGraph,
     is_chosen: &[bool],
     exclusions: &Exclusions,
 ) -> ChosenFiles {
@@ -96,7 +99,7 @@ fn chosen_files(
         selection: FileSelection::default(),
     };
 
-    for (file, &is_chosen) in survey.files.iter().zip(is_chosen) {
+    for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {
         let Some(name) = &file.name else {
             continue;
         };

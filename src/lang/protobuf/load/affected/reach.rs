@@ -2,11 +2,11 @@
 
 use foldhash::HashSet;
 
-use super::survey::SurveyedFile;
+use super::import_graph::GraphFile;
 use crate::lang::protobuf::syntax::Extends;
 
 /// Returns for each file whether it has to be parsed.
-pub(super) fn files_to_parse(files: &[SurveyedFile]) -> Vec<bool> {
+pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     let mut chosen = affected_files(files);
     if !chosen.has_any() {
         return chosen.contains;
@@ -40,7 +40,7 @@ pub(super) fn files_to_parse(files: &[SurveyedFile]) -> Vec<bool> {
 }
 
 /// Returns the changed files, and all whose messages may contain something from them.
-fn affected_files(files: &[SurveyedFile]) -> FileWalk {
+fn affected_files(files: &[GraphFile]) -> FileWalk {
     let mut importers = vec![Vec::new(); files.len()];
     let mut affected = FileWalk::new(files.len());
     for (index, file) in files.iter().enumerate() {
@@ -77,7 +77,7 @@ fn affected_files(files: &[SurveyedFile]) -> FileWalk {
     affected
 }
 
-fn packages(file: &SurveyedFile) -> impl Iterator<Item = &str> {
+fn packages(file: &GraphFile) -> impl Iterator<Item = &str> {
     let versions = [&file.packages.old, &file.packages.new];
     versions.into_iter().filter_map(Option::as_deref)
 }

@@ -45,17 +45,17 @@ impl<'p> OldNew<Members<'p>> {
     /// ```proto
     /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
     /// ```
-    pub(crate) fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
-        if namesakes.old.field.is_none() || self.old.numbered(namesakes.new.number).is_some() {
+    pub(crate) fn passes_name_on(&self, same_named: OldNew<Member<'_>>) -> bool {
+        if same_named.old.field.is_none() || self.old.numbered(same_named.new.number).is_some() {
             return false;
         }
-        let Some(renamed) = self.new.numbered(namesakes.old.number) else {
+        let Some(renamed) = self.new.numbered(same_named.old.number) else {
             return false;
         };
 
         let has_new_name = self.old.named(renamed.name).is_none();
         has_new_name
-            && renamed.simple_type(self.new.pool) == namesakes.old.simple_type(self.old.pool)
+            && renamed.simple_type(self.new.pool) == same_named.old.simple_type(self.old.pool)
     }
 
     /// Whether more than half of the old members still have their names, or names that mean the

@@ -89,7 +89,7 @@ impl<'p> Candidate<'p> {
 #[derive(Debug)]
 pub(super) struct SearchBudget {
     pairs_left: usize,
-    /// Whether a search was refused, so that some declarations were not matched.
+    /// Whether a search was rejected, so that some declarations were not matched.
     pub(super) is_exceeded: bool,
 }
 

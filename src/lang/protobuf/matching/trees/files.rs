@@ -9,7 +9,7 @@ use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
 use crate::model::OldNew;
 
 /// How many files with the same last part of their name are tried for a file without declarations.
-const MAX_NAMESAKES: usize = 100;
+const MAX_WITH_SAME_NAME: usize = 100;
 
 /// The files of two versions that belong together, and those that do not.
 pub(super) struct FileMatches {
@@ -41,7 +41,7 @@ pub(super) fn match_files(
     let moves: Vec<OldNew<FileId>> = moves.dedup().unique().collect();
     pairing.pair_in_same_place(&moves, places);
     pairing.pair_renamed(&moves);
-    pairing.pair_namesakes(places);
+    pairing.pair_by_same_name(places);
     pairing.finish()
 }
 
@@ -102,7 +102,7 @@ impl FilePairing<'_> {
 
     /// Pairs the remaining files that are in the same place. They have no declaration in common,
     /// but may have options and public imports.
-    fn pair_namesakes(&mut self, places: &Places<'_>) {
+    fn pair_by_same_name(&mut self, places: &Places<'_>) {
         let pools = self.pools;
         let unpaired = self.unpaired();
         let new_by_name = unpaired
@@ -111,10 +111,10 @@ impl FilePairing<'_> {
             .into_group_map_by(|id| last_part(&pools.new[*id].name));
 
         for old in unpaired.old {
-            let Some(namesakes) = new_by_name.get(last_part(&pools.old[old].name)) else {
+            let Some(same_named) = new_by_name.get(last_part(&pools.old[old].name)) else {
                 continue;
             };
-            for &new in namesakes.iter().take(MAX_NAMESAKES) {
+            for &new in same_named.iter().take(MAX_WITH_SAME_NAME) {
                 let ids = OldNew { old, new };
                 if self.are_unpaired(ids) && places.is_same(ids) {
                     self.add(ids);

@@ -45,11 +45,11 @@ impl<'p> MoveSearch<'_, 'p> {
 
         let packages = self.files.map(own_packages);
         let mut likely = Vec::new();
-        for namesakes in group_namesakes(unmatched) {
-            if !budget.try_spend(namesakes.old.len(), namesakes.new.len()) {
+        for same_named in group_by_name(unmatched) {
+            if !budget.try_spend(same_named.old.len(), same_named.new.len()) {
                 continue;
             }
-            likely.extend(most_similar(self.possible_moves(&namesakes, &packages)));
+            likely.extend(most_similar(self.possible_moves(&same_named, &packages)));
         }
 
         let renamed_packages = self.renamed_packages(&likely);
@@ -68,12 +68,12 @@ impl<'p> MoveSearch<'_, 'p> {
     /// Returns all pairs of namesakes whose files or packages allow that one became the other.
     fn possible_moves<'c>(
         &self,
-        namesakes: &OldNew<Vec<&'c Candidate<'p>>>,
+        same_named: &OldNew<Vec<&'c Candidate<'p>>>,
         packages: &OldNew<HashSet<&str>>,
     ) -> Vec<OldNew<&'c Candidate<'p>>> {
         let mut possible = Vec::new();
-        for &old in &namesakes.old {
-            for &new in &namesakes.new {
+        for &old in &same_named.old {
+            for &new in &same_named.new {
                 let pair = OldNew { old, new };
                 if self.is_in_same_file(pair) || self.may_be_renamed(pair, packages) {
                     possible.push(pair);
@@ -135,7 +135,7 @@ impl<'p> MoveSearch<'_, 'p> {
 
 /// Groups declarations of the same kind that have the same simple name. The order is always the
 /// same, so that the budget is spent on the same names.
-fn group_namesakes<'c, 'p>(
+fn group_by_name<'c, 'p>(
     unmatched: OldNew<&'c [Candidate<'p>]>,
 ) -> impl Iterator<Item = OldNew<Vec<&'c Candidate<'p>>>> {
     let key = |candidate: &Candidate<'p>| (candidate.id.noun(), simple_name(candidate.name));

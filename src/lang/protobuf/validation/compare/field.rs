@@ -2,7 +2,7 @@
 //!
 //! Each new rule is compared with all old rules together. An example has to pass every one of them,
 //! so an old rule that is not understood, such as a CEL expression, prevents a proof. It does not
-//! prevent the opposite result: what the other old rules already refuse, nobody can have sent.
+//! prevent the opposite result: what the other old rules already reject, nobody can have sent.
 
 use std::collections::BTreeSet;
 
@@ -55,7 +55,7 @@ impl Naming<'_> {
 }
 
 impl<'a> OldValues<'a> {
-    /// Finds out whether the `new` rules refuse any value that the old ones accept.
+    /// Finds out whether the `new` rules reject any value that the old ones accept.
     pub fn compare(&mut self, new: &FieldRules, naming: Naming<'_>) -> Strictness {
         let mut strictness = Strictness::NotTighter;
         for rule in &new.whole.constraints {
@@ -152,7 +152,7 @@ impl<'a> OldValues<'a> {
             return Inclusion::Holds;
         }
         let domains = OldNew { old, new }.map(|rules| rules.value_type.domain);
-        if !domains.old.is_judged_by(domains.new) {
+        if !domains.old.is_evaluated_by(domains.new) {
             return Inclusion::Unknown;
         }
         if checks_of(old).any(|check| check.implies(&rule.check)) {
@@ -315,8 +315,8 @@ impl<'a> OldValues<'a> {
     }
 }
 
-/// Whether some rules refuse a message without the field `name`.
-pub fn refuses_unset(rules: &FieldRules, name: &str, budget: &mut Budget) -> Strictness {
+/// Whether some rules reject a message without the field `name`.
+pub fn rejects_unset(rules: &FieldRules, name: &str, budget: &mut Budget) -> Strictness {
     let mut strictness = Strictness::NotTighter;
     for rule in &rules.whole.constraints {
         let inclusion = match rule.allows(&Sample::Unset, budget) {

@@ -102,7 +102,7 @@ fn collections(domain: Domain, checks: &[&Check]) -> Vec<Sample> {
     samples
 }
 
-/// Puts a value that a check refuses into words.
+/// Puts a value that a check rejects into words.
 pub fn show(pool: &Pool, value_type: ValidatedType, sample: &Sample, check: &Check) -> String {
     match (sample, value_type.domain) {
         (Sample::Zero, Domain::Number(scale)) => show_number(pool, value_type, scale, 0),

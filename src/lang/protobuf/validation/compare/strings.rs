@@ -27,7 +27,7 @@ pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Bud
         encoding_of(domain, old)
     };
 
-    // A new pattern also refuses bytes that are not UTF-8, which the search cannot make.
+    // A new pattern also rejects bytes that are not UTF-8, which the search cannot make.
     let is_exhaustive = encoding == encoding_of(domain, old);
     if is_exhaustive
         && let Ok(query) = counterexamples(old, new, Certainty::Possibly, encoding, budget)
@@ -144,9 +144,9 @@ fn counterexamples(
     let mut query = passing(old, certainty, encoding, budget)?;
     match new {
         Check::Size(measure, limit) => {
-            // If no size is refused, nothing can be found: the empty string is always left out.
-            let refused = limit.opposite().unwrap_or(SizeLimit::AtMost(0));
-            limit_size(&mut query, *measure, refused);
+            // If no size is rejected, nothing can be found: the empty string is always left out.
+            let rejected = limit.opposite().unwrap_or(SizeLimit::AtMost(0));
+            limit_size(&mut query, *measure, rejected);
         }
         Check::Text(check) => {
             // A string certainly fails if it does not possibly pass, and the other way round.

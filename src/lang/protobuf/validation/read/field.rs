@@ -313,7 +313,7 @@ impl RuleReader<'_> {
         for name in field_names(typed) {
             let values: Vec<&OptionValue> = typed.all(name).collect();
             match name {
-                // These refuse nothing by themselves.
+                // These reject nothing by themselves.
                 "example" | "ignore_empty" | "skip" | "strict" => {}
                 // These have the rules for the parts, which `add_to_field` reads.
                 "items" | "keys" | "values" if is_container => {}

@@ -238,7 +238,7 @@ fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Opti
     })
 }
 
-/// Returns the expression of a `cel` or `cel_expression` rule. Its id and message refuse nothing.
+/// Returns the expression of a `cel` or `cel_expression` rule. Its id and message reject nothing.
 pub(super) fn cel_source(rule: &OptionValue) -> Option<&OptionValue> {
     let source = match rule {
         OptionValue::Message(_) => rule.get("expression"),

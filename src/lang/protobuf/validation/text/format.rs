@@ -2,7 +2,7 @@
 //!
 //! The libraries check most formats with code, and their versions disagree about odd values. So a
 //! format has two patterns: what matches the first is certainly valid, and what does not match the
-//! second is certainly not. Nothing is claimed about the values in between.
+//! second is certainly not. Nothing is handled about the values in between.
 
 use super::Certainty;
 use crate::lang::protobuf::validation::answer::Answer;

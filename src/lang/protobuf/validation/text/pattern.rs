@@ -2,7 +2,7 @@
 //!
 //! `regex-syntax` has nearly the same syntax, but some of it means something else: its `\d` and
 //! `\b` know Unicode, `\<` is an assertion, and classes can be nested and intersected. So a pattern
-//! is first rewritten. What RE2 refuses, or what is not known to mean the same, is not compared.
+//! is first rewritten. What RE2 rejects, or what is not known to mean the same, is not compared.
 
 use regex_syntax::hir::Hir;
 
@@ -61,7 +61,7 @@ impl<'a> PatternRewriter<'a> {
         let mut follows_repetition = false;
         while !self.rest.is_empty() {
             if let Some(repetition) = self.repetition() {
-                // RE2 refuses `a++`, which other engines call possessive.
+                // RE2 rejects `a++`, which other engines call possessive.
                 if follows_repetition || !has_small_counts(repetition) {
                     return None;
                 }
@@ -180,7 +180,7 @@ impl<'a> PatternRewriter<'a> {
         {
             let class = self.take(name_length + "[::]".len());
             let name = class.trim_matches(['[', ':', '^', ']']);
-            // RE2 refuses a name that it does not know.
+            // RE2 rejects a name that it does not know.
             regex_syntax::ast::ClassAsciiKind::from_name(name)?;
             self.large_classes += usize::from(class.contains('^'));
             self.output.push_str(class);

@@ -9,7 +9,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::answer::Inclusion;
 use super::budget::{Budget, Undecidable};
-use super::compare::{Naming, OldValues, refuses_unset};
+use super::compare::{Naming, OldValues, rejects_unset};
 use super::constraint::{Check, Constraint, Exemption};
 use super::read::{FieldRules, MessageRules, defined_values};
 use super::{Proof, Strictness, has_rules};
@@ -124,7 +124,7 @@ impl<'p> Validator<'p> {
 
     /// Compares two versions of a field.
     ///
-    /// Its options need not have changed. The same rules can refuse more if its enum has lost
+    /// Its options need not have changed. The same rules can reject more if its enum has lost
     /// values, if it has lost its presence, or if the rules of its message are different.
     pub fn field(&mut self, fields: OldNew<ElementId>) -> Strictness {
         let fields = OldNew {
@@ -141,7 +141,7 @@ impl<'p> Validator<'p> {
         compared.unwrap_or(Strictness::Undecided)
     }
 
-    /// Whether the rules of a field that `old_message` lacks refuse old messages.
+    /// Whether the rules of a field that `old_message` lacks reject old messages.
     pub fn added_field(&mut self, old_message: MessageId, field: ElementId) -> Strictness {
         let Some(field) = self.versions.new.field(field) else {
             return Strictness::NotTighter;
@@ -156,10 +156,10 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Whether the *old* rules refuse a message without a field that the new version lacks. Such
+    /// Whether the *old* rules reject a message without a field that the new version lacks. Such
     /// messages reach old servers from new clients.
     ///
-    /// A proof has the rules that refuse it as its old ones, and no new ones.
+    /// A proof has the rules that reject it as its old ones, and no new ones.
     pub fn removed_field(&mut self, field: ElementId) -> Strictness {
         let Some(old) = self.versions.old.field(field) else {
             return Strictness::NotTighter;
@@ -181,14 +181,14 @@ impl<'p> Validator<'p> {
         strictness
     }
 
-    /// Whether the options of a field refuse a message without it.
+    /// Whether the options of a field reject a message without it.
     fn without_field(&mut self, field: &ValidatedField<'p>) -> Strictness {
         if !has_rules(field.field.options()) {
             return Strictness::NotTighter;
         }
         self.budget.add_field();
         match field.rules(&mut self.budget) {
-            Ok(rules) => refuses_unset(&rules, &field.field.name, &mut self.budget),
+            Ok(rules) => rejects_unset(&rules, &field.field.name, &mut self.budget),
             Err(Undecidable) => Strictness::Undecided,
         }
     }
@@ -235,7 +235,7 @@ impl<'p> Validator<'p> {
         name: &str,
     ) -> Result<Inclusion, Undecidable> {
         if self.old_values(old).can_be_populated()
-            && let Some(example) = self.refused_value_inside(inner, name)?
+            && let Some(example) = self.rejected_value_inside(inner, name)?
         {
             return Ok(Inclusion::Fails(example));
         }
@@ -245,9 +245,9 @@ impl<'p> Validator<'p> {
         Ok(Inclusion::Holds)
     }
 
-    /// Returns an example of any value that a field of the new message `inner` refuses. The example
+    /// Returns an example of any value that a field of the new message `inner` rejects. The example
     /// names that field as part of the field `outer_name`.
-    fn refused_value_inside(
+    fn rejected_value_inside(
         &mut self,
         inner: MessageId,
         outer_name: &str,

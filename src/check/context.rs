@@ -1,0 +1,138 @@
+//! The context that all stages share for one history and root.
+
+use std::sync::Arc;
+
+use super::subject::Subject;
+use crate::lang::{AnyViolation, EngineOptions, Mode, Pair};
+use crate::model::{Fingerprint, LevelPolicy, OldNew, SchemaSize, Version};
+use crate::registry::{CheckRequest, Registry, Scope, select_registry};
+use crate::source::{AcceptFiles, History, Loaded, ResolvedHistory, RootOptions};
+
+/// A history with its settings, engines and registry.
+pub struct CheckContext<'a> {
+    pub subject: &'a Subject,
+    pub history: &'a History,
+    pub accept_files: &'a AcceptFiles,
+    pub options: Arc<EngineOptions>,
+    pub roots: RootOptions<'a>,
+    pub resolved: ResolvedHistory,
+    pub registry: Box<dyn Registry + 'a>,
+}
+
+impl<'a> CheckContext<'a> {
+    /// Resolves the profile, the strategy and the root of one of the `loaded` histories.
+    pub fn new(
+        subject: &'a Subject,
+        loaded: &'a Loaded,
+        history: &'a History,
+        root: Option<&'a str>,
+        mode: Mode,
+    ) -> Self {
+        let roots = RootOptions {
+            name: root,
+            profile: subject.profile,
+            broker: subject.broker,
+            live: subject.inputs.live(),
+        };
+        let profile = roots.profile(history);
+        let strategy = subject.strategy.or(history.live.strategy);
+
+        let options = Arc::new(EngineOptions {
+            versions: history
+                .versions
+                .iter()
+                .map(|input| Arc::clone(&input.version))
+                .collect(),
+            levels: subject.level_policy(profile),
+            strategy: strategy.unwrap_or(profile.default_strategy()),
+            mode,
+            exclusions: Arc::clone(&loaded.exclusions),
+            is_brief: subject.is_brief,
+            repository: history.repository.clone(),
+            environment: subject.inputs.environment.clone(),
+            max_size: subject.inputs.max_size,
+        });
+
+        Self {
+            subject,
+            history,
+            accept_files: &loaded.accept_files,
+            roots,
+            resolved: roots.resolve(history, &options),
+            registry: select_registry(
+                profile,
+                subject.broker.unwrap_or_default(),
+                history.live.verdict.as_ref(),
+            ),
+            options,
+        }
+    }
+
+    pub fn levels(&self) -> &LevelPolicy {
+        &self.options.levels
+    }
+
+    pub fn scope(&self) -> &Scope {
+        &self.resolved.scope
+    }
+
+    pub fn version_count(&self) -> usize {
+        self.options.versions.len()
+    }
+
+    /// Returns the index of the last version, which is the proposed one in a check.
+    pub fn last(&self) -> usize {
+        self.version_count().saturating_sub(1)
+    }
+
+    pub fn version(&self, index: usize) -> &Arc<Version> {
+        &self.options.versions[index]
+    }
+
+    pub fn is_readable(&self, index: usize) -> bool {
+        self.resolved.errors[index].is_empty()
+    }
+
+    pub fn are_readable(&self, indices: OldNew<usize>) -> bool {
+        self.is_readable(indices.old) && self.is_readable(indices.new)
+    }
+
+    /// Returns the request to check a version against all earlier ones.
+    pub fn request(&self, proposed: usize) -> CheckRequest {
+        CheckRequest::new(
+            self.options.strategy,
+            self.subject.broker.unwrap_or_default(),
+            proposed,
+        )
+    }
+
+    /// Returns the size of a version in all languages. `None` if a single root is compared.
+    pub fn size(&self, index: usize) -> Option<SchemaSize> {
+        let sizes = self
+            .scope()
+            .engines()
+            .all()
+            .filter_map(|engine| engine.size(index));
+        sizes.reduce(|one, other| SchemaSize {
+            files: one.files + other.files,
+            changed: one
+                .changed
+                .zip(other.changed)
+                .map(|(one, other)| one + other),
+            messages: one.messages + other.messages,
+            services: one.services + other.services,
+            excluded: one.excluded + other.excluded,
+            unread: one.unread + other.unread,
+        })
+    }
+
+    /// Returns the line that the broker logs for a violation, if the subject is a topic.
+    pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
+        self.scope().topic()?.broker_line(pair, violation)
+    }
+
+    /// Returns the fingerprint of the existing version of a pair, if a topic stores it.
+    pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
+        self.scope().topic()?.fingerprint(pair)
+    }
+}

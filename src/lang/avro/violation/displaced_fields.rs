@@ -1,0 +1,80 @@
+//! Finds the fields whose values go to another field, because that has an alias for them.
+//!
+//! Avro applies aliases before it looks at names. So a field that a record keeps gets nothing from
+//! old data, as soon as another field has its name as an alias.
+
+use foldhash::HashMap;
+
+use super::node::{AvroCause, AvroNode};
+use crate::lang::avro::matching::AvroMatching;
+use crate::lang::avro::schema::{AvroField, AvroSchema, AvroType};
+use crate::model::{Change, DedupKey, Impact, OldNew, Property, Violation};
+
+/// The fields of a record, by their aliases.
+type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;
+
+/// Returns a violation for each field that both versions have, but whose old name is now an alias
+/// of another field. That other field then takes its old values.
+pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
+    // A record can be in many pairs, so its aliases are only collected once.
+    let aliases = matching.schemas.map(aliases_of_each_type);
+
+    let mut violations = Vec::new();
+    for pair in &matching.types {
+        let records = matching.schemas.types(pair.ids);
+        for fields in &pair.fields {
+            let old = &records.old.kind.fields()[fields.indices.old];
+            let new = &records.new.kind.fields()[fields.indices.new];
+
+            let Some(taker) = aliases.new[pair.ids.new].get(&*old.name) else {
+                continue;
+            };
+            // A field that was renamed has an alias for its own old name, and keeps its values.
+            let is_own_alias = taker.name == new.name;
+            let was_already_displaced = aliases.old[pair.ids.old].contains_key(&*old.name);
+            if !is_own_alias && !was_already_displaced {
+                violations.push(violation(records.new, OldNew { old, new }, taker));
+            }
+        }
+    }
+    violations
+}
+
+/// Reports that `taker` gets the old values of another field of a `record`.
+fn violation(
+    record: &AvroType,
+    field: OldNew<&AvroField>,
+    taker: &AvroField,
+) -> Violation<AvroNode> {
+    let full_name = |field: &AvroField| format!("{}.{}", record.label(), field.name);
+    let alias = Change::added(Property::option("aliases"), &field.old.name);
+    let changes = vec![alias.inside(full_name(taker))];
+    let cause = AvroCause::Displaced {
+        taker: taker.name.to_string(),
+    };
+
+    let mut violation = cause.violation(
+        full_name(field.new),
+        changes,
+        OldNew::only_new(taker.offset),
+    );
+    // If the field has no default either, that is the same finding.
+    violation.dedup_key = DedupKey::Identity;
+    violation.impact = Some(Impact::Lost);
+    violation
+}
+
+fn aliases_of_each_type(schema: &AvroSchema) -> Vec<FieldsByAlias<'_>> {
+    schema.types.iter().map(fields_by_alias).collect()
+}
+
+/// If several fields have the same alias, Avro takes the last.
+fn fields_by_alias(record: &AvroType) -> FieldsByAlias<'_> {
+    let mut by_alias = HashMap::default();
+    for field in record.kind.fields() {
+        for alias in &field.aliases {
+            by_alias.insert(&**alias, field);
+        }
+    }
+    by_alias
+}

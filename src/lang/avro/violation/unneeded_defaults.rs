@@ -1,0 +1,85 @@
+//! Finds the defaults that common libraries cannot use, whether a reader needs them yet or not.
+//!
+//! This looks at all fields, and not only at edited ones: a default also stops fitting if its enum
+//! loses a symbol, or its record gains a field.
+
+use foldhash::HashSet;
+
+use super::node::{AvroCause, AvroNode};
+use crate::lang::avro::resolve::ChangeKey;
+use crate::lang::avro::schema::{
+    AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
+};
+use crate::model::{DedupKey, OldNew, Property, Violation};
+use crate::wording::simple_name;
+
+/// A field whose default does not fit its type, or the first member of its union.
+struct UnusableField<'a> {
+    declaration: AvroDeclaration,
+    /// The full name of its record.
+    record: &'a str,
+    field: &'a AvroField,
+}
+
+impl UnusableField<'_> {
+    /// Returns a name such as `Order.amount`, which stays the same if the namespace changes.
+    fn name_without_namespace(&self) -> String {
+        format!("{}.{}", simple_name(self.record), self.field.name)
+    }
+
+    /// Returns the key under which the diff lists an edit of this default, if there was one.
+    fn key_of_default(&self) -> ChangeKey {
+        ChangeKey::new(self.declaration, Property::Default)
+    }
+
+    /// Returns the violation about this field of the new version. It points at the default.
+    fn violation(&self) -> Violation<AvroNode> {
+        let element = format!("{}.{}", self.record, self.field.name);
+        let offsets = OldNew {
+            old: None,
+            new: self.field.default.as_ref().map(|default| default.offset),
+        };
+        let mut violation = AvroCause::UnneededDefault.violation(element, Vec::new(), offsets);
+
+        // If the field is new, this and its addition are one finding.
+        violation.dedup_key = DedupKey::Identity;
+        violation
+    }
+}
+
+/// Returns a violation for each unusable default in the new version, unless the same field had one
+/// in the old version already. Each comes with the key of the change that it explains.
+pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Violation<AvroNode>)> {
+    let new_fields = unusable_fields(schemas.new);
+    if new_fields.is_empty() {
+        return Vec::new();
+    }
+    let old_fields = unusable_fields(schemas.old);
+    let old_names: HashSet<String> = old_fields
+        .iter()
+        .map(UnusableField::name_without_namespace)
+        .collect();
+
+    new_fields
+        .iter()
+        .filter(|unusable| !old_names.contains(&unusable.name_without_namespace()))
+        .map(|unusable| (unusable.key_of_default(), unusable.violation()))
+        .collect()
+}
+
+fn unusable_fields(schema: &AvroSchema) -> Vec<UnusableField<'_>> {
+    let mut checker = DefaultChecker::new(schema, DefaultCriterion::Portable);
+    let mut unusable = Vec::new();
+    for (record, avro_type) in schema.types.iter().enumerate() {
+        for (index, field) in avro_type.kind.fields().iter().enumerate() {
+            if checker.has_invalid_default(field) {
+                unusable.push(UnusableField {
+                    declaration: AvroDeclaration::Field { record, index },
+                    record: avro_type.label(),
+                    field,
+                });
+            }
+        }
+    }
+    unusable
+}

@@ -1,0 +1,369 @@
+//! Scans all sources of two directories: which of them differ, and which import which.
+//!
+//! Imports are resolved by the same [`ImportResolver`] as when the files are loaded. A file that is
+//! the same in both versions is scanned once, and only read twice if git cannot vouch for it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use super::changes::GitChanges;
+use crate::lang::is_schema;
+use crate::lang::loader::Loader;
+use crate::lang::protobuf::SourceText;
+use crate::lang::protobuf::link::import_root;
+use crate::lang::protobuf::load::is_proto;
+use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
+use crate::lang::protobuf::load::tree::TreePlace;
+use crate::lang::protobuf::syntax::{Extends, FileHeader};
+use crate::model::{Exclusions, OldNew, Origin, Result};
+use crate::parallel;
+use crate::vfs::{MaxSize, TreePath};
+
+/// How many files are scanned before their imports are resolved, and their texts are dropped.
+const BATCH_SIZE: usize = 512;
+
+/// How many files one thread scans at a time.
+const FILES_PER_TASK: usize = 32;
+
+/// The sources of two directories, and all that they import.
+pub(super) struct ImportGraph {
+    pub(super) files: Vec<GraphFile>,
+}
+
+/// A source, in each version that has it.
+#[derive(Default)]
+pub(super) struct GraphFile {
+    /// Its path from the directory. `None` if it is elsewhere, and only imported.
+    pub(super) name: Option<String>,
+    pub(super) places: OldNew<Option<TreePlace>>,
+    /// Whether it was edited, added or deleted.
+    pub(super) is_changed: bool,
+    /// Whether one of its imports means another file now.
+    pub(super) imports_other_files: bool,
+    /// Whether it has not changed, but cannot be read.
+    pub(super) is_unscanned: bool,
+    /// The size of its larger text in bytes.
+    pub(super) size: u64,
+    pub(super) packages: OldNew<Option<String>>,
+    /// The most that it extends in any version.
+    pub(super) extends: Extends,
+    /// What it imports in any version.
+    pub(super) imports: Vec<ImportedFile>,
+}
+
+/// The file that an import means.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct ImportedFile {
+    /// Its index in [`ImportGraph::files`].
+    pub(super) index: usize,
+    pub(super) is_public: bool,
+}
+
+impl GraphFile {
+    /// Whether the user leaves out its latest version.
+    pub(super) fn is_excluded(&self, exclusions: &Exclusions) -> bool {
+        let place = self.places.new.as_ref().or(self.places.old.as_ref());
+        let package = self.packages.new.as_ref().or(self.packages.old.as_ref());
+
+        self.name
+            .as_ref()
+            .is_some_and(|name| exclusions.has_path(name))
+            || place.is_some_and(|place| exclusions.has_path(&place.path))
+            || package.is_some_and(|package| exclusions.has_namespace(package))
+    }
+}
+
+impl ImportGraph {
+    /// Scans two directories. Returns `None` if one of them has no sources, or a submodule has
+    /// changed.
+    ///
+    /// Fails if the files cannot be listed, or are larger than the limit for one input.
+    pub(super) fn new(loader: &Loader, directories: &OldNew<TreePath>) -> Result<Option<Self>> {
+        let resolver = |TreePath { tree, path }: &TreePath| ImportResolver::new(loader, tree, path);
+        let resolvers = OldNew {
+            old: resolver(&directories.old)?,
+            new: resolver(&directories.new)?,
+        };
+        let new = list_sources(&resolvers.new, &directories.new)?;
+        if new.is_empty() {
+            return Ok(None);
+        }
+        let old = list_sources(&resolvers.old, &directories.old)?;
+        if old.is_empty() {
+            return Ok(None);
+        }
+
+        let mut builder = GraphBuilder {
+            resolvers,
+            files: Vec::new(),
+            indices: OldNew::default(),
+        };
+        builder.add_own_files(OldNew { old, new });
+
+        let git_changes = GitChanges::new(loader, directories)?;
+        if matches!(git_changes, GitChanges::Submodule) {
+            return Ok(None);
+        }
+        let origin = directories.new.tree.origin(&directories.new.path);
+        builder.scan_all(&git_changes, loader.options.max_size, &origin)?;
+
+        Ok(Some(Self {
+            files: builder.files,
+        }))
+    }
+}
+
+/// Lists the `.proto` files of a directory, and tells its `resolver` that they exist.
+fn list_sources(resolver: &ImportResolver<'_>, directory: &TreePath) -> Result<Vec<NamedFile>> {
+    let listed = resolver
+        .loader
+        .list(&directory.tree, &directory.path, is_schema)?;
+    let files = resolver.named_files(
+        &directory.path,
+        listed.iter().filter(|file| is_proto(&file.name)),
+    )?;
+    resolver.prepare_to_read(&files)?;
+    Ok(files)
+}
+
+/// The state of [`ImportGraph::new`].
+struct GraphBuilder<'a> {
+    resolvers: OldNew<ImportResolver<'a>>,
+    files: Vec<GraphFile>,
+    /// The index in `files` for each place of each version.
+    indices: OldNew<HashMap<TreePlace, usize>>,
+}
+
+impl GraphBuilder<'_> {
+    /// Adds the `sources` of both directories, and pairs them by their names.
+    fn add_own_files(&mut self, sources: OldNew<Vec<NamedFile>>) {
+        let mut by_name: BTreeMap<String, OldNew<Option<TreePlace>>> = BTreeMap::new();
+        for file in sources.old {
+            by_name.entry(file.name).or_default().old = Some(file.place);
+        }
+        for file in sources.new {
+            by_name.entry(file.name).or_default().new = Some(file.place);
+        }
+        for (name, places) in by_name {
+            self.add_file(Some(name), places);
+        }
+    }
+
+    /// Adds a file that is yet to be scanned, and returns its index.
+    fn add_file(&mut self, name: Option<String>, places: OldNew<Option<TreePlace>>) -> usize {
+        let index = self.files.len();
+        if let Some(place) = &places.old {
+            self.indices.old.entry(place.clone()).or_insert(index);
+        }
+        if let Some(place) = &places.new {
+            self.indices.new.entry(place.clone()).or_insert(index);
+        }
+        self.files.push(GraphFile {
+            name,
+            places,
+            ..GraphFile::default()
+        });
+        index
+    }
+
+    /// Scans all files, and those that they import. Fails if they are larger than `max_size`
+    /// together, with an error about `origin`.
+    ///
+    /// Each file takes two steps. Any thread can *scan* its text, but only this one can *record*
+    /// the result, because that resolves imports. So while one batch of files is recorded, the next
+    /// one is already scanned.
+    fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
+        let mut recorded_count = 0;
+        // The scans of the files that follow the recorded ones.
+        let mut unrecorded: Vec<FileScan> = Vec::new();
+        let mut total_size = 0;
+
+        // The list grows meanwhile: recording a file appends its imports, unless they are known.
+        while recorded_count < self.files.len() {
+            let scanned_count = recorded_count + unrecorded.len();
+            let next_batch = self.files[scanned_count..].iter().take(BATCH_SIZE);
+            let texts: Vec<_> = next_batch
+                .map(|file| self.texts_of(file, changes))
+                .collect();
+
+            let is_worth_a_thread = texts.len() >= FILES_PER_TASK;
+            let (new_scans, recorded) = parallel::join_if(
+                is_worth_a_thread,
+                || parallel::map(texts, FILES_PER_TASK, FileTexts::scan),
+                || self.record_batch(recorded_count, &unrecorded),
+            );
+            recorded?;
+
+            total_size += new_scans.iter().map(|scan| scan.size).sum::<u64>();
+            max_size.check(total_size, origin)?;
+            recorded_count = scanned_count;
+            unrecorded = new_scans;
+        }
+        Ok(())
+    }
+
+    /// Records the `scans` of consecutive files, starting at the one with the index `first`.
+    fn record_batch(&mut self, first: usize, scans: &[FileScan]) -> Result<()> {
+        for (offset, scan) in scans.iter().enumerate() {
+            self.record(first + offset, scan)?;
+        }
+        Ok(())
+    }
+
+    /// Returns what has to be read of a file.
+    fn texts_of(&self, file: &GraphFile, git_changes: &GitChanges) -> FileTexts {
+        if let Some(place) = &file.places.new
+            && file.places.old == file.places.new
+            && place.is_in_input_tree()
+            && git_changes.vouch_for(&place.path)
+        {
+            return FileTexts::Same(self.resolvers.new.source_text(place).ok());
+        }
+
+        let sides = self.resolvers.as_ref().zip(file.places.as_ref());
+        FileTexts::Separate(
+            sides.map(|(resolver, place)| resolver.source_text(place.as_ref()?).ok()),
+        )
+    }
+
+    /// Notes what the scan of a file found, and resolves its imports.
+    fn record(&mut self, index: usize, scan: &FileScan) -> Result<()> {
+        let places = self.files[index].places.clone();
+        let headers = scan.headers.as_ref().map(Option::as_deref);
+        let old_imports = self.resolve_imports(Age::Old, places.old.as_ref(), headers.old)?;
+        let new_imports = self.resolve_imports(Age::New, places.new.as_ref(), headers.new)?;
+
+        let file = &mut self.files[index];
+        file.size = scan.size;
+        file.is_changed = scan.is_changed;
+        file.is_unscanned = !scan.is_changed && headers.new.is_none();
+        file.packages = headers.map(|header| Some(header?.package.clone()));
+
+        let extends =
+            headers.map(|header| header.map_or(Extends::Nothing, |header| header.extends));
+        file.extends = extends.old.max(extends.new);
+
+        // A change can come from the files that either version imports.
+        file.imports_other_files = old_imports != new_imports;
+        file.imports = new_imports;
+        if file.imports_other_files {
+            file.imports.extend(old_imports);
+        }
+        Ok(())
+    }
+
+    /// Returns the files that one version of a file imports. Missing and bundled ones are left out.
+    fn resolve_imports(
+        &mut self,
+        age: Age,
+        importer: Option<&TreePlace>,
+        header: Option<&FileHeader>,
+    ) -> Result<Vec<ImportedFile>> {
+        let (Some(importer), Some(header)) = (importer, header) else {
+            return Ok(Vec::new());
+        };
+        let root = import_root(&importer.path, &header.package);
+
+        let mut files = Vec::with_capacity(header.imports.len());
+        for import in &header.imports {
+            let resolver = age.of(&self.resolvers);
+            let Some(place) = resolver.find(&import.path, Some(importer), root)? else {
+                continue;
+            };
+            let index = match age.of(&self.indices).get(&place) {
+                Some(&index) => index,
+                None => self.add_imported_file(&place)?,
+            };
+            let is_public = import.is_public;
+            files.push(ImportedFile { index, is_public });
+        }
+        Ok(files)
+    }
+
+    /// Adds a file outside of the directories. It is the same one in both versions if it has the
+    /// same place.
+    fn add_imported_file(&mut self, place: &TreePlace) -> Result<usize> {
+        let places = OldNew {
+            old: self.resolvers.old.existing_file(place)?,
+            new: self.resolvers.new.existing_file(place)?,
+        };
+        Ok(self.add_file(None, places))
+    }
+}
+
+/// One of the two versions.
+#[derive(Clone, Copy)]
+pub(super) enum Age {
+    Old,
+    New,
+}
+
+impl Age {
+    pub(super) fn of<T>(self, values: &OldNew<T>) -> &T {
+        match self {
+            Self::Old => &values.old,
+            Self::New => &values.new,
+        }
+    }
+}
+
+/// The texts of a file. One is `None` if it does not exist, or cannot be read.
+enum FileTexts {
+    /// Git says that both versions have the same text.
+    Same(Option<SourceText>),
+    /// They have to be compared.
+    Separate(OldNew<Option<SourceText>>),
+}
+
+/// What the texts of a file say.
+struct FileScan {
+    /// `None` for a version that lacks the file, or in which it cannot be read.
+    headers: OldNew<Option<Arc<FileHeader>>>,
+    is_changed: bool,
+    /// The size of the larger text in bytes.
+    size: u64,
+}
+
+impl FileTexts {
+    fn scan(self) -> FileScan {
+        match &self {
+            Self::Same(text) => {
+                let bytes = text.as_ref().and_then(|text| text.read().ok());
+                FileScan::unchanged(bytes.as_deref())
+            }
+            Self::Separate(texts) => {
+                let bytes = texts.as_ref().map(|text| text.as_ref()?.read().ok());
+                match bytes.as_ref().map(Option::as_deref) {
+                    OldNew { old, new } if old.is_some() && old == new => FileScan::unchanged(new),
+                    // If a text cannot be read, loading the file reports that.
+                    different => FileScan::changed(different),
+                }
+            }
+        }
+    }
+}
+
+impl FileScan {
+    fn unchanged(text: Option<&[u8]>) -> Self {
+        let header = text.map(|text| Arc::new(FileHeader::scan(text)));
+        Self {
+            headers: OldNew {
+                old: header.clone(),
+                new: header,
+            },
+            is_changed: false,
+            size: text.unwrap_or_default().len() as u64,
+        }
+    }
+
+    fn changed(texts: OldNew<Option<&[u8]>>) -> Self {
+        let sizes = texts.map(|text| text.unwrap_or_default().len() as u64);
+        Self {
+            headers: texts.map(|text| Some(Arc::new(FileHeader::scan(text?)))),
+            is_changed: true,
+            size: sizes.old.max(sizes.new),
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! The advice that several rules give.
+//!
+//! Whoever follows a help must be rid of its finding, and get no error instead. One field can have
+//! several findings, so the advice for it depends on the field, and not on the rule that asks.
+
+use std::iter;
+
+use super::context::Context;
+use crate::lang::protobuf::descriptor::Kind;
+use crate::lang::protobuf::matching::{Member, Members};
+use crate::lang::protobuf::schema::{Field, File, Target};
+use crate::model::{OldNew, Rule};
+
+/// The highest version that is tried in the name of a new field, as in `id_v3`.
+const MAX_NAME_VERSION: usize = 20;
+
+impl Context<'_, '_> {
+    /// Whether an edit that this rule reports passes the check, so that a help can suggest it.
+    pub fn passes(&self, rule: &Rule) -> bool {
+        self.suggester.passes(rule)
+    }
+
+    /// Whether it is a field whose values have another type now, or became or stopped being a list.
+    pub fn has_other_type(&self) -> bool {
+        let sides = self.pools.zip(self.node.declarations);
+        let types = sides.map(|(pool, id)| Some(Member::of(pool, id?)?.simple_type(pool)));
+        types.both().is_some_and(|types| types.old != types.new)
+    }
+
+    /// Returns `, for example 7` with a new number for the member, or else nothing. The number is
+    /// higher than `floor`.
+    pub fn example_number_above(&mut self, floor: i32) -> String {
+        match self.suggester.number(self.pools, self.node, floor) {
+            Some(number) => format!(", for example {number}"),
+            None => String::new(),
+        }
+    }
+
+    /// Suggests keeping a removed declaration for a `duration`, such as `until no client calls it`.
+    pub fn keep_removed(&self, duration: &str) -> String {
+        let pool = self.pools.old;
+        let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
+        if scopes.any(|id| pool.is_deprecated(id)) {
+            format!("keep it {duration}, and then accept the change")
+        } else {
+            format!("keep it, marked as deprecated, {duration}")
+        }
+    }
+
+    /// Suggests giving a field or an enum value its old number again, and what that takes.
+    pub fn restore_number(&self) -> String {
+        let number = self.values().old;
+        let advice = format!("change `{}` back to number {number}", self.name());
+
+        match self.conflict_with_old_number() {
+            Some(reason) => format!("{advice}, which {reason}"),
+            None => advice,
+        }
+    }
+
+    /// Says what else has to change before a member can have its old number again, if anything.
+    fn conflict_with_old_number(&self) -> Option<String> {
+        let ids = self.node.declarations.both()?;
+        let number = Member::of(self.pools.old, ids.old)?.number;
+        let members = Members::of(self.pools.new, self.pools.new.owner(ids.new))?;
+
+        if members.reserved.has_number(number) {
+            return Some("must not be reserved then".to_owned());
+        }
+        let holder = members.numbered(number)?;
+        Some(format!("`{}` has to give up", holder.name))
+    }
+
+    /// Suggests a new field instead of a changed one.
+    pub fn add_field_instead(&mut self) -> String {
+        let Some(fields) = self.fields().both() else {
+            return format!("keep `{}`, and add a new field", self.name());
+        };
+
+        let OldNew { old, new } = fields.map(|field| &field.name);
+        if old != new {
+            let example = self.example_number_above(0);
+            return format!("keep `{old}`, and give `{new}` a new number{example}");
+        }
+
+        let advice = format!("keep `{new}`, and add a new field");
+        match self.declare_successor(fields) {
+            Some(declaration) => format!("{advice}, for example `{declaration}`"),
+            None => advice,
+        }
+    }
+
+    /// Writes the declaration of a field with the new type, and with a name and a number that were
+    /// never used: `int64 id_v2 = 7;`. Returns `None` if there is no such name or number.
+    fn declare_successor(&mut self, fields: OldNew<&Field>) -> Option<String> {
+        let field = fields.new;
+        let pool = self.pools.new;
+        let file = pool.file(self.node.declarations.new?);
+        let type_name = pool.type_name(file, field);
+        let label = label_before_type(&pool[file], field);
+
+        let telling = telling_suffix(fields, &type_name).map(str::to_owned);
+        let versions = (2..=MAX_NAME_VERSION).map(|version| format!("v{version}"));
+        let suffixes = telling.into_iter().chain(versions);
+        let name = suffixes
+            .map(|suffix| format!("{}_{suffix}", field.name))
+            .find(|name| self.suggester.is_free_name(self.pools, self.node, name))?;
+
+        let number = self.suggester.number(self.pools, self.node, 0)?;
+        Some(format!("{label}{type_name} {name} = {number};"))
+    }
+}
+
+/// Returns the label that a new field like this one needs in a file, with a space after it.
+fn label_before_type(file: &File, field: &Field) -> &'static str {
+    if field.is_map {
+        ""
+    } else if field.is_repeated {
+        "repeated "
+    } else if field.oneof.is_none() && file.dialect == "proto2" {
+        "optional "
+    } else {
+        ""
+    }
+}
+
+/// Returns a word that tells the new version of a field from the old one, if there is a good one.
+fn telling_suffix<'t>(fields: OldNew<&Field>, new_type: &'t str) -> Option<&'t str> {
+    let OldNew { old, new } = fields;
+    if new.is_map && !old.is_map {
+        Some("map")
+    } else if old.is_map {
+        None
+    } else if old.is_repeated != new.is_repeated {
+        Some(if new.is_repeated { "list" } else { "single" })
+    } else if new.kind == Kind::String {
+        Some("text")
+    } else if new.target == Target::Scalar {
+        Some(new_type)
+    } else {
+        None
+    }
+}

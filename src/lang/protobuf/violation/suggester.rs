@@ -1,0 +1,168 @@
+//! Picks unused field numbers and names for suggestions.
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::protobuf::diff::{Earlier, NodePair, TypeAddress};
+use crate::lang::protobuf::matching::Members;
+use crate::lang::protobuf::schema::{
+    ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target,
+};
+use crate::model::{Level, LevelPolicy, OldNew, Rule};
+
+/// The versions of each message and enum, by the full name that it has in a compared version.
+type VersionsByName = HashMap<Arc<str>, Vec<TypeVersion>>;
+
+/// One version of a message or enum.
+struct TypeVersion {
+    pool: Arc<Pool>,
+    target: Target,
+}
+
+/// The suggestions that were made so far for one history.
+#[derive(Default)]
+pub struct Suggestions {
+    /// Collected when the first number or name is needed.
+    versions: OnceCell<VersionsByName>,
+    /// The used numbers and names, by the full name of the type.
+    taken: HashMap<Arc<str>, TakenInType>,
+}
+
+/// Suggests edits that do not cause another error.
+pub struct Suggester<'h> {
+    /// Returns the compared versions.
+    pub compared: &'h dyn Fn() -> Vec<Arc<Pool>>,
+    /// The versions that the history search has found.
+    pub earlier: &'h [Earlier],
+    pub levels: &'h LevelPolicy,
+    pub suggestions: &'h mut Suggestions,
+}
+
+impl Suggester<'_> {
+    /// Whether an edit that this rule reports passes the check.
+    pub(super) fn passes(&self, rule: &Rule) -> bool {
+        self.levels.highest_level(rule) < Level::Error
+    }
+
+    /// Returns a new number for the member at a node, or for one that is added in its place. It is
+    /// higher than `floor`. Each member gets another number, but the same one in all its findings.
+    ///
+    /// Returns `None` if there is none left, or if an extension range may contain it.
+    pub(super) fn number(
+        &mut self,
+        pools: OldNew<&Pool>,
+        node: NodePair,
+        floor: i32,
+    ) -> Option<i32> {
+        let member = pools.new.simple_name(node.declarations.new?);
+        let taken = self.taken_at(pools, node)?;
+        if let Some(&number) = taken.suggested_numbers.get(member) {
+            return Some(number);
+        }
+
+        let mut number = floor.max(taken.highest_number).checked_add(1)?;
+        if IMPLEMENTATION_NUMBERS.contains(&number) {
+            number = IMPLEMENTATION_NUMBERS.end;
+        }
+        if number > MAX_FIELD_NUMBER {
+            return None;
+        }
+        taken.highest_number = number;
+        taken.suggested_numbers.insert(member.to_owned(), number);
+        Some(number)
+    }
+
+    /// Whether no version of the type at a node uses or reserves a name.
+    pub(super) fn is_free_name(
+        &mut self,
+        pools: OldNew<&Pool>,
+        node: NodePair,
+        name: &str,
+    ) -> bool {
+        self.taken_at(pools, node)
+            .is_some_and(|taken| !taken.names.contains(name))
+    }
+
+    /// Returns what is taken in the type of the member at a node, unless that can be extended.
+    fn taken_at(&mut self, pools: OldNew<&Pool>, node: NodePair) -> Option<&mut TakenInType> {
+        let sides = pools.zip(node.positions());
+        let owners = sides.map(|(pool, element)| owner_name(pool, element?));
+        let new_owner = owners.new?;
+
+        let Suggestions { versions, taken } = &mut *self.suggestions;
+        let versions = versions.get_or_init(|| versions_by_name(&(self.compared)(), self.earlier));
+        let taken = taken.entry(Arc::clone(new_owner)).or_insert_with(|| {
+            let former_name = owners.old.filter(|name| *name != new_owner);
+            let names = former_name.into_iter().chain([new_owner]);
+            TakenInType::new(names.filter_map(|name| versions.get(name)).flatten())
+        });
+        Some(taken)
+    }
+}
+
+/// The numbers and names that a new member of one type cannot have.
+#[derive(Default)]
+struct TakenInType {
+    /// The highest number that is used, reserved or suggested.
+    highest_number: i32,
+    /// The names that are used or reserved.
+    names: HashSet<String>,
+    /// The numbers that were suggested, by the names of the members.
+    suggested_numbers: HashMap<String, i32>,
+}
+
+impl TakenInType {
+    fn new<'v>(versions: impl Iterator<Item = &'v TypeVersion>) -> Self {
+        let mut taken = Self::default();
+        for members in versions.filter_map(|version| Members::of(&version.pool, version.target)) {
+            for member in members.iter().filter(|member| !member.is_extension()) {
+                taken.highest_number = taken.highest_number.max(member.number);
+                taken.names.insert(member.name.to_owned());
+            }
+
+            let highest_reserved = members.reserved.highest().unwrap_or_default();
+            taken.highest_number = taken.highest_number.max(highest_reserved);
+            for name in members.reserved.names() {
+                taken.names.insert(name.to_string());
+            }
+        }
+        taken
+    }
+}
+
+/// Returns the name of the type that an element is or belongs to, unless it can be extended.
+fn owner_name(pool: &Pool, element: ElementId) -> Option<&Arc<str>> {
+    match element {
+        ElementId::Field(id, ..) | ElementId::Message(id) if !pool[id].extensible => {
+            Some(&pool[id].name)
+        }
+        ElementId::EnumValue(id, _) | ElementId::Enum(id) => Some(&pool[id].name),
+        _ => None,
+    }
+}
+
+fn versions_by_name(compared: &[Arc<Pool>], remembered: &[Earlier]) -> VersionsByName {
+    let mut versions = VersionsByName::default();
+    let mut add = |name: &Arc<str>, pool: &Arc<Pool>, target| {
+        let pool = Arc::clone(pool);
+        let known = versions.entry(Arc::clone(name)).or_default();
+        known.push(TypeVersion { pool, target });
+    };
+
+    for pool in compared {
+        for target in pool.types() {
+            if let Some(address) = TypeAddress::of(pool, target) {
+                add(&address.name, pool, target);
+            }
+        }
+    }
+    // Git follows a type through moves, so it may have another name there.
+    for earlier in remembered {
+        for (address, target) in &earlier.types {
+            add(&address.name, &earlier.pool, *target);
+        }
+    }
+    versions
+}

@@ -1,0 +1,151 @@
+//! The reasons for rejecting a schema without comparing it.
+//!
+//! A rejection becomes a finding like any other violation, so it needs a rule and a description.
+
+use crate::lang::protobuf::rules::unsupported_feature;
+use crate::model::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
+use crate::model::{
+    BrokerFacts, DedupKey, Description, FileViolation, LineForm, Profile, Role, Rule, Strategy,
+    Version,
+};
+use crate::registry::pulsar::line::{self, RuleLine};
+use crate::registry::pulsar::rules::registry_rejects::{self, RejectionReason};
+use crate::registry::pulsar::stored::{SchemaType, Unreadable};
+
+/// What the broker says about a schema that it cannot build, if that has an unsupported construct
+/// anywhere (contract, section 3).
+const UNSUPPORTED_DETAIL: &str = "unsupported Protobuf language or feature";
+
+/// Why a schema is rejected as a whole.
+#[derive(Clone, Debug)]
+pub enum SchemaRejection {
+    /// The strategy rejects every schema.
+    AlwaysIncompatible,
+    /// The checker does not know the strategy.
+    UnknownStrategy,
+    /// A schema of this type cannot be built.
+    Invalid(SchemaType, Unreadable),
+    /// The schema of an AVRO topic is a union.
+    Union,
+    /// There is a reason that has no rule of its own.
+    Other(RejectionReason),
+}
+
+impl SchemaRejection {
+    /// Turns the rejection into a violation. In the profile `pulsar`, it has the broker's words,
+    /// too.
+    ///
+    /// `existing` is the version that caused the rejection, such as one that cannot be read. It is
+    /// `None` if the `proposed` version is rejected whatever exists.
+    pub fn violation(
+        &self,
+        existing: Option<&Version>,
+        proposed: &Version,
+        profile: Profile,
+    ) -> FileViolation {
+        let culprit = existing.unwrap_or(proposed);
+        let element = match self {
+            Self::AlwaysIncompatible => Strategy::AlwaysIncompatible.to_string(),
+            Self::UnknownStrategy => Strategy::Undefined.to_string(),
+            Self::Invalid(..) | Self::Union => culprit.origin.to_string(),
+            Self::Other(_) => proposed.origin.to_string(),
+        };
+
+        let mut violation = FileViolation::file_level(self.rule(), element, self.describe(culprit));
+        violation.blames_existing = self.is_about_validity() && existing.is_some();
+        // Comparing the two schemas finds a changed root message, too. With the same deduplication
+        // key, the user gets only one finding.
+        if matches!(self, Self::Other(RejectionReason::OtherRoot(_))) {
+            violation.dedup_key = DedupKey::Root;
+        }
+        if profile == Profile::Pulsar {
+            violation.broker_rejection = Some(Box::new(self.facts(existing)));
+        }
+        violation
+    }
+
+    /// Returns the rule that reports the rejection.
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::AlwaysIncompatible => &always_incompatible::RULE,
+            Self::UnknownStrategy => &unknown_strategy::RULE,
+            Self::Invalid(_, unreadable) if unreadable.unsupported => &unsupported_feature::RULE,
+            Self::Invalid(..) | Self::Union => &schema_reconstruction_failed::RULE,
+            Self::Other(_) => &registry_rejects::RULE,
+        }
+    }
+
+    /// Whether one version is invalid or unsupported on its own.
+    fn is_about_validity(&self) -> bool {
+        matches!(self, Self::Invalid(..) | Self::Union)
+    }
+
+    /// Returns what the broker logs. `existing` is the version that caused the rejection, if any.
+    fn facts(&self, existing: Option<&Version>) -> BrokerFacts {
+        let mut facts = BrokerFacts::default();
+        if self.is_about_validity() {
+            facts.schema = Some(match existing {
+                Some(_) => Role::Existing,
+                None => Role::Proposed,
+            });
+        }
+        if matches!(self, Self::Invalid(_, unreadable) if unreadable.unsupported) {
+            facts.detail = Some(UNSUPPORTED_DETAIL.to_owned());
+        }
+
+        let existing_version = existing.and_then(|version| version.number);
+        facts.form = LineForm::Verbatim(self.broker_line(&facts, existing_version));
+        facts
+    }
+
+    /// Returns the line in the broker's log (contract, section 3).
+    ///
+    /// `existing_version` is the number of the version that the rejection is about, if any.
+    fn broker_line(&self, facts: &BrokerFacts, existing_version: Option<u64>) -> String {
+        let mut line = RuleLine::new(self.rule());
+        match self {
+            Self::AlwaysIncompatible => line.add("strategy", Strategy::AlwaysIncompatible),
+            Self::UnknownStrategy => line.add("strategy", Strategy::Undefined),
+            Self::Invalid(schema_type, unreadable) if schema_type.is_native() => {
+                line.add_existing_version(existing_version);
+                if unreadable.unsupported {
+                    line.add_facts(facts);
+                } else {
+                    line.add_text("invalid native descriptor");
+                }
+            }
+            Self::Invalid(schema_type, _) => {
+                return format!("Invalid schema definition data for {schema_type} schema");
+            }
+            Self::Union => return "Avro schema typed [UNION] is not supported".to_owned(),
+            Self::Other(reason) => return line::cut(&reason.broker_line()),
+        }
+        line.finish()
+    }
+
+    /// Puts the rejection into words.
+    ///
+    /// `version` is the existing version that it is about, or else the proposed one.
+    fn describe(&self, version: &Version) -> Description {
+        match self {
+            Self::AlwaysIncompatible => always_incompatible::describe(),
+            Self::UnknownStrategy => unknown_strategy::describe(),
+            Self::Invalid(_, unreadable) if unreadable.unsupported => {
+                unsupported_feature::describe_schema(version, &unreadable.why)
+            }
+            Self::Invalid(_, unreadable) => {
+                schema_reconstruction_failed::describe(version, &unreadable.why)
+            }
+            Self::Union => {
+                schema_reconstruction_failed::describe(version, "an AVRO schema cannot be a union")
+            }
+            Self::Other(reason) => reason.describe(),
+        }
+    }
+}
+
+impl From<RejectionReason> for SchemaRejection {
+    fn from(reason: RejectionReason) -> Self {
+        Self::Other(reason)
+    }
+}

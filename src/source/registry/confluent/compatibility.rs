@@ -1,0 +1,268 @@
+//! Asks a live registry whether it would take a proposed schema. That changes nothing in it.
+//!
+//! A question has the text of one file, and a reference for each import: the subject and the
+//! version under which that is registered. Files on disk have no references, so they are looked up.
+//! The answer would be about another schema if one of them had other content than our copy.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::super::response::{Reference, Response};
+use super::{ConfluentSubject, inherit_context, is_built_in, responses_with_numbers};
+use crate::lang::avro::AvroDocument;
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{File, Import};
+use crate::model::{InputError, OldNew, Result};
+use crate::registry::confluent::{self, LiveReason, LiveRejection, LiveResponse};
+use crate::source::history::Input;
+use crate::source::http::{OptionalAnswer, RequestFailure, encode};
+use crate::source::request::is_name;
+use crate::wording;
+
+/// The HTTP status with which a registry answers a request that the credentials do not allow.
+const FORBIDDEN: u16 = 403;
+
+/// The HTTP status with which a registry answers if it cannot parse a schema.
+const UNPARSABLE_SCHEMA: u16 = 422;
+
+/// Why there is no verdict.
+pub(super) enum NoVerdict {
+    /// The registry cannot be asked about this schema, for this reason.
+    NotAsked(String),
+    /// A request has failed.
+    Failed(InputError),
+}
+
+impl From<InputError> for NoVerdict {
+    fn from(error: InputError) -> Self {
+        Self::Failed(error)
+    }
+}
+
+/// What a client would upload to register a schema.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct SchemaUpload {
+    schema_type: &'static str,
+    schema: String,
+    references: Vec<Reference>,
+}
+
+/// The registry's answer to the question whether it accepts a schema.
+#[derive(Deserialize)]
+#[serde(expecting = "an object with a verdict")]
+struct CompatibilityAnswer {
+    is_compatible: bool,
+    messages: Option<Vec<String>>,
+}
+
+impl ConfluentSubject<'_> {
+    /// Returns what the registry would do with the `proposed` schema. `numbers` are those of all
+    /// versions of the subject, of which one is the `latest`.
+    pub(super) fn ask(
+        &self,
+        proposed: &Input,
+        latest: &Response,
+        numbers: &BTreeSet<u64>,
+    ) -> Result<LiveResponse, NoVerdict> {
+        let upload = self.prepare_upload(proposed, latest)?;
+
+        let reasons = match self.post_compatibility(&upload) {
+            Ok(answer) if answer.is_compatible => return Ok(LiveResponse::Accepted),
+            Ok(answer) => {
+                // It also says no to a schema that it has, although uploading that succeeds.
+                if let Some(number) = self.find_version(proposed, numbers)? {
+                    return Ok(LiveResponse::Registered(number));
+                }
+                let messages = answer.messages.iter().flatten();
+                LiveReason::parse_all(messages.map(|message| self.server.quote(message)))
+            }
+            Err(failure) if failure.status == Some(UNPARSABLE_SCHEMA) => {
+                vec![LiveReason::invalid_schema(failure.why)]
+            }
+            Err(failure) if failure.status == Some(FORBIDDEN) => {
+                return Err(NoVerdict::NotAsked(
+                    "the credentials do not allow that".to_owned(),
+                ));
+            }
+            Err(failure) => return Err(failure.into_input_error(self.origin).into()),
+        };
+
+        Ok(LiveResponse::Rejected(LiveRejection {
+            subject: self.name.to_owned(),
+            schema: upload.schema,
+            reasons,
+        }))
+    }
+
+    /// Returns the one of the `numbers` whose version equals the `proposed` schema, if there is
+    /// one.
+    fn find_version(&self, proposed: &Input, numbers: &BTreeSet<u64>) -> Result<Option<u64>> {
+        let versions = self.fetch_versions(self.name, numbers, proposed)?;
+        let same = versions
+            .iter()
+            .rfind(|version| version.is_same_schema(proposed));
+        Ok(same.and_then(|same| same.version.number))
+    }
+
+    /// Builds what a client would send to register the `proposed` schema after the `latest` one.
+    ///
+    /// A Protobuf source needs a reference to a registered version for each of its imports. If the
+    /// registry has none that equals our copy, it cannot be asked.
+    fn prepare_upload(
+        &self,
+        proposed: &Input,
+        latest: &Response,
+    ) -> Result<SchemaUpload, NoVerdict> {
+        // An Avro schema can contain all types that it uses, so it needs no references.
+        if let Some(Ok(schema)) = proposed.avro_document().map(AvroDocument::schema) {
+            return Ok(SchemaUpload {
+                schema_type: "AVRO",
+                schema: schema.to_json(),
+                references: Vec::new(),
+            });
+        }
+
+        let Some((file, text)) = only_source(proposed) else {
+            return Err(NoVerdict::NotAsked(
+                "it needs the source of one file".to_owned(),
+            ));
+        };
+        let mut references = Vec::new();
+        for import in &file.imports {
+            let earlier = latest
+                .references
+                .iter()
+                .find(|reference| reference.name == *import.written);
+            // A built-in file needs no reference, but keeps the one that it had.
+            if is_built_in(&import.written) {
+                references.extend(earlier.cloned());
+                continue;
+            }
+            let Some(reference) = self.find_reference(proposed, import, earlier)? else {
+                let name = wording::cut(&import.written);
+                return Err(NoVerdict::NotAsked(format!(
+                    "it does not have this version of `{name}`"
+                )));
+            };
+            references.push(reference);
+        }
+        Ok(SchemaUpload {
+            schema_type: "PROTOBUF",
+            schema: text,
+            references,
+        })
+    }
+
+    /// Finds the registered version that equals our copy of an import.
+    ///
+    /// That can be the one that the `earlier` reference names, or the latest one of that subject.
+    /// A new import is looked for under its path, which is where clients register it.
+    fn find_reference(
+        &self,
+        proposed: &Input,
+        import: &Import,
+        earlier: Option<&Reference>,
+    ) -> Result<Option<Reference>> {
+        let Some(files) = proposed.files() else {
+            return Ok(None);
+        };
+        if import.is_missing {
+            return Ok(None);
+        }
+        let copy = FileSet::new(Arc::clone(files.pool()), &[Arc::clone(&import.path)]);
+
+        let mut reference = earlier.cloned().unwrap_or_else(|| Reference {
+            name: import.written.to_string(),
+            subject: Some(import.written.to_string()),
+            version: None,
+        });
+        inherit_context(std::slice::from_mut(&mut reference), self.name);
+        if self.is_registered(&reference, &copy, proposed)? {
+            return Ok(Some(reference));
+        }
+
+        reference.version = self.fetch_latest_number(&reference)?;
+        let is_latest = self.is_registered(&reference, &copy, proposed)?;
+        Ok(is_latest.then_some(reference))
+    }
+
+    /// Whether a reference names a version, and that equals our `copy` of the file.
+    fn is_registered(
+        &self,
+        reference: &Reference,
+        copy: &FileSet,
+        proposed: &Input,
+    ) -> Result<bool> {
+        let (Some(subject), Some(number)) = (&reference.subject, reference.version) else {
+            return Ok(false);
+        };
+        if !is_name(subject) {
+            return Ok(false);
+        }
+
+        let versions = self.fetch_versions(subject, &BTreeSet::from([number]), proposed)?;
+        let registered = versions.first().and_then(Input::files);
+        Ok(registered.is_some_and(|old| confluent::protobuf::are_same(OldNew { old, new: copy })))
+    }
+
+    /// Fetches the number of the latest version of the subject that a reference names. `None` if
+    /// there is none, or the credentials do not allow to see it.
+    fn fetch_latest_number(&self, reference: &Reference) -> Result<Option<u64>> {
+        let Some(subject) = reference.subject.as_deref().filter(|name| is_name(name)) else {
+            return Ok(None);
+        };
+        let path = format!("/subjects/{}/versions", encode(subject));
+        let numbers: Option<BTreeSet<u64>> = self
+            .server
+            .get_shared(&path)
+            .none_if_status(&[FORBIDDEN, 404])
+            .map_err(|failure| failure.into_input_error(self.origin))?;
+        Ok(numbers.and_then(|numbers| numbers.last().copied()))
+    }
+
+    /// Fetches and reads some versions of any subject.
+    fn fetch_versions(
+        &self,
+        subject: &str,
+        numbers: &BTreeSet<u64>,
+        proposed: &Input,
+    ) -> Result<Vec<Input>> {
+        let responses = self.fetch_with_references(subject, numbers)?.responses;
+        let versions = responses_with_numbers(&responses, subject, numbers);
+        let history = self.read_versions(&versions, &responses, Some(proposed))?;
+        Ok(history.versions)
+    }
+
+    /// Sends a compatibility request for this subject, which changes nothing in the registry.
+    fn post_compatibility(
+        &self,
+        upload: &SchemaUpload,
+    ) -> Result<CompatibilityAnswer, RequestFailure> {
+        let request = &serde_json::json!(upload);
+        let versions = format!("/compatibility/subjects/{}/versions", encode(self.name));
+
+        let path = format!("{versions}?verbose=true");
+        let answer = self.server.post(&path, request);
+        if let Some(answer) = answer.none_if_status(&[404, 405])? {
+            return Ok(answer);
+        }
+
+        // The Apicurio registry lacks the path above, but has this one.
+        let path = format!("{versions}/latest?verbose=true");
+        self.server.post(&path, request)
+    }
+}
+
+/// Returns the one `.proto` file of an input that no other one imports, and its text.
+fn only_source(input: &Input) -> Option<(&File, String)> {
+    let files = input.files()?;
+    let [id] = files.top_files()[..] else {
+        return None;
+    };
+    let file = &files.pool()[id];
+    let text = String::from_utf8_lossy(&files.text(&file.name)?).into_owned();
+    Some((file, text))
+}
