@@ -96,6 +96,11 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
             diagnostics.extend(errors.take(MAX_AUDIT_ERRORS));
         }
     }
+
+    if context.version_count() < 2 && !context.history.has_no_schema() && !diagnostics.has_errors()
+    {
+        diagnostics.note("nothing to compare: there is only one version");
+    }
     diagnostics
 }
 

@@ -15,11 +15,24 @@ use super::merge::merge;
 use super::subject::Subject;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
-use crate::model::{
-    ASSUMES_PIP_246, AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics,
-    ErrorKind, FileViolation, Finding, Incomplete, InputLog, Level, Matrix, Profile,
-    RejectedClients, Rule, SubjectResult, Verdict,
-};
+use crate::model::AuditReport;
+use crate::model::AuditResult;
+use crate::model::CheckReport;
+use crate::model::CheckResult;
+use crate::model::Comparison;
+use crate::model::Diagnostics;
+use crate::model::ErrorKind;
+use crate::model::FileViolation;
+use crate::model::Finding;
+use crate::model::Incomplete;
+use crate::model::InputLog;
+use crate::model::Level;
+use crate::model::Matrix;
+use crate::model::Profile;
+use crate::model::RejectedClients;
+use crate::model::Rule;
+use crate::model::SubjectResult;
+use crate::model::Verdict;
 use crate::registry::{CheckRequest, Comparisons, RegistryVerdict};
 use crate::source::{Loaded, load_accept_files};
 use crate::vfs::SnapshotId;
@@ -204,9 +217,7 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
     let history = context.history;
     let audit = Audit::new(context);
     let mut diagnostics = coverage::of_audit(context);
-    if context.version_count() < 2 && !history.has_no_schema() && !diagnostics.has_errors() {
-        diagnostics.note("nothing to compare: there is only one version");
-    } else if audit.matrix.is_none() {
+    if audit.matrix.is_none() {
         diagnostics.note("the history is too large to show who can read whom: name fewer versions");
     }
 
@@ -240,11 +251,8 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
     all_findings.sort_by_key(|finding| Reverse(finding.level));
 
     let rejected_clients = rejected_clients(context, audit.matrix.as_ref(), &all_findings);
-    if rejected_clients
-        .as_ref()
-        .is_some_and(RejectedClients::assumes_pip_246)
-    {
-        diagnostics.note(ASSUMES_PIP_246);
+    if let Some(note) = rejected_clients.as_ref().and_then(RejectedClients::note) {
+        diagnostics.note(note);
     }
 
     let result = subject_result(

@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::Language;
 use super::{LanguageCaches, LoadSelection, is_schema};
+use crate::model::is_test_or_third_party;
 use crate::model::{Exclusions, Result, Version, with_slashes};
 use crate::vfs::{
     Cache, FileFilter, FileIndex, FileTree, FileTreeId, LocatedPath, MaxSize, Repositories,
@@ -58,6 +60,26 @@ pub enum SearchScope {
     Directory,
     /// The versions are states of one repository, so a type may have moved anywhere in it.
     Repository,
+}
+
+/// The files of a directory, before any is parsed.
+#[derive(Default)]
+pub struct DirectoryListing {
+    pub path: PathBuf,
+    pub files: Vec<DirectoryFile>,
+    /// Whether there are files, and all are excluded or in test or vendor directories.
+    pub has_only_tests: bool,
+}
+
+impl DirectoryListing {
+    /// Removes and returns the files of a language.
+    pub(super) fn take_files(&mut self, language: Language) -> Vec<DirectoryFile> {
+        let others = self
+            .files
+            .extract_if(.., |file| !language.owns(&file.name))
+            .collect();
+        std::mem::replace(&mut self.files, others)
+    }
 }
 
 /// A file in a directory or below it.
@@ -122,6 +144,49 @@ impl Loader {
     /// Lists the schema files that git knows below a directory, sorted by name. If there are none,
     /// as in an ignored directory, lists all files that match `fallback`.
     pub fn list(
+        &self,
+        tree: &FileTree,
+        directory: &Path,
+        fallback: FileFilter,
+    ) -> Result<DirectoryListing> {
+        let files = self.list_files(tree, directory, fallback)?;
+        let has_only_tests = !files.is_empty()
+            && !files
+                .iter()
+                .any(|file| self.is_production(tree, directory, file));
+        Ok(DirectoryListing {
+            path: directory.to_owned(),
+            files,
+            has_only_tests,
+        })
+    }
+
+    /// Whether a file is a schema that is neither excluded nor in a test or vendor directory.
+    fn is_production(&self, tree: &FileTree, directory: &Path, file: &DirectoryFile) -> bool {
+        let exclusions = &self.options.exclusions;
+        let path = directory.join(&file.name);
+        let Some(language) = Language::of(&path) else {
+            return false;
+        };
+        if file
+            .path_in_git
+            .iter()
+            .chain([&file.name])
+            .any(|path| exclusions.has_path(path))
+        {
+            return false;
+        }
+        if !exclusions.has_namespaces() && !is_test_or_third_party(&file.name, "") {
+            return true;
+        }
+
+        // A read error is reported if the file is compared.
+        let text = tree.read(&path, self.options.max_size).unwrap_or_default();
+        let namespace = language.scan_namespace(&path, &text);
+        !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
+    }
+
+    fn list_files(
         &self,
         tree: &FileTree,
         directory: &Path,

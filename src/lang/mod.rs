@@ -2,7 +2,7 @@
 //!
 //! A language loads the files of one version into a [`SchemaSet`], and provides an [`Engine`] that
 //! compares two sets. Its violations point at a [`Node`], from which the pipeline learns all that
-//! it needs for its policies. This file is the only one that dispatches on the language.
+//! it needs for its policies. This file has the enums that dispatch on the language.
 
 mod node;
 mod pair;
@@ -19,16 +19,19 @@ use std::sync::Arc;
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use job::ComparisonJob;
-pub use loader::{DirectoryFile, DirectoryInput, FileInput, FileOptions, Loader, SearchScope};
+pub use loader::{DirectoryInput, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
 pub use pair::Pair;
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
+use crate::model::Incomplete;
 use crate::model::{
     Change, Description, FileViolation, InputError, OldNew, Property, Result, Rule, Version,
 };
+use crate::vfs::TreePath;
 use crate::vfs::has_suffix;
+pub use loader::DirectoryListing;
 
 /// A schema language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::Display, VariantArray)]
@@ -155,8 +158,48 @@ impl Schemas {
 pub struct LoadSelection {
     /// The languages to load with [`SearchScope::Repository`].
     pub repository_wide: Vec<Language>,
+    /// The files that `affected` does not cover, if the directory has been listed already.
+    pub listing: Option<DirectoryListing>,
     /// The Protobuf files that the change can affect. `None` loads all.
     pub affected: Option<protobuf::ChosenFiles>,
+    /// Set if a partial clone lacks files that may be affected.
+    pub incomplete: Option<Incomplete>,
+}
+
+impl LoadSelection {
+    /// Selects the files that a change between two directories can affect.
+    /// `None` if all files must be loaded.
+    pub fn affected(
+        loader: &Loader,
+        directories: OldNew<TreePath>,
+        mut listings: OldNew<DirectoryListing>,
+    ) -> Result<Option<OldNew<Self>>> {
+        let sources = OldNew {
+            old: &mut listings.old,
+            new: &mut listings.new,
+        }
+        .map(|listing| listing.take_files(Language::Protobuf));
+        let Some(affected) = protobuf::affected_files(loader, directories, sources)? else {
+            return Ok(None);
+        };
+
+        let selections = affected.chosen.zip(listings).map(|(chosen, listing)| Self {
+            repository_wide: Vec::new(),
+            listing: Some(listing),
+            affected: Some(chosen),
+            incomplete: affected.incomplete.clone(),
+        });
+        Ok(Some(selections))
+    }
+
+    /// Whether a language is loaded at a path, even if the listing has none of its files.
+    pub fn includes(&self, language: Language, path: &Path) -> bool {
+        let has_affected = self
+            .affected
+            .as_ref()
+            .is_some_and(|affected| affected.directory == path);
+        self.repository_wide.contains(&language) || (language == Language::Protobuf && has_affected)
+    }
 }
 
 /// Data that languages share between the versions that one [`Loader`] reads.

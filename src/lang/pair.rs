@@ -10,6 +10,7 @@ use crate::model::{
 
 /// Two versions, and the violations about them.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Pair {
     /// The index of the existing version. `None` if the proposed one is rejected whatever exists.
     pub existing: Option<usize>,

@@ -68,7 +68,7 @@ impl Schemas {
     }
 
     /// Returns the languages in which two versions are compared: all of them for directories, and
-    /// only its own for a single file. Fails if the other version lacks the language of that file.
+    /// only its own for a single file. Fails if both have schemas, but no language in common.
     pub(super) fn compared_languages(
         schemas: OldNew<&Self>,
     ) -> Result<Vec<Language>, OldNew<Language>> {
@@ -76,15 +76,15 @@ impl Schemas {
             schemas.map(|schemas| schemas.languages().collect::<BTreeSet<_>>());
         let are_directories = schemas.old.directory.is_some() && schemas.new.directory.is_some();
 
-        match (old.first(), new.first()) {
-            (Some(&from), Some(&to)) if !are_directories => {
-                if old.is_disjoint(&new) {
-                    return Err(OldNew { old: from, new: to });
-                }
-                Ok(old.intersection(&new).copied().collect())
+        if let (Some(&from), Some(&to)) = (old.first(), new.first()) {
+            if old.is_disjoint(&new) {
+                return Err(OldNew { old: from, new: to });
             }
-            _ => Ok(old.union(&new).copied().collect()),
+            if !are_directories {
+                return Ok(old.intersection(&new).copied().collect());
+            }
         }
+        Ok(old.union(&new).copied().collect())
     }
 }
 

@@ -24,7 +24,7 @@ pub trait Registry: Sync {
     fn evaluate(
         &self,
         _scope: &Scope,
-        _question: &CheckRequest,
+        _request: &CheckRequest,
         _compared: &Comparisons,
     ) -> Evaluation {
         Evaluation::from(RegistryVerdict::Unknown)

@@ -134,7 +134,7 @@ impl SettingsText<'_> {
         for entry in layers.flat_map(|layer| &layer.allow) {
             let allow = entry.get_ref();
             if let Err(error) = PathPatterns::new(&allow.path) {
-                return Err(self.error(Some(entry.span()), &error.to_string()));
+                return Err(self.error(Some(entry.span()), error.to_string()));
             }
             let patterns = [&allow.element, &allow.path, &allow.property];
             if allow.kind.is_empty() && patterns.iter().all(|list| list.is_empty()) {

@@ -38,7 +38,7 @@ pub struct Settings {
     #[serde(deserialize_with = "rule_levels")]
     #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
-    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text.
+    /// Packages and paths to leave out. A pattern with a `/` is a path, with globs as in .gitignore.
     /// `@unstable` is alpha and beta versions.
     pub exclude: Option<Vec<String>>,
     /// Where imports are looked for first.
@@ -108,7 +108,7 @@ pub struct Allow {
     #[serde(default, deserialize_with = "enum_values")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub kind: Vec<ElementKind>,
-    /// Its file, or a directory above that. `*` matches any text.
+    /// Its file, or a directory above that, with globs as in .gitignore.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub path: Vec<String>,

@@ -45,8 +45,10 @@ const DELETED: Type = declare("api/Fax", "old", Field::Deleted);
 const DELETED_FIXTURE: Type = declare("testdata/Fax", "old", Field::Deleted);
 
 /// The types, the options, the exit code, and a part of the output.
+type Case = (&'static [Type], &'static str, i32, &'static str);
+
 #[rustfmt::skip]
-const CASES: &[(&[Type], &str, i32, &str)] = &[
+const CASES: &[Case] = &[
     (&[STABLE], "", 0, "no changed schema files"),
     (&[STABLE, BROKEN], "", 1, "1 breaking change"),
     (&[USES_BROKEN, BROKEN], "", 1, "1 breaking change"),

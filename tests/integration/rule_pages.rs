@@ -1,4 +1,4 @@
-//! The pages of all rules in `src/*/rules/`. They have the same sections, and their examples are checked.
+//! The pages of all rules in `src/**/rules/`. They have the same sections, and their examples are checked.
 //!
 //! The output for the examples of a rule is its snapshot in `tests/snapshots/rules/`, the one place that pins its sentences. Nothing here lists
 //! the rules, so a new one needs only its page and `UPDATE=1 cargo test rule_pages`.

@@ -59,8 +59,8 @@ pub struct ComparisonArgs {
 
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Packages include their subpackages. A pattern with a `/` is a path in the repository or the
-    /// checked directory: `drafts/`, `./template.proto`. `*` matches any text. `@unstable` is all
+    /// Packages and namespaces include those below. A pattern with a `/` is a path in the repository or the
+    /// checked directory: `drafts/`, `**/gen/`, with globs as in .gitignore. `@unstable` is all
     /// packages that end in a version such as `v1alpha1` or `v2beta`. Excluded types are still
     /// compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]

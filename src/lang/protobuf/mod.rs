@@ -53,8 +53,8 @@ pub use files::{
 pub use fix::objection;
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use load::{
-    AffectedFiles, ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path,
-    is_proto, load_directory, load_file, load_text,
+    ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path, is_proto,
+    load_directory, load_file, load_text,
 };
 pub use matching::{Coverage, Matching, former_root};
 pub use taken_members::TakenMembers;

@@ -61,6 +61,11 @@ impl Rejection {
 }
 
 impl RejectedClients {
+    /// Returns a note if a broker with its default settings would reject fewer clients.
+    pub(crate) fn note(&self) -> Option<&'static str> {
+        self.assumes_pip_246().then_some(ASSUMES_PIP_246)
+    }
+
     /// Returns the rejected consumers, and then the latest version if that is blocked.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.rejected_consumers.iter().chain(&self.blocked)

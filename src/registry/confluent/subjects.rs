@@ -45,7 +45,11 @@ impl KnownSubjects {
                 }
             }
 
-            let mut different = different_schemas(&engines.avro.plan(Some(index), proposed));
+            let plan = engines.avro.plan(Some(index), proposed);
+            if !plan.is_complete() {
+                continue;
+            }
+            let mut different = different_schemas(&plan);
             if let Some(unknown) = &known.unknown_schemas {
                 different.retain(|schema| unknown.contains(schema));
                 if different.len() < unknown.len() {

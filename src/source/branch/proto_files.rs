@@ -14,7 +14,7 @@ pub fn proto_files_here() -> Result<Vec<PathBuf>> {
     let here = Path::new(".");
     let inputs = Inputs::default();
     let context = LoadContext::new(&inputs)?;
-    let files = context.loader.list(&FileTree::Disk, here, is_schema)?;
+    let files = context.loader.list(&FileTree::Disk, here, is_schema)?.files;
     let paths = files.into_iter().map(|file| PathBuf::from(file.name));
     Ok(paths.filter(|path| is_proto(path)).collect())
 }

@@ -63,7 +63,7 @@ fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError
     let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
     let message = "there is no version to audit";
     let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
-    error.help = diagnostics.notes().next().map(String::from);
+    error.help = diagnostics.notes().next();
     vec![error]
 }
 

@@ -6,15 +6,16 @@ use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use super::{accept_files, json_files};
 use crate::lang::LoadSelection;
-use crate::lang::protobuf::{AffectedFiles, affected_files};
 use crate::model::{ErrorKind, InputError, OldNew, Result};
 use crate::parallel;
 use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};
 use crate::source::plan::{FollowedPath, Plan, compared_directories};
 use crate::source::read::proposed;
+use crate::source::request::is_input_name;
 use crate::source::request::{Extent, Inputs, LoadOptions, Source};
 use crate::source::tracked::TrackedPath;
+use crate::vfs::TreePath;
 use crate::vfs::{Revision, SnapshotId};
 
 /// From this size on, it pays to read a file and its existing versions at the same time.
@@ -215,19 +216,15 @@ impl CheckLoader<'_> {
         // A directory is read in part only if no other schema needs the same existing versions.
         let is_shared = self.plan.shares_existing_versions();
         let mut selection = OldNew::<LoadSelection>::default();
-        let mut incomplete = None;
+
         if self.load_options.extent == Extent::Files && !is_shared {
+            selection = self.select_affected(source).unwrap_or_default();
             if let Some(followed) = followed {
                 selection.new.repository_wide = followed.languages_to_search()?;
                 selection
                     .old
                     .repository_wide
                     .clone_from(&selection.new.repository_wide);
-            }
-            if let Some(affected) = self.affected_files(source) {
-                selection.old.affected = Some(affected.chosen.old);
-                selection.new.affected = Some(affected.chosen.new);
-                incomplete = affected.incomplete;
             }
         }
 
@@ -241,7 +238,7 @@ impl CheckLoader<'_> {
         };
 
         let existing = &mut sides.existing;
-        existing.diagnostics.extend(incomplete);
+        existing.diagnostics.extend(selection.new.incomplete);
         self.loaded.log.append(&mut existing.log);
         self.loaded.record_files(&existing.versions);
         if is_shared {
@@ -252,12 +249,22 @@ impl CheckLoader<'_> {
 
     /// Selects the files to parse if two directories are compared. After an error, all files are
     /// read, which reports that error for the right version.
-    fn affected_files(&self, source: &Source) -> Option<AffectedFiles> {
+    fn select_affected(&self, source: &Source) -> Option<OldNew<LoadSelection>> {
         let [existing] = &self.plan.against[..] else {
             return None;
         };
         let directories = compared_directories(self.context, source, existing).ok()??;
-        affected_files(&self.context.loader, directories).ok()?
+        let loader = &self.context.loader;
+        let list = |directory: &TreePath| {
+            loader
+                .list(&directory.tree, &directory.path, is_input_name)
+                .ok()
+        };
+        let listings = OldNew {
+            new: list(&directories.new)?,
+            old: list(&directories.old)?,
+        };
+        LoadSelection::affected(loader, directories, listings).ok()?
     }
 
     fn read_sequentially(&self, source: &Source, selection: &OldNew<LoadSelection>) -> BothSides {

@@ -4,12 +4,21 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::directory::{self, PathKind};
+use crate::lang::DirectoryInput;
+use crate::lang::DirectoryListing;
+use crate::lang::FileInput;
+use crate::lang::Language;
+use crate::lang::LoadSelection;
+use crate::lang::SchemaDirectory;
+use crate::lang::Schemas;
+use crate::lang::SearchScope;
+use crate::lang::is_schema;
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
-use crate::lang::{
-    DirectoryFile, DirectoryInput, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
-    SearchScope, is_schema,
-};
-use crate::model::{ErrorKind, InputError, Origin, Result, Version, is_test_or_third_party};
+use crate::model::ErrorKind;
+use crate::model::InputError;
+use crate::model::Origin;
+use crate::model::Result;
+use crate::model::Version;
 use crate::registry::pulsar::StoredSchema;
 use crate::source::context::LoadContext;
 use crate::source::history::{Content, History, Input, no_sources};
@@ -100,7 +109,13 @@ impl<'a> Reader<'a> {
             return self.directory(path, version);
         }
         if searches_repository(self.chosen) {
-            return self.load_languages(path, &[], version);
+            return self.load_languages(
+                &DirectoryListing {
+                    path: path.to_owned(),
+                    ..DirectoryListing::default()
+                },
+                version,
+            );
         }
         if kind == PathKind::Directory {
             let error = InputError::new(ErrorKind::Usage, &version.origin, "no such directory");
@@ -172,14 +187,21 @@ impl Reader<'_> {
 impl Reader<'_> {
     /// Reads a directory of sources, or a directory with one input of another type.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
-        let files = self
+        if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref())
+            && listing.path == directory
+        {
+            return self.load_languages(listing, version);
+        }
+
+        let listing = self
             .context
             .loader
             .list(&self.tree, directory, is_input_name)?;
+        let files = &listing.files;
         if searches_repository(self.chosen)
             || files.iter().any(|file| is_schema(file.name.as_ref()))
         {
-            return self.load_languages(directory, &files, version);
+            return self.load_languages(&listing, version);
         }
 
         match &files[..] {
@@ -200,10 +222,10 @@ impl Reader<'_> {
     /// Lets each language load its files. Fails if no language has a valid one.
     fn load_languages(
         &self,
-        path: &Path,
-        files: &[DirectoryFile],
+        listing: &DirectoryListing,
         version: &Arc<Version>,
     ) -> HistoryOrErrors {
+        let DirectoryListing { path, files, .. } = listing;
         let mut sets = Vec::new();
         for language in Language::all() {
             let is_repository_wide = self
@@ -224,7 +246,11 @@ impl Reader<'_> {
                 },
                 selection: self.chosen,
             };
-            if is_repository_wide || !directory.files.is_empty() {
+            if self
+                .chosen
+                .is_some_and(|chosen| chosen.includes(language, path))
+                || !directory.files.is_empty()
+            {
                 sets.push(language.load_directory(&self.context.loader, &directory)?);
             }
         }
@@ -240,41 +266,12 @@ impl Reader<'_> {
         let directory = Some(SchemaDirectory {
             tree: self.tree.id(),
             path: path.to_owned(),
-            has_only_tests: !files.is_empty()
-                && !files.iter().any(|file| self.is_production(path, file)),
+            has_only_tests: listing.has_only_tests,
         });
         Ok(Input::new(
             Arc::clone(version),
             Ok(Content::Schemas(Schemas { sets, directory })),
         )
         .into())
-    }
-
-    /// Whether a file is a schema that is neither excluded nor in a test or vendor directory.
-    fn is_production(&self, directory: &Path, file: &DirectoryFile) -> bool {
-        let exclusions = self.context.exclusions();
-        let path = directory.join(&file.name);
-        let Some(language) = Language::of(&path) else {
-            return false;
-        };
-        if file
-            .path_in_git
-            .iter()
-            .chain([&file.name])
-            .any(|path| exclusions.has_path(path))
-        {
-            return false;
-        }
-        if !exclusions.has_namespaces() && !is_test_or_third_party(&file.name, "") {
-            return true;
-        }
-
-        // A read error is reported if the file is compared.
-        let text = self
-            .tree
-            .read(&path, self.context.inputs.max_size)
-            .unwrap_or_default();
-        let namespace = language.scan_namespace(&path, &text);
-        !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
     }
 }

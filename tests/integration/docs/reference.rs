@@ -18,10 +18,7 @@ fn generate(path: &str, text: &str) {
         .text
         .split_once(GENERATED)
         .expect("the line after which the page is generated");
-    snapshot(
-        &format!("{path}"),
-        &format!("{start}{GENERATED}\n{}\n", text.trim_end()),
-    );
+    snapshot(path, &format!("{start}{GENERATED}\n{}\n", text.trim_end()));
 }
 
 fn protoward(args: &[&str]) -> String {

@@ -86,6 +86,11 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
         (report.verdict(), report.findings().next().is_some())
     };
 
+    assert_safe_requests(verdict);
+    has_findings
+}
+
+fn assert_safe_requests(verdict: Verdict) {
     let requests = std::mem::take(&mut exchange().requests);
     for (method, path, status) in requests {
         assert!(
@@ -101,7 +106,6 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
             "{path} failed, but the verdict is compatible"
         );
     }
-    has_findings
 }
 
 fn exchange() -> MutexGuard<'static, Exchange> {

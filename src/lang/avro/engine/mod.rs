@@ -18,6 +18,8 @@ use crate::lang::job::ComparisonJob;
 use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
+use crate::model::ErrorKind;
+use crate::model::InputError;
 use crate::model::rules::schema_reconstruction_failed;
 use crate::model::{
     BrokerFacts, Diagnostic, Incomplete, MissingData, OldNew, SchemaSize, Violation,
@@ -115,7 +117,7 @@ impl AvroEngine {
         }
 
         let mut pair = job.pair(violations);
-        pair.is_incomplete = !plan.invalid_files.is_empty() || !plan.errors.is_empty();
+        pair.is_incomplete = !plan.is_complete();
         pair.is_identical =
             plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
         pair.skips_changes |= plan
@@ -140,24 +142,37 @@ impl Engine for AvroEngine {
 
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
         let mut validation = Validation::default();
-        let Some(set) = self.set(proposed) else {
+        let Versions::Files(versions) = &self.versions else {
             return validation;
         };
+        if versions[proposed].is_none() {
+            return validation;
+        }
 
         let latest = self.plan(existing.clone().next_back(), proposed);
-        validation
-            .invalid_files
-            .extend_from_slice(&latest.invalid_files);
-        validation.diagnostics.extend(latest.errors.iter().cloned());
-        for index in existing.clone().rev().skip(1) {
-            let plan = self.plan(Some(index), proposed);
-            validation.invalid_files.extend(
-                plan.invalid_files
-                    .iter()
-                    .filter(|file| file.version == index)
-                    .cloned(),
-            );
+        let older = existing
+            .clone()
+            .rev()
+            .skip(1)
+            .map(|index| self.plan(Some(index), proposed));
+        let mut lacks_counterpart = existing.clone().any(|index| self.set(index).is_some());
+        for plan in std::iter::once(Arc::clone(&latest)).chain(older) {
+            validation
+                .invalid_files
+                .extend_from_slice(&plan.invalid_files);
             validation.diagnostics.extend(plan.errors.iter().cloned());
+            lacks_counterpart &= plan.lacks_counterpart;
+        }
+        if lacks_counterpart {
+            let origin = &self.options.versions[proposed].origin;
+            let error = InputError::new(
+                ErrorKind::NothingToCompare,
+                origin,
+                "there is no version to compare with",
+            );
+            validation
+                .diagnostics
+                .push(error.help("name the file that has the older version"));
         }
 
         // Without a comparison, nothing else reports an invalid schema or an invalid default.
@@ -179,7 +194,8 @@ impl Engine for AvroEngine {
             );
         }
 
-        let unfetched = set.files().map_or(0, |files| files.index().unfetched);
+        let files = self.set(proposed).and_then(AvroSet::files);
+        let unfetched = files.map_or(0, |files| files.index().unfetched);
         if unfetched > 0 && !latest.pairs.is_empty() {
             validation
                 .diagnostics

@@ -32,6 +32,8 @@ pub struct AvroPlan {
     pub(super) errors: Vec<InputError>,
     /// How many checked files were edited, added or deleted.
     pub(super) changed_files: usize,
+    /// Whether the user has named one schema, and the old version has no matching type.
+    pub(super) lacks_counterpart: bool,
 }
 
 /// One of the two versions of a plan.
@@ -43,6 +45,11 @@ pub(super) struct IndexedSet<'a> {
 }
 
 impl AvroPlan {
+    /// Whether all schemas that are not in [`Self::pairs`] are known to be unchanged.
+    pub fn is_complete(&self) -> bool {
+        self.errors.is_empty() && self.invalid_files.is_empty()
+    }
+
     /// Plans the comparison of two versions. For a first version, both have the same index, and the
     /// old one has no set.
     pub(super) fn new(options: &EngineOptions, versions: OldNew<IndexedSet<'_>>) -> Self {
@@ -59,11 +66,19 @@ impl AvroPlan {
     }
 }
 
+#[derive(PartialEq, Eq, Hash)]
+struct ErrorKey {
+    version: usize,
+    file: Origin,
+    location: Option<Location>,
+    is_test_only: bool,
+}
+
 struct Planner<'a> {
     options: &'a EngineOptions,
     versions: OldNew<IndexedSet<'a>>,
-    /// The errors so far, and whether only tests are affected. One error can affect many types.
-    reported: HashSet<(Origin, Option<Location>, bool)>,
+    /// One error can affect many types, but is reported once.
+    reported: HashSet<ErrorKey>,
     plan: AvroPlan,
 }
 
@@ -112,7 +127,7 @@ impl Planner<'_> {
             &options.exclusions,
             self.max_predecessors(),
             origin,
-        )?)?;
+        )?);
         if !self.proposes_one_schema() {
             for pair in pair_collections(&files, &options.exclusions) {
                 self.add_collection(&pair)?;
@@ -165,21 +180,8 @@ impl Planner<'_> {
         }
     }
 
-    fn add_types(&mut self, changes: TypeChanges<'_>) -> Result<()> {
-        let OldNew { old, new } = self.versions;
-        if self.proposes_one_schema() && old.set.is_some() && !changes.added.is_empty() {
-            let versions = &self.options.versions;
-            let message = format!(
-                "there is no version to compare with in {}",
-                versions[old.index].name()
-            );
-            let error = InputError::new(
-                ErrorKind::NothingToCompare,
-                &versions[new.index].origin,
-                message,
-            );
-            return Err(error.help("name the file that has the older version"));
-        }
+    fn add_types(&mut self, changes: TypeChanges<'_>) {
+        self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
 
         for pair in changes.changed {
             self.add_changed(pair);
@@ -196,7 +198,6 @@ impl Planner<'_> {
                 );
             }
         }
-        Ok(())
     }
 
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
@@ -323,10 +324,13 @@ impl Planner<'_> {
             .location
             .as_ref()
             .map_or(&error.input, |location| &location.file);
-        if !self
-            .reported
-            .insert((origin.clone(), error.location.clone(), is_test_only))
-        {
+        let key = ErrorKey {
+            version,
+            file: origin.clone(),
+            location: error.location.clone(),
+            is_test_only,
+        };
+        if !self.reported.insert(key) {
             return;
         }
 

@@ -24,6 +24,9 @@ use crate::vfs::{
 /// With this many files, it is faster to read the unchanged ones from disk than from git.
 const MANY_FILES: usize = 200;
 
+/// The path of a file, and its object id.
+type BlobKey = (PathBuf, Option<Rc<str>>);
+
 /// Indexes and texts that have been read.
 #[derive(Default)]
 pub struct AvroCache {
@@ -31,8 +34,7 @@ pub struct AvroCache {
     repositories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
     /// The files directly in a directory, by tree and directory.
     directories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
-    /// By path and object id.
-    blobs: Cache<(PathBuf, Option<Rc<str>>), Arc<ScannedText>>,
+    blobs: Cache<BlobKey, Arc<ScannedText>>,
 }
 
 /// Indexes the Avro files that git knows in a tree of a repository.
@@ -186,7 +188,7 @@ impl<'a> Indexer<'a> {
         for file in files {
             match work_tree.files.get(Path::new(file)) {
                 Some(same) if !changed.contains(file) => {
-                    self.add_tracked(file.as_ref(), Arc::clone(&same.text))?
+                    self.add_tracked(file.as_ref(), Arc::clone(&same.text))?;
                 }
                 _ => self.add_blob(snapshot, file.as_ref())?,
             }

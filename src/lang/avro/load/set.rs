@@ -17,6 +17,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::parallel::lock;
 use crate::wording;
 use crate::wording::simple_name;
+use std::sync::OnceLock;
 
 /// How many types and members may be copied out of the files that define several types. Each type
 /// gets those that it uses, which takes quadratic memory for a long chain.
@@ -46,13 +47,16 @@ pub struct AvroFiles {
     /// Where other versions of the checked types are looked for. `None` for a collection, whose
     /// index has only the file and its imports.
     pub scope: Option<SearchScope>,
-    documents: Mutex<HashMap<DocumentKey, Result<Arc<AvroDocument>>>>,
+    documents: Mutex<HashMap<DocumentKey, Arc<DocumentSlot>>>,
     /// The total size of the types that were copied out of their files.
     extracted_size: AtomicUsize,
 }
 
 /// A file, and the name of a type in it unless the whole file is meant.
 type DocumentKey = (PathBuf, Option<String>);
+
+/// Filled once, even if several threads need the document.
+type DocumentSlot = OnceLock<Result<Arc<AvroDocument>>>;
 
 impl AvroSet {
     /// Returns the parsed file, unless the version is a directory.
@@ -138,21 +142,19 @@ impl AvroFiles {
     /// Parses a whole file or, with a `name`, returns one of its types as a schema.
     pub fn parse(&self, file: &Path, name: Option<&str>) -> Result<Arc<AvroDocument>> {
         let key = (file.to_owned(), name.map(str::to_owned));
-        if let Some(known) = lock(&self.documents).get(&key) {
-            return known.clone();
-        }
+        let slot = Arc::clone(lock(&self.documents).entry(key).or_default());
 
-        let document = if let Some(name) = name {
-            self.extract(file, name)
-        } else {
+        let document = slot.get_or_init(|| {
+            if let Some(name) = name {
+                return self.extract(file, name);
+            }
             let version = Version {
                 origin: self.index().files[file].origin.clone(),
                 number: self.version.number,
             };
             self.importer.parse(file, &version).map(Arc::new)
-        };
-        lock(&self.documents).insert(key, document.clone());
-        document
+        });
+        document.clone()
     }
 
     /// Copies a type out of its file, with the types that it uses.

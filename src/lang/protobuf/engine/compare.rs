@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::ProtobufEngine;
+use super::ProtobufVersion;
 use super::node::EngineNode;
 use crate::lang::engine::Mode;
 use crate::lang::job::ComparisonJob;
@@ -192,6 +193,14 @@ impl ProtobufEngine {
                            not compared";
             let error = InputError::new(ErrorKind::TooLarge, &new.origin, message);
             return Some(error.help("check one directory at a time"));
+        }
+
+        // A directory may gain its first Protobuf file, or lose its last.
+        if [indices.old, indices.new]
+            .iter()
+            .any(|&index| matches!(self.versions[index], ProtobufVersion::Empty))
+        {
+            return None;
         }
 
         // In git, both sides have the same path, so the user cannot have named the wrong file.

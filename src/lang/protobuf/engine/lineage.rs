@@ -17,9 +17,12 @@ use crate::parallel::lock;
 /// For the types of a version, their versions in the one before.
 type Predecessors = HashMap<Target, Target>;
 
+/// The indices of two consecutive readable versions.
+type Step = OldNew<usize>;
+
 /// The predecessors that were needed so far.
 #[derive(Default)]
-pub(super) struct Lineage(Mutex<HashMap<OldNew<usize>, Arc<Predecessors>>>);
+pub(super) struct Lineage(Mutex<HashMap<Step, Arc<Predecessors>>>);
 
 /// A type on its way back through the versions.
 struct Ancestor {

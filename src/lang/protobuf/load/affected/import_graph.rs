@@ -9,11 +9,10 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::changes::GitChanges;
-use crate::lang::is_schema;
+use crate::lang::loader::DirectoryFile;
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::SourceText;
 use crate::lang::protobuf::link::import_root;
-use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::protobuf::syntax::{Extends, FileHeader};
@@ -80,20 +79,23 @@ impl ImportGraph {
     /// changed.
     ///
     /// Fails if the files cannot be listed, or are larger than the limit for one input.
-    pub(super) fn new(loader: &Loader, directories: &OldNew<TreePath>) -> Result<Option<Self>> {
+    pub(super) fn new(
+        loader: &Loader,
+        directories: &OldNew<TreePath>,
+        sources: OldNew<Vec<DirectoryFile>>,
+    ) -> Result<Option<Self>> {
+        if sources.old.is_empty() || sources.new.is_empty() {
+            return Ok(None);
+        }
         let resolver = |TreePath { tree, path }: &TreePath| ImportResolver::new(loader, tree, path);
         let resolvers = OldNew {
             old: resolver(&directories.old)?,
             new: resolver(&directories.new)?,
         };
-        let new = list_sources(&resolvers.new, &directories.new)?;
-        if new.is_empty() {
-            return Ok(None);
-        }
-        let old = list_sources(&resolvers.old, &directories.old)?;
-        if old.is_empty() {
-            return Ok(None);
-        }
+        let new = locate_sources(&resolvers.new, &directories.new, &sources.new)?;
+        drop(sources.new);
+        let old = locate_sources(&resolvers.old, &directories.old, &sources.old)?;
+        drop(sources.old);
 
         let mut builder = GraphBuilder {
             resolvers,
@@ -115,15 +117,13 @@ impl ImportGraph {
     }
 }
 
-/// Lists the `.proto` files of a directory, and tells its `resolver` that they exist.
-fn list_sources(resolver: &ImportResolver<'_>, directory: &TreePath) -> Result<Vec<NamedFile>> {
-    let listed = resolver
-        .loader
-        .list(&directory.tree, &directory.path, is_schema)?;
-    let files = resolver.named_files(
-        &directory.path,
-        listed.iter().filter(|file| is_proto(&file.name)),
-    )?;
+/// Returns the places of the files of a directory, and tells its `resolver` that they exist.
+fn locate_sources(
+    resolver: &ImportResolver<'_>,
+    directory: &TreePath,
+    sources: &[DirectoryFile],
+) -> Result<Vec<NamedFile>> {
+    let files = resolver.named_files(&directory.path, sources)?;
     resolver.prepare_to_read(&files)?;
     Ok(files)
 }

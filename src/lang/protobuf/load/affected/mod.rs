@@ -15,6 +15,7 @@ use std::path::PathBuf;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
+use crate::lang::loader::DirectoryFile;
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::FileSelection;
 use crate::model::{Exclusions, Incomplete, MissingData, OldNew, Result};
@@ -41,8 +42,9 @@ pub struct ChosenFiles {
 pub fn affected_files(
     loader: &Loader,
     directories: OldNew<TreePath>,
+    sources: OldNew<Vec<DirectoryFile>>,
 ) -> Result<Option<AffectedFiles>> {
-    let Some(import_graph) = ImportGraph::new(loader, &directories)? else {
+    let Some(import_graph) = ImportGraph::new(loader, &directories, sources)? else {
         return Ok(None);
     };
     let files = &import_graph.files;
