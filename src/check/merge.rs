@@ -10,7 +10,7 @@ use std::ptr;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::lang::{AnyViolation, Pair};
+use crate::lang::{AnyViolation, Language, Pair};
 use crate::model::{Change, Component, DedupKey, Level, LevelPolicy, Levels, Location};
 
 /// Groups the violations that are not turned off.
@@ -50,6 +50,8 @@ pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<
 /// Violations with the same key belong to one finding.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct GroupKey<'a> {
+    /// Two languages may declare the same name.
+    pub language: Option<Language>,
     /// The part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
     pub dedup_key: &'a DedupKey,
@@ -65,6 +67,7 @@ impl<'a> GroupKey<'a> {
             _ => Some(violation.element.as_str()),
         };
         Self {
+            language: violation.node.language(),
             component: pair.component,
             dedup_key: &violation.dedup_key,
             element,

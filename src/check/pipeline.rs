@@ -15,24 +15,11 @@ use super::merge::merge;
 use super::subject::Subject;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
-use crate::model::AuditReport;
-use crate::model::AuditResult;
-use crate::model::CheckReport;
-use crate::model::CheckResult;
-use crate::model::Comparison;
-use crate::model::Diagnostics;
-use crate::model::ErrorKind;
-use crate::model::FileViolation;
-use crate::model::Finding;
-use crate::model::Incomplete;
-use crate::model::InputLog;
-use crate::model::Level;
-use crate::model::Matrix;
-use crate::model::Profile;
-use crate::model::RejectedClients;
-use crate::model::Rule;
-use crate::model::SubjectResult;
-use crate::model::Verdict;
+use crate::model::{
+    AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics, ErrorKind,
+    FileViolation, Finding, Incomplete, InputLog, Level, Matrix, Profile, RejectedClients, Rule,
+    SubjectResult, Verdict,
+};
 use crate::registry::{CheckRequest, Comparisons, RegistryVerdict};
 use crate::source::{Loaded, load_accept_files};
 use crate::vfs::SnapshotId;

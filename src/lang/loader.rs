@@ -4,10 +4,8 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::Language;
-use super::{LanguageCaches, LoadSelection, is_schema};
-use crate::model::is_test_or_third_party;
-use crate::model::{Exclusions, Result, Version, with_slashes};
+use super::{Language, LanguageCaches, LoadSelection, is_schema};
+use crate::model::{Exclusions, Result, Version, is_test_or_third_party, with_slashes};
 use crate::vfs::{
     Cache, FileFilter, FileIndex, FileTree, FileTreeId, LocatedPath, MaxSize, Repositories,
     Repository, Snapshot, absolute_path, cached, path_below, repository_top, walk_files,

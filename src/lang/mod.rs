@@ -19,22 +19,22 @@ use std::sync::Arc;
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use job::ComparisonJob;
-pub use loader::{DirectoryInput, FileInput, FileOptions, Loader, SearchScope};
+pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
 pub use pair::Pair;
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
-use crate::model::Incomplete;
 use crate::model::{
-    Change, Description, FileViolation, InputError, OldNew, Property, Result, Rule, Version,
+    Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
+    Version,
 };
-use crate::vfs::TreePath;
-use crate::vfs::has_suffix;
-pub use loader::DirectoryListing;
+use crate::vfs::{TreePath, has_suffix};
 
 /// A schema language.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::Display, VariantArray)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display, VariantArray,
+)]
 pub enum Language {
     Protobuf,
     Avro,

@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::sync::Arc;
 
+use super::Language;
 use crate::model::{
     Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, SourceFile, UsedBy,
     Violation,
@@ -20,6 +21,11 @@ pub trait Node: Any + Send + Sync {
     fn describe(&self, violation: &AnyViolation) -> Description;
 
     fn element(&self) -> Element;
+
+    /// Returns `None` for a file-level violation.
+    fn language(&self) -> Option<Language> {
+        None
+    }
 
     /// Returns the position in the existing version.
     fn old_location(&self) -> Option<Location>;

@@ -16,9 +16,7 @@ pub trait SetContents {
     fn declared_names(&self) -> Vec<&str>;
 
     /// Returns the paths that the files import, to tell whether they depend on a submodule.
-    fn dependencies(&self) -> Vec<Dependency<'_>> {
-        Vec::new()
-    }
+    fn dependencies(&self) -> Vec<Dependency<'_>>;
 
     /// Returns the errors of a set that is known to have no valid file.
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
@@ -28,8 +26,8 @@ pub trait SetContents {
 
 /// An import of one file by another.
 pub struct Dependency<'a> {
-    /// The path in the import statement.
-    pub path: &'a str,
+    /// The end of the imported file's path. `None` for a missing type, which any file may define.
+    pub path: Option<&'a str>,
     pub is_missing: bool,
     /// Whether the importing file is in a test or vendor directory.
     pub is_from_tests: bool,

@@ -17,6 +17,11 @@ const MAX_COMPARED_PARTS: usize = 16;
 /// A directory that is named after a part of the package does not count. For example,
 /// `shop/test/v1` is just the usual place for the package `shop.test.v1`.
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
+    // In the layout of Maven and Gradle, the directories of packages start further down.
+    if path.starts_with("src/test/") || path.contains("/src/test/") {
+        return true;
+    }
+
     let directories = path.rsplit('/').skip(1);
     directories
         .filter(|name| TEST_DIRECTORIES.contains(name) || THIRD_PARTY_DIRECTORIES.contains(name))

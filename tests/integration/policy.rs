@@ -39,6 +39,7 @@ const USES_BROKEN: Type = declare("api/Plan", "shop", Field::Uses(&BROKEN));
 const USES_VENDORED: Type = declare("api/Bill", "shop", Field::Uses(&VENDORED));
 const TEST_USER: Type = declare("test/Case", "cases", Field::Uses(&VENDORED));
 const TEST_PACKAGE: Type = declare("lab/test/Probe", "lab.test", Field::Breaks);
+const MAVEN_FIXTURE: Type = declare("src/test/schemas/Probe", "lab.test", Field::Breaks);
 const INVALID: Type = declare("api/Cart", "shop", Field::BecomesInvalid);
 const INVALID_FIXTURE: Type = declare("testdata/Bad", "demo", Field::BecomesInvalid);
 const DELETED: Type = declare("api/Fax", "old", Field::Deleted);
@@ -65,6 +66,7 @@ const CASES: &[Case] = &[
     (&[FIXTURE], "", 1, "Sample.id"),
     (&[STABLE, FIXTURE], "--exclude shop", 1, "Sample.id"),
     (&[STABLE, TEST_PACKAGE], "", 1, "Probe.id"),
+    (&[STABLE, MAVEN_FIXTURE], "", 0, "1 accepted break"),
     (&[STABLE, TEST_USER, VENDORED], "", 0, "1 accepted break"),
     (&[USES_VENDORED, TEST_USER, VENDORED], "", 1, "1 breaking change"),
     (&[STABLE, INVALID], "", 2, "api/Cart"),

@@ -9,7 +9,7 @@ use super::super::context::CheckContext;
 use super::super::merge::GroupKey;
 use super::matrix::MatrixRow;
 use crate::check::compare::summarize;
-use crate::lang::{AnyViolation, Pair};
+use crate::lang::{AnyViolation, Language, Pair};
 use crate::model::{Change, Comparison, Component, DedupKey, Direction, Level, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
@@ -82,6 +82,7 @@ impl AuditRow {
 /// Key for deduplicating violations across versions.
 #[derive(PartialEq, Eq, Hash)]
 struct Signature {
+    language: Option<Language>,
     component: Option<Component>,
     dedup_key: DedupKey,
     element: Option<String>,
@@ -93,6 +94,7 @@ impl Signature {
     fn new(context: &CheckContext<'_>, pair: &Pair, violation: &AnyViolation) -> Self {
         let key = GroupKey::new(pair, violation);
         Self {
+            language: key.language,
             component: key.component,
             dedup_key: key.dedup_key.clone(),
             element: key.element.map(str::to_owned),

@@ -246,7 +246,7 @@ impl Input {
             Ok(Content::Stored(schema)) => return Ok(schema.clone()),
             Err(errors) => return Err(errors.clone()),
         };
-        let Some(files) = schemas.protobuf() else {
+        let Some(files) = protobuf_for_root(schemas, root, &version.origin)? else {
             let Some(set) = schemas.avro() else {
                 return Err(no_sources(&version.origin).into());
             };
@@ -301,6 +301,27 @@ impl From<Arc<AvroDocument>> for Content {
     fn from(document: Arc<AvroDocument>) -> Self {
         Self::Schemas(SchemaSet::Avro(Arc::new(AvroSet::Schema(document))).into())
     }
+}
+
+/// Returns the Protobuf files, unless `root` names an Avro type. Fails if both languages have it.
+fn protobuf_for_root<'s>(
+    schemas: &'s Schemas,
+    root: Option<&str>,
+    origin: &Origin,
+) -> Result<Option<&'s Arc<FileSet>>, InputError> {
+    let (Some(files), Some(avro), Some(name)) = (schemas.protobuf(), schemas.avro(), root) else {
+        return Ok(schemas.protobuf());
+    };
+    if !avro.declares(name) {
+        return Ok(Some(files));
+    }
+    if files.root(root, origin).is_err() {
+        return Ok(None);
+    }
+
+    let message = format!("`{name}` is both a Protobuf message and an Avro type");
+    Err(InputError::new(ErrorKind::Usage, origin, message)
+        .help("name the file that declares the root"))
 }
 
 /// Returns the error for a directory without schemas.

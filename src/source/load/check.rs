@@ -12,11 +12,9 @@ use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};
 use crate::source::plan::{FollowedPath, Plan, compared_directories};
 use crate::source::read::proposed;
-use crate::source::request::is_input_name;
-use crate::source::request::{Extent, Inputs, LoadOptions, Source};
+use crate::source::request::{Extent, Inputs, LoadOptions, Source, is_input_name};
 use crate::source::tracked::TrackedPath;
-use crate::vfs::TreePath;
-use crate::vfs::{Revision, SnapshotId};
+use crate::vfs::{Revision, SnapshotId, TreePath};
 
 /// From this size on, it pays to read a file and its existing versions at the same time.
 const LARGE_FILE_BYTES: u64 = 100_000;

@@ -4,21 +4,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::directory::{self, PathKind};
-use crate::lang::DirectoryInput;
-use crate::lang::DirectoryListing;
-use crate::lang::FileInput;
-use crate::lang::Language;
-use crate::lang::LoadSelection;
-use crate::lang::SchemaDirectory;
-use crate::lang::Schemas;
-use crate::lang::SearchScope;
-use crate::lang::is_schema;
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
-use crate::model::ErrorKind;
-use crate::model::InputError;
-use crate::model::Origin;
-use crate::model::Result;
-use crate::model::Version;
+use crate::lang::{
+    DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
+    SearchScope, is_schema,
+};
+use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
 use crate::source::context::LoadContext;
 use crate::source::history::{Content, History, Input, no_sources};

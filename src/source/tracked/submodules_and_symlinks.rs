@@ -300,7 +300,7 @@ fn imports_from<'s>(
 
     let imports = schemas.contents().flat_map(SetContents::dependencies);
     Ok(imports
-        .filter(|import| names.contains(import.path))
+        .filter(|import| import.path.is_none_or(|path| names.contains(path)))
         .collect())
 }
 

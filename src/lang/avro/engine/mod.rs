@@ -18,11 +18,10 @@ use crate::lang::job::ComparisonJob;
 use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
-use crate::model::ErrorKind;
-use crate::model::InputError;
 use crate::model::rules::schema_reconstruction_failed;
 use crate::model::{
-    BrokerFacts, Diagnostic, Incomplete, MissingData, OldNew, SchemaSize, Violation,
+    BrokerFacts, Diagnostic, ErrorKind, Incomplete, InputError, MissingData, OldNew, SchemaSize,
+    Violation,
 };
 use crate::parallel::lock;
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::lang::Language;
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::resolve::AvroEncoding;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
@@ -88,6 +89,10 @@ struct EngineNode {
 }
 
 impl Node for EngineNode {
+    fn language(&self) -> Option<Language> {
+        Some(Language::Avro)
+    }
+
     fn describe(&self, violation: &AnyViolation) -> Description {
         self.node.describe(violation)
     }

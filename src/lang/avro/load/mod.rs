@@ -7,6 +7,7 @@ mod idl;
 mod index;
 mod indexer;
 mod imports;
+mod dependencies;
 mod set;
 
 use std::path::{Path, PathBuf};

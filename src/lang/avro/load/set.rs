@@ -3,21 +3,21 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use foldhash::HashMap;
 use itertools::Itertools;
 
+use super::dependencies::dependencies;
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
 use crate::lang::avro::document::{AvroDocument, AvroRoot};
 use crate::lang::loader::SearchScope;
-use crate::lang::schemas::SetContents;
+use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::parallel::lock;
 use crate::wording;
 use crate::wording::simple_name;
-use std::sync::OnceLock;
 
 /// How many types and members may be copied out of the files that define several types. Each type
 /// gets those that it uses, which takes quadratic memory for a long chain.
@@ -75,6 +75,12 @@ impl AvroSet {
         }
     }
 
+    /// Whether a checked file defines a type with this full or simple name.
+    pub fn declares(&self, root: &str) -> bool {
+        let mut names = self.declared_names().into_iter();
+        names.any(|name| name == root || simple_name(name) == root)
+    }
+
     /// Returns the one schema that a registry would store. Fails if the choice is ambiguous.
     pub fn choose_root(&self, root: AvroRoot<'_>, origin: &Origin) -> Result<Arc<AvroDocument>> {
         let document = match self {
@@ -105,6 +111,12 @@ impl SetContents for AvroSet {
             .flat_map(|(_, entry)| &entry.text.outline().names.defined)
             .map(String::as_str)
             .collect()
+    }
+
+    fn dependencies(&self) -> Vec<Dependency<'_>> {
+        self.files()
+            .map(|files| dependencies(files.index(), &files.checked))
+            .unwrap_or_default()
     }
 }
 

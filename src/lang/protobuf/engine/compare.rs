@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use super::ProtobufEngine;
-use super::ProtobufVersion;
 use super::node::EngineNode;
+use super::{ProtobufEngine, ProtobufVersion};
 use crate::lang::engine::Mode;
 use crate::lang::job::ComparisonJob;
 use crate::lang::node::AnyViolation;

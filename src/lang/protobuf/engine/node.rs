@@ -4,8 +4,9 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
+use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
-use crate::lang::protobuf::schema::{ElementId, Reserved};
+use crate::lang::protobuf::schema::{ElementId, File, Reserved};
 use crate::lang::protobuf::violation::{ProtobufNode, Suggester};
 use crate::model::{
     Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, SourceFile,
@@ -48,6 +49,10 @@ impl EngineNode {
 }
 
 impl Node for EngineNode {
+    fn language(&self) -> Option<Language> {
+        Some(Language::Protobuf)
+    }
+
     fn describe(&self, violation: &AnyViolation) -> Description {
         let engine = &self.engine;
         let Some(pools) = engine.pools(self.indices) else {
@@ -103,7 +108,17 @@ impl Node for EngineNode {
 
         // A declaration that this change moves into a test directory still counts as production.
         if let (Some(old), Some(set)) = (old, self.engine.files(self.indices.old)) {
-            files.push(set.pool()[set.pool().file(old)].to_source_file());
+            let file = &set.pool()[set.pool().file(old)];
+            files.push(file.to_source_file());
+            if file.is_test_or_third_party()
+                && let Some(proposed) = self.engine.files(self.indices.new)
+            {
+                files.extend(
+                    proposed
+                        .importers_of_missing(&file.name)
+                        .map(File::to_source_file),
+                );
+            }
         }
         if let Some(new) = new {
             let Some(users) = self.engine.affected_files(self.indices.new, new) else {

@@ -9,6 +9,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -149,6 +150,14 @@ impl FileSet {
             }
         }
         imported
+    }
+
+    /// Returns the files that still import a deleted file.
+    pub fn importers_of_missing(&self, name: &str) -> impl Iterator<Item = &File> {
+        self.pool.files.iter().filter(move |file| {
+            let mut missing = file.imports.iter().filter(|import| import.is_missing);
+            missing.any(|import| Path::new(name).ends_with(&*import.written))
+        })
     }
 
     /// Returns the own files that no other own file imports. Root messages are usually in them.

@@ -11,7 +11,7 @@ mod affected;
 use std::path::Path;
 use std::sync::Arc;
 
-pub use affected::{AffectedFiles, ChosenFiles, affected_files};
+pub use affected::{ChosenFiles, affected_files};
 use foldhash::HashMap;
 pub use loader::InputSources;
 pub use resolver::{ImportResolver, is_import_path};
@@ -115,7 +115,7 @@ impl SetContents for FileSet {
             let is_from_tests =
                 file.is_test_or_third_party() && !used_by_production.contains(&*file.name);
             dependencies.extend(file.imports.iter().map(|import| Dependency {
-                path: &import.written,
+                path: Some(&import.written),
                 is_missing: import.is_missing,
                 is_from_tests,
             }));

@@ -9,8 +9,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::changes::GitChanges;
-use crate::lang::loader::DirectoryFile;
-use crate::lang::loader::Loader;
+use crate::lang::loader::{DirectoryFile, Loader};
 use crate::lang::protobuf::SourceText;
 use crate::lang::protobuf::link::import_root;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};

@@ -15,8 +15,7 @@ use std::path::PathBuf;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
-use crate::lang::loader::DirectoryFile;
-use crate::lang::loader::Loader;
+use crate::lang::loader::{DirectoryFile, Loader};
 use crate::lang::protobuf::FileSelection;
 use crate::model::{Exclusions, Incomplete, MissingData, OldNew, Result};
 use crate::vfs::TreePath;

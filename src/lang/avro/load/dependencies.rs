@@ -1,0 +1,76 @@
+//! Lists the imports of Avro files, including the types that `.avsc` files refer to by name.
+
+use std::path::{Path, PathBuf};
+
+use foldhash::HashSet;
+
+use super::index::{AvroIndex, is_outside};
+use crate::lang::schemas::Dependency;
+use crate::model::{is_test_or_third_party, with_slashes};
+
+/// An import statement, or a reference to a type in another file.
+struct Reference<'a> {
+    /// See [`Dependency::path`].
+    path: Option<&'a str>,
+    /// The file in the index that it resolves to.
+    target: Option<&'a Path>,
+}
+
+/// Returns the direct and indirect dependencies of the files at or below `checked`.
+pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Dependency<'a>> {
+    let is_test = |file: &&Path| {
+        let relative = file.strip_prefix(checked).unwrap_or(file);
+        is_test_or_third_party(&with_slashes(relative), index.outline(file).namespace())
+    };
+    let files = index.files.keys().map(PathBuf::as_path);
+    let (tests, production): (Vec<_>, Vec<_>) = files
+        .filter(|file| file.starts_with(checked) && !is_outside(file))
+        .partition(is_test);
+
+    // Production comes first, so that a vendored file that it uses counts as production.
+    let mut seen = HashSet::default();
+    let mut dependencies = Vec::new();
+    for (mut pending, is_from_tests) in [(production, false), (tests, true)] {
+        while let Some(file) = pending.pop() {
+            if !seen.insert(file) {
+                continue;
+            }
+            for Reference { path, target } in references(index, file) {
+                pending.extend(target);
+                dependencies.push(Dependency {
+                    path,
+                    is_missing: target.is_none(),
+                    is_from_tests,
+                });
+            }
+        }
+    }
+    dependencies
+}
+
+fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<Reference<'a>> {
+    let outline = index.outline(file);
+    let mut references = Vec::new();
+    if index.is_collection(file) {
+        let targets = index.imports.get(file).into_iter().flatten();
+        for (import, target) in outline.imports.iter().zip(targets) {
+            let path = import
+                .path
+                .trim_start_matches("./")
+                .trim_start_matches("../");
+            references.push(Reference {
+                path: Some(path),
+                target: target.as_deref(),
+            });
+        }
+    } else {
+        for name in &outline.names.missing {
+            let target = index.nearest(name, file);
+            references.push(Reference {
+                path: target.and_then(Path::to_str),
+                target,
+            });
+        }
+    }
+    references
+}
