@@ -1,7 +1,7 @@
 //! The boundary between the pipeline and the schema languages.
 //!
 //! A language loads the files of one version into a [`SchemaSet`], and provides an [`Engine`] that
-//! compares two sets. Its violations point at a [`Node`], from which the pipeline learns all that
+//! compares two sets. Its violations point at a `Node`, from which the pipeline learns all that
 //! it needs for its policies. This file has the enums that dispatch on the language.
 
 mod node;

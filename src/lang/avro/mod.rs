@@ -2,7 +2,7 @@
 //! one can be read with the other.
 //!
 //! An [`AvroDocument`] has the texts of one version, which `parse` turns into a `schema`.
-//! [`compare()`] then takes these steps:
+//! [`compare`] then takes these steps:
 //!
 //! 1. `matching` decides which types and fields are versions of each other.
 //! 2. `diff` lists all that differs between them.

@@ -4,8 +4,8 @@
 //! With the profile `pulsar`, `protoward` must reject exactly what the broker rejects, and for the
 //! same reason. The contract, `docs/contributing/contract.md`, describes how the broker decides.
 //!
-//! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
-//! the `registry`, and its [`RegistryPlan`] lists the comparisons and rejections that follow. The
+//! A [`StoredSchema`] is one version of a topic's schema. A `SchemaProposal` offers a new one to
+//! the `registry`, and its `RegistryPlan` lists the comparisons and rejections that follow. The
 //! rules for comparisons are those of `protobuf` and `avro`. `native_checker` and `avro_checker`
 //! know which of their violations the broker rejects, and in which order, and `line` what it logs.
 

@@ -4,7 +4,7 @@
 //! compared and in which order, and it accepts or rejects some schemas without any comparison.
 //!
 //! Start with [`SchemaProposal::plan`]. Its result, a [`RegistryPlan`], lists the comparisons and
-//! each [`SchemaRejection`]. `client` knows what is proposed when an existing client connects
+//! each `SchemaRejection`. `client` knows what is proposed when an existing client connects
 //! again.
 
 mod rejection;
