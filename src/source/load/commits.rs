@@ -4,6 +4,7 @@
 //! invalid one, unless the user asked for exactly that version.
 
 use std::path::Path;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::lang::LoadSelection;
@@ -29,7 +30,9 @@ pub(super) struct CommitReader<'a> {
     pub(super) kind: PathKind,
     /// The sources that have to be read, unless all have to.
     pub(super) chosen: Option<&'a LoadSelection>,
-    /// What was read so far.
+    /// The version from the preceding argument, if these commits continue its history.
+    pub(super) previous: Option<&'a Input>,
+    /// The versions that have been read.
     pub(super) history: History,
 }
 
@@ -121,7 +124,7 @@ impl CommitReader<'_> {
                 snapshot.origin(path).argument()
             ));
         }
-        if let Some(old) = snapshots[..index].last() {
+        if let Some(old) = &self.preceding_commit(&snapshots[..index])? {
             self.add_changed_submodules(OldNew { old, new: snapshot }, path)?;
         }
 
@@ -139,6 +142,18 @@ impl CommitReader<'_> {
         Ok(())
     }
 
+    /// Returns the last of the `earlier` commits, or else that of the preceding argument.
+    fn preceding_commit(&self, earlier: &[Snapshot]) -> Result<Option<Snapshot>> {
+        let ([], Some(id)) = (
+            earlier,
+            self.previous.and_then(|input| input.commit.as_ref()),
+        ) else {
+            return Ok(earlier.last().cloned());
+        };
+        let snapshot = id.open(&self.context.repositories)?;
+        Ok(Rc::ptr_eq(&snapshot.repository, &self.tracked.repository).then_some(snapshot))
+    }
+
     /// Returns the id of a commit, if it is in the past of the checked path.
     fn past_commit(&self, snapshot: &Snapshot) -> Option<SnapshotId> {
         if self.is_checked_path {
@@ -150,7 +165,7 @@ impl CommitReader<'_> {
 
     /// Adds the submodules that changed between the last version that was read and the next commit.
     fn add_changed_submodules(&mut self, commits: OldNew<&Snapshot>, path: &Path) -> Result<()> {
-        let Some(last) = self.history.versions.last() else {
+        let Some(last) = self.history.versions.last().or(self.previous) else {
             return Ok(());
         };
         if !commits.old.exists(Path::new(".gitmodules"))? {
@@ -179,7 +194,8 @@ impl CommitReader<'_> {
         };
 
         let has_no_schema = input.error_of_kind(ErrorKind::NoSchema).is_some();
-        if has_no_schema && !self.history.versions.is_empty() {
+        let has_predecessor = self.previous.is_some() || !self.history.versions.is_empty();
+        if has_no_schema && has_predecessor {
             self.history.versions.push(input.emptied());
         } else if has_no_schema && is_followed {
             self.skip_before_first_schema(input, age);

@@ -48,7 +48,7 @@ impl<'a> ExistingReader<'a> {
     pub(super) fn read(self, against: &[Source]) -> History {
         let mut history = History::default();
         for source in against {
-            history.append(match self.read_source(source) {
+            history.append(match self.read_source(source, history.versions.last()) {
                 Ok(versions) => versions,
                 Err(error) => Input::unreadable(source.origin(), error).into(),
             });
@@ -65,11 +65,11 @@ impl<'a> ExistingReader<'a> {
         history
     }
 
-    fn read_source(self, source: &Source) -> Result<History> {
+    fn read_source(self, source: &Source, previous: Option<&Input>) -> Result<History> {
         match source {
             Source::Path(path) => self.read_from_disk(path),
             Source::Git { revision, path, .. } => {
-                self.read_from_git(source, revision, path.as_ref())
+                self.read_from_git(source, revision, path.as_ref(), previous)
             }
             Source::Registry(locator) => {
                 registry::fetch(self.context, locator, self.strategy, self.proposed_schema)
@@ -108,6 +108,7 @@ impl<'a> ExistingReader<'a> {
         source: &Source,
         revision: &Revision,
         path: Option<&GitPath>,
+        previous: Option<&Input>,
     ) -> Result<History> {
         let tracked = self.find_in_git(path)?;
         let commits = tracked.history(revision)?;
@@ -151,6 +152,7 @@ impl<'a> ExistingReader<'a> {
             is_checked_path,
             kind: PathKind::of(source),
             chosen: self.chosen,
+            previous: previous.filter(|input| path.is_none() && input.commit.is_some()),
             history,
         };
         reader.read(&commits.snapshots)

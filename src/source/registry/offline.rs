@@ -1,7 +1,7 @@
 //! Takes the place of `live` in a library that is built without the feature `registries`.
 
-use crate::source::context::LoadContext;
 use crate::model::{ErrorKind, InputError, Result, Strategy};
+use crate::source::context::LoadContext;
 use crate::source::history::{History, ProposedSchema};
 use crate::source::request::Locator;
 
