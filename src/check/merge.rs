@@ -62,12 +62,12 @@ pub struct GroupKey<'a> {
 impl<'a> GroupKey<'a> {
     /// Returns the key of one of the violations of a pair.
     pub fn new(pair: &Pair, violation: &'a AnyViolation) -> Self {
-        let element = match violation.dedup_key {
-            DedupKey::Root => None,
-            _ => Some(violation.element.as_str()),
+        let (language, element) = match violation.dedup_key {
+            DedupKey::Root => (None, None),
+            _ => (violation.node.language(), Some(violation.element.as_str())),
         };
         Self {
-            language: violation.node.language(),
+            language,
             component: pair.component,
             dedup_key: &violation.dedup_key,
             element,

@@ -20,6 +20,7 @@ pub(crate) fn protoward() -> Command {
 
 /// Reports a part of a test that cannot run on this machine. Bypasses the capture of test output,
 /// so that it is always visible.
+#[cfg(unix)]
 pub(crate) fn skipped(what: &str) {
     let _ = writeln!(std::io::stderr(), "SKIPPED: {what}");
 }

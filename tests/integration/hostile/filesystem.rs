@@ -187,7 +187,7 @@ fn large_directories() {
     scratch.inspect("many/x0.proto").rejects("no such file");
     scratch
         .inspect("tree:many")
-        .rejects("contains no `.proto` files");
+        .rejects("contains no schema files");
     for at in 0..40_001 {
         fs::rename(
             scratch.path.join(format!("many/x{at}.txt")),
