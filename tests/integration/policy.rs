@@ -20,6 +20,8 @@ enum Field {
     BecomesInvalid,
     /// The file exists only in the old version.
     Deleted,
+    /// The file exists only in the new version, where the field is a string.
+    Added,
     Uses(&'static Type),
 }
 
@@ -43,6 +45,7 @@ const MAVEN_FIXTURE: Type = declare("src/test/schemas/Probe", "lab.test", Field:
 const INVALID: Type = declare("api/Cart", "shop", Field::BecomesInvalid);
 const INVALID_FIXTURE: Type = declare("testdata/Bad", "demo", Field::BecomesInvalid);
 const DELETED: Type = declare("api/Fax", "old", Field::Deleted);
+const MOVED: Type = declare("drafts/Fax", "old", Field::Added);
 const DELETED_FIXTURE: Type = declare("testdata/Fax", "old", Field::Deleted);
 
 /// The types, the options, the exit code, and a part of the output.
@@ -73,6 +76,7 @@ const CASES: &[Case] = &[
     (&[STABLE, INVALID_FIXTURE], "", 0, "FILE_SKIPPED"),
     (&[STABLE, DELETED], "--profile api", 1, "MESSAGE_REMOVED"),
     (&[STABLE, DELETED], "--profile api --exclude old", 0, "compatible"),
+    (&[STABLE, DELETED, MOVED], "--exclude drafts/", 1, "Fax.id"),
     (&[STABLE, DELETED_FIXTURE], "--profile api", 0, "accepted"),
 ];
 
@@ -91,9 +95,9 @@ impl Type {
     fn text(&self, extension: &str, version: Version) -> Option<String> {
         let mut import = String::new();
         let field_type = match (self.field, version) {
-            (Field::Deleted, Version::New) => return None,
+            (Field::Deleted, Version::New) | (Field::Added, Version::Old) => return None,
             (Field::BecomesInvalid, Version::New) => return Some("invalid\n".to_owned()),
-            (Field::Breaks, Version::New) => "string".to_owned(),
+            (Field::Breaks | Field::Added, Version::New) => "string".to_owned(),
             (Field::Uses(used), _) => {
                 import = format!("import '{}.proto';", used.path);
                 format!("{}.{}", used.namespace, used.name())

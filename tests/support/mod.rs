@@ -8,6 +8,7 @@ pub(crate) mod scratch;
 pub(crate) mod server;
 pub(crate) mod snapshot;
 
+#[cfg(unix)]
 use std::io::Write as _;
 use std::process::Command;
 

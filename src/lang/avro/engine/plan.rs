@@ -10,8 +10,8 @@ use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::load::{AvroSet, ScannedText};
 use crate::lang::avro::pairing::{
     AddedType, CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType,
-    VersionedTypePair, has_other_statements, header_violations, list_types, pair_collections,
-    paired_files,
+    VersionedTypePair, has_other_statements, header_violations, list_types,
+    moved_to_excluded_paths, pair_collections, paired_files,
 };
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
@@ -94,11 +94,17 @@ impl Planner<'_> {
             return Ok(());
         }
 
-        let files = file_sets.map(|set| {
+        let mut files = file_sets.map(|set| {
             set.map(|set| paired_files(set, &options.exclusions))
                 .unwrap_or_default()
         });
         self.scan(&files);
+        if options.exclusions.has_paths()
+            && let Some(both) = file_sets.both()
+        {
+            let moved = moved_to_excluded_paths(both, &files);
+            files.new.extend(moved);
+        }
 
         // A union in a directory is one schema for a registry, and beside a file that the user
         // named.

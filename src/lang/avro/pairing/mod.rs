@@ -21,7 +21,9 @@ use foldhash::HashSet;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
-pub use types::{PairedFile, UnionFiles, VersionedType, list_types, paired_files};
+pub use types::{
+    PairedFile, UnionFiles, VersionedType, list_types, moved_to_excluded_paths, paired_files,
+};
 
 use crate::model::{Exclusions, OldNew, Origin, Result};
 

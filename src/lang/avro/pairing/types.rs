@@ -173,6 +173,44 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
     files
 }
 
+/// Returns the new files at excluded paths that define a type which the paired `files` have lost.
+/// They are paired too, so that moving a type there does not hide a change to it.
+pub fn moved_to_excluded_paths<'a>(
+    sets: OldNew<&'a AvroFiles>,
+    files: &OldNew<Vec<PairedFile<'a>>>,
+) -> Vec<PairedFile<'a>> {
+    let names = files.as_ref().map(|files| {
+        files
+            .iter()
+            .flat_map(|file| &file.outline().names.defined)
+            .collect::<HashSet<_>>()
+    });
+    let lost = &names.old - &names.new;
+    if lost.is_empty() {
+        return Vec::new();
+    }
+
+    let all = sets.map(|set| paired_files(set, &Exclusions::default()));
+    let old_paths: HashSet<_> = all.old.iter().map(|file| file.path).collect();
+    let mut moved = Vec::new();
+    for file in all.new {
+        if !old_paths.contains(file.path)
+            && file
+                .outline()
+                .names
+                .defined
+                .iter()
+                .any(|name| lost.contains(name))
+        {
+            moved.push(PairedFile {
+                checked_path: None,
+                ..file
+            });
+        }
+    }
+    moved
+}
+
 /// Returns the path by which a file is paired, or `None` if it is not part of the version.
 fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
     let index = set.index();
