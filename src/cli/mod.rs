@@ -39,7 +39,7 @@ pub fn main() -> ExitCode {
 
 fn run_command(command: Command) -> anyhow::Result<Verdict> {
     match command {
-        Command::Check(args) => check::run(&args),
+        Command::Check(args) => check::run(args),
         Command::Accept(args) => accept::run(args),
         Command::Audit(args) => audit::run(&args),
         Command::Inspect(args) => inspect::run(&args),

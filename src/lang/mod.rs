@@ -79,6 +79,14 @@ impl Language {
         }
     }
 
+    /// Returns the full names of the top-level types of a file, without loading its imports.
+    pub fn scan_type_names(self, path: &Path, text: &[u8]) -> Vec<String> {
+        match self {
+            Self::Protobuf => protobuf::syntax::scan_type_names(text),
+            Self::Avro => avro::scan_type_names(path, text),
+        }
+    }
+
     /// Loads a single file with its imports. Fails if it is invalid.
     pub fn load_file(
         self,

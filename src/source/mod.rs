@@ -31,13 +31,15 @@ mod roots;
 mod branch;
 
 pub use branch::{
-    Branch, BranchSearch, SettingsFile, SettingsScope, head_commit, place_of, proto_files_here,
+    Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
+    proto_files_here,
 };
 pub use history::{AcceptFiles, Baseline, History, Input};
 #[cfg(feature = "registries")]
 pub use http::Registries;
 pub use load::{Loaded, load, load_accept_files, load_all, load_history};
 pub use read::accept_file::text as accept_file_text;
+pub use read::are_versions_of_one_schema;
 #[cfg(feature = "registries")]
 pub use registry::expand;
 pub use request::{Extent, InputType, Inputs, LoadOptions, Locator, Source, Topic, is_input_name};

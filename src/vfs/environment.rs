@@ -65,6 +65,19 @@ impl Environment {
         self.get_os("PRE_COMMIT").is_some()
     }
 
+    /// Whether git runs the program in a hook of `git commit` or `git merge`. Never true in CI,
+    /// where a stray variable must not turn the check off.
+    pub fn is_commit_hook(&self) -> bool {
+        self.get("GIT_INDEX_FILE").is_some() && !self.is_ci()
+    }
+
+    /// Returns the ids in the `GITHEAD_<id>` variables, which `git merge` sets for its hooks.
+    pub(super) fn merged_commits(&self) -> impl Iterator<Item = &str> {
+        self.variables
+            .keys()
+            .filter_map(|name| name.to_str()?.strip_prefix("GITHEAD_"))
+    }
+
     pub(crate) fn commands(&self) -> Arc<Commands> {
         self.commands.clone().unwrap_or_default()
     }

@@ -10,7 +10,7 @@ use crate::model::{Origin, with_slashes};
 pub const MAX_SYMLINKS: usize = 40;
 
 /// A file or directory in a listing.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Child {
     /// Differs from the end of `path` if that is not UTF-8.
     pub name: String,

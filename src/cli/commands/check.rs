@@ -9,21 +9,66 @@ use super::reports;
 use crate::cli::args::CheckArgs;
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::{AcceptFile, CheckResult, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, Profile, Verdict};
 use crate::output::Format;
-use crate::source::Source;
-use crate::vfs::repository_top;
+use crate::settings::FILE_NAME;
+use crate::source::{NextCommit, Source};
+use crate::vfs::{repository_top, shell_quote};
 
 /// Runs `protoward check`.
-pub fn run(args: &CheckArgs) -> anyhow::Result<Verdict> {
+pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
+    let commit = next_commit(&args)?;
+    if let Some(commit) = &commit {
+        if !commit.affects_check()? {
+            let mut report = CheckReport::default();
+            report
+                .inputs
+                .lines
+                .push("skipped: no schema or configuration is staged".to_owned());
+            return reports::write_check(report, &args);
+        }
+        args.staged |= !args.fix;
+    }
+
     let purpose = if args.fix {
         Purpose::Edit
     } else {
         Purpose::Report
     };
-    let run = run::check(args, purpose)?;
-    let run = fix(args, run)?;
-    finish(args, run)
+    let mut run = fix(&args, run::check(&args, purpose)?)?;
+    if let Some(commit) = &commit
+        && args.staged
+        && run.report.verdict() != Verdict::Compatible
+    {
+        for file in commit.unstaged_inputs()? {
+            let argument = shell_quote(file.path());
+            run.report.diagnostics.note(format!(
+                "unstaged changes are ignored; to include them, run `git add {argument}`"
+            ));
+        }
+    }
+    finish(&args, run)
+}
+
+/// Returns the commit that is checked in a commit hook or with `--staged`.
+fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> {
+    let environment = args.comparison.reading.inputs().environment;
+    let checked: Option<Vec<_>> = args.proposed.iter().map(Source::path).collect();
+    let Some(checked) = checked.filter(|_| args.staged || environment.is_commit_hook()) else {
+        return Ok(None);
+    };
+    let others: Vec<_> = args
+        .against
+        .iter()
+        .filter_map(Source::path)
+        .chain(args.comparison.config.as_deref())
+        .collect();
+    Ok(NextCommit::find(
+        &environment,
+        FILE_NAME,
+        &checked,
+        &others,
+    )?)
 }
 
 /// With `--fix`, edits the schemas and, if that has changed a file, checks again. Returns the last

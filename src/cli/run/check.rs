@@ -15,7 +15,8 @@ use crate::cli::args::CheckArgs;
 use crate::model::{Broker, CheckReport};
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
-use crate::source::{Inputs, SettingsFile, Source};
+use crate::source::{Inputs, SettingsFile, Source, are_versions_of_one_schema};
+use crate::vfs::{Revision, repository_top, shell_quote};
 
 /// The result of checking all projects.
 pub struct Run {
@@ -115,7 +116,10 @@ impl ProjectChecker<'_> {
         let inputs = named_inputs(&command_line, &self.template);
         let mut template = self.template.clone();
         match project.accept_files(&self.args.comparison, &inputs) {
-            Ok(accept_files) => template.inputs.accept_files = accept_files,
+            Ok(directory) => {
+                template.inputs.accept_files =
+                    directory.map(|directory| self.as_committed(directory))
+            }
             Err(error) => return Ok(CheckReport::failed(error)),
         }
 
@@ -125,6 +129,15 @@ impl ProjectChecker<'_> {
         })
     }
 
+    /// With `--staged`, redirects the accepted breaks to the index. `accept` must see its new file.
+    fn as_committed(&self, directory: Source) -> Source {
+        let is_in_repository = directory.path().and_then(repository_top).is_some();
+        if self.args.staged && self.purpose == Purpose::Report && is_in_repository {
+            return directory.at_revision(&Revision::Index);
+        }
+        directory
+    }
+
     /// Checks the selected subjects, and what else the branch has changed.
     fn check_selection(
         &mut self,
@@ -132,6 +145,9 @@ impl ProjectChecker<'_> {
         settings_file: Option<&SettingsFile>,
     ) -> anyhow::Result<CheckReport> {
         let subjects = selection.to_check().map_err(Error::msg)?;
+        for subject in &subjects {
+            ensure_separate_schemas(&subject.inputs, &self.args.proposed)?;
+        }
         if self.purpose == Purpose::Edit {
             for subject in &subjects {
                 if self.args.fix {
@@ -159,6 +175,29 @@ impl ProjectChecker<'_> {
         let report = CheckReport::from_iter([of_subjects, outside]);
         Ok(report)
     }
+}
+
+/// Fails for `check old.proto new.proto`, which would compare each file with itself in git.
+fn ensure_separate_schemas(inputs: &Inputs, arguments: &[Source]) -> anyhow::Result<()> {
+    // pre-commit can pass all changed files, which may include copies.
+    if inputs.proposed != arguments
+        || !inputs.against.is_empty()
+        || inputs.environment.is_hook()
+        || !are_versions_of_one_schema(inputs)
+    {
+        return Ok(());
+    }
+    let names: Vec<_> = arguments
+        .iter()
+        .map(|source| shell_quote(&source.to_string()))
+        .collect();
+    if let [.., old, new] = &names[..] {
+        bail!(
+            "`{old}` and `{new}` are versions of the same schema: \
+               run `protoward check {new} --against {old}`, or `protoward diff {old} {new}`"
+        );
+    }
+    Ok(())
 }
 
 /// Fails unless all proposed schemas are on disk.

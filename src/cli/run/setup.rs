@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::check::Subject;
-use crate::model::{AuditReport, CheckReport, Diagnostic, Diagnostics, InputError, InputLog};
+use crate::model::{AuditReport, CheckReport, Diagnostics, InputError, InputLog};
 use crate::settings::{self, Selection, Settings};
 use crate::source::{Inputs, SettingsFile, Source, is_input_name};
 use crate::vfs::{reject_secret, repository_top};
@@ -85,9 +85,7 @@ pub(super) fn with_settings<R: RunReport>(
 
     // The file is an input, too, which no report may overwrite.
     report.inputs_mut().files.push(file.path);
-    report
-        .diagnostics_mut()
-        .extend(file.note.map(Diagnostic::Note));
+
     Ok(report)
 }
 

@@ -42,7 +42,9 @@ pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities}
 pub use document::{AvroDocument, AvroFile, AvroRoot};
 pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
 pub use error::ParseError;
-pub use load::{AvroCache, AvroSet, is_avro, load_directory, load_file, scan_namespace};
+pub use load::{
+    AvroCache, AvroSet, is_avro, load_directory, load_file, scan_namespace, scan_type_names,
+};
 pub use parse::{
     AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,
     starts_like_idl,

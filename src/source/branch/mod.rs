@@ -6,7 +6,9 @@
 mod settings_file;
 mod proto_files;
 mod changes;
+mod next_commit;
 
 pub use changes::{Branch, BranchSearch, SettingsScope, head_commit};
+pub use next_commit::NextCommit;
 pub use proto_files::proto_files_here;
 pub use settings_file::{SettingsFile, place_of};

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::model::{Result, is_test_or_third_party};
 use crate::source::request::{Inputs, Source};
 use crate::vfs::{
     FileTree, GitPath, LocatedPath, MaxSize, Repositories, Snapshot, absolute_path, disk,
@@ -19,8 +19,6 @@ pub struct SettingsFile {
     pub path: PathBuf,
     /// The content.
     pub bytes: Vec<u8>,
-    /// How the file differs from the one that will be committed.
-    pub note: Option<String>,
 }
 
 impl SettingsFile {
@@ -34,9 +32,13 @@ impl SettingsFile {
         for directory in start.ancestors() {
             let path = relative_to_here(&directory.join(name));
 
-            // A broken link counts, so that it leads to an error and not to other settings.
-            let is_on_disk = disk::file_type(&path)?.is_some_and(|found| !found.is_dir());
-            if is_on_disk || (inputs.staged && read_staged(&path, inputs)?.is_some()) {
+            let exists = if inputs.staged && repository_top(directory).is_some() {
+                read_staged(&path, inputs)?.is_some()
+            } else {
+                // A broken symlink counts, so that it leads to an error and not to other settings.
+                disk::file_type(&path)?.is_some_and(|found| !found.is_dir())
+            };
+            if exists {
                 return Ok(Some(path));
             }
         }
@@ -70,31 +72,20 @@ impl SettingsFile {
         // Errors and findings quote lines of the file.
         FileTree::Disk.reject_symlinks_to_secrets(path)?;
 
-        let name = with_slashes(path);
-        let target = Repositories::new(&inputs.environment).follow_text_symlinks(path)?;
-        let on_disk = disk::read(target.as_deref().unwrap_or(path), MaxSize::default());
-        let mut note = None;
-
-        let bytes = if !inputs.staged || repository_top(path).is_none() {
-            on_disk?
-        } else if let Some(staged) = read_staged(path, inputs)? {
-            if !on_disk.is_ok_and(|text| have_same_lines(&text, &staged)) {
-                note = Some(format!(
-                    "the changes to `{name}` do not count yet: run `git add {name}`"
-                ));
-            }
+        let staged = if inputs.staged {
+            read_staged(path, inputs)?
+        } else {
+            None
+        };
+        let bytes = if let Some(staged) = staged {
             staged
         } else {
-            note = Some(format!(
-                "`{name}` is used, but will not be committed: run `git add {name}`"
-            ));
-            on_disk?
+            let target = Repositories::new(&inputs.environment).follow_text_symlinks(path)?;
+            disk::read(target.as_deref().unwrap_or(path), MaxSize::default())?
         };
-
         Ok(Self {
             path: path.to_owned(),
             bytes,
-            note,
         })
     }
 }
@@ -145,11 +136,4 @@ fn read_staged(on_disk: &Path, inputs: &Inputs) -> Result<Option<Vec<u8>>> {
         return Ok(None);
     }
     index.read(&path, MaxSize::default()).map(Some)
-}
-
-/// Whether two texts differ at most in their line endings, which git may convert.
-fn have_same_lines(one: &[u8], other: &[u8]) -> bool {
-    let one = String::from_utf8_lossy(one);
-    let other = String::from_utf8_lossy(other);
-    one.lines().eq(other.lines())
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::loaded::Loaded;
-use crate::model::{AcceptFile, Diagnostic, InputError, Result, with_slashes};
+use crate::model::{AcceptFile, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::history::{AcceptFileList, AcceptFiles, History};
 use crate::source::read::{accept_file, proposed};
@@ -56,10 +56,6 @@ pub(super) fn load(
     }
     loaded.accept_files = mem::take(&mut directory.applying);
 
-    let notes = directory.notes_about_unstaged_files()?;
-    loaded
-        .diagnostics
-        .extend(notes.into_iter().map(Diagnostic::Note));
     loaded.diagnostics.extend(mem::take(&mut directory.errors));
     let paths = directory
         .files
@@ -189,28 +185,6 @@ impl<'a> AcceptDirectory<'a> {
         self.tree.reject_symlinks_to_secrets(&file.path)?;
         let bytes = self.tree.read(&file.path, self.context.inputs.max_size)?;
         accept_file::parse(&bytes, &self.path.join(&file.name), self.find_rule)
-    }
-
-    /// If the next commit is checked, says which of the files that were used it is going to lack.
-    fn notes_about_unstaged_files(&self) -> Result<Vec<String>> {
-        let mut notes = Vec::new();
-        if !self.context.inputs.staged || !self.tree.is_disk() {
-            return Ok(notes);
-        }
-        let Some(located) = self.context.repositories.try_locate(&self.path)? else {
-            return Ok(notes);
-        };
-
-        let staged = self.names_in(&Snapshot::of_index(&located.repository)?)?;
-        for Child { name, path, .. } in &self.files {
-            if self.read.contains_key(name) && !staged.contains(name) {
-                let path = with_slashes(path);
-                notes.push(format!(
-                    "`{path}` is used, but will not be committed: run `git add {path}`"
-                ));
-            }
-        }
-        Ok(notes)
     }
 }
 

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 
 use super::existing::ExistingReader;
+use super::history_directories::{HistoryLoader, Remainder};
 use super::loaded::Loaded;
 use super::{accept_files, json_files};
-use crate::lang::LoadSelection;
+use crate::lang::{DirectoryListing, LoadSelection};
 use crate::model::{ErrorKind, InputError, OldNew, Result};
 use crate::parallel;
 use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};
-use crate::source::plan::{FollowedPath, Plan, compared_directories};
-use crate::source::read::proposed;
+use crate::source::plan::{ChangedFiles, FollowedPath, Plan, compared_directories};
+use crate::source::read::{HistoryDirectory, proposed};
 use crate::source::request::{Extent, Inputs, LoadOptions, Source, is_input_name};
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{Revision, SnapshotId, TreePath};
@@ -27,6 +28,7 @@ const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 pub fn load(inputs: &Inputs, load_options: LoadOptions<'_>) -> Loaded {
     Loaded::with(inputs, |context, loaded| {
         let plan = Plan::new(context)?;
+        loaded.diagnostics.extend(plan.diagnostics.clone());
         let mut loader = CheckLoader {
             context,
             plan: &plan,
@@ -66,18 +68,71 @@ struct BothSides {
     proposed: Input,
 }
 
+struct ListedDirectories {
+    paths: OldNew<TreePath>,
+    listings: OldNew<DirectoryListing>,
+}
+
 impl CheckLoader<'_> {
-    /// Adds the history of a proposed source.
+    /// Adds the histories of a proposed source.
     fn add(&mut self, source: &Source) -> Result<()> {
         let followed = self.plan.follow(self.context, source)?;
+        let directories = self.list_directories(source);
+        let changes = match (&followed, &directories) {
+            (Some(followed), _) => ChangedFiles::in_git(followed)?,
+            (None, Some(listed)) => Some(ChangedFiles::between_directories(
+                listed.paths.clone(),
+                &listed.listings,
+            )),
+            (None, None) => None,
+        };
+        let named = if self.plan.detects_histories {
+            HistoryDirectory::detect(self.context, source)?
+        } else {
+            None
+        };
+
+        let loader = HistoryLoader {
+            context: self.context,
+            options: self.load_options,
+            named,
+            changes,
+        };
+        let (histories, remainder) = loader.load()?;
+        for history in histories {
+            self.loaded.record_files(&history.versions);
+            self.loaded.histories.push(history);
+        }
+
+        match remainder {
+            Remainder::All => self.add_with_baseline(source, followed.as_ref(), directories),
+            Remainder::Entries(paths) => paths
+                .into_iter()
+                .try_for_each(|path| self.add_entry(&source.with_path(path))),
+            Remainder::Nothing => Ok(()),
+        }
+    }
+
+    fn add_entry(&mut self, source: &Source) -> Result<()> {
+        let followed = self.plan.follow(self.context, source)?;
+        self.add_with_baseline(source, followed.as_ref(), None)
+    }
+
+    /// Adds the history that consists of the baseline and a proposed source.
+    fn add_with_baseline(
+        &mut self,
+        source: &Source,
+        followed: Option<&FollowedPath>,
+        directories: Option<ListedDirectories>,
+    ) -> Result<()> {
         let BothSides {
             existing: mut history,
             proposed,
-        } = self.read_both_sides(source, followed.as_ref())?;
+        } = self.read_both_sides(source, followed, directories)?;
         self.loaded.files.extend(proposed.paths());
         self.base.clone_from(&history.base);
 
-        if let Some(followed) = &followed {
+        if let Some(followed) = followed {
             if history.versions.is_empty() {
                 followed.new.ensure_exact_case()?;
                 if proposed.content.is_ok() {
@@ -126,7 +181,7 @@ impl CheckLoader<'_> {
                 self.context,
                 self.load_options.profile,
                 &history,
-                followed.as_ref(),
+                followed,
             )?);
         }
 
@@ -205,6 +260,7 @@ impl CheckLoader<'_> {
         &mut self,
         source: &Source,
         followed: Option<&FollowedPath>,
+        directories: Option<ListedDirectories>,
     ) -> Result<BothSides> {
         if let Some(existing) = self.shared_existing.clone() {
             let proposed = proposed::read_one(self.context, source, None);
@@ -216,7 +272,13 @@ impl CheckLoader<'_> {
         let mut selection = OldNew::<LoadSelection>::default();
 
         if self.load_options.extent == Extent::Files && !is_shared {
-            selection = self.select_affected(source).unwrap_or_default();
+            // After an error, all files are read, which reports the error for the right version.
+            if let Some(ListedDirectories { paths, listings }) = directories
+                && let Ok(Some(affected)) =
+                    LoadSelection::affected(&self.context.loader, paths, listings)
+            {
+                selection = affected;
+            }
             if let Some(followed) = followed {
                 selection.new.repository_wide = followed.languages_to_search()?;
                 selection
@@ -245,9 +307,11 @@ impl CheckLoader<'_> {
         Ok(sides)
     }
 
-    /// Selects the files to parse if two directories are compared. After an error, all files are
-    /// read, which reports that error for the right version.
-    fn select_affected(&self, source: &Source) -> Option<OldNew<LoadSelection>> {
+    /// Lists the files of both sides, if each is one readable directory.
+    fn list_directories(&self, source: &Source) -> Option<ListedDirectories> {
+        if self.load_options.extent == Extent::Roots {
+            return None;
+        }
         let [existing] = &self.plan.against[..] else {
             return None;
         };
@@ -262,7 +326,10 @@ impl CheckLoader<'_> {
             new: list(&directories.new)?,
             old: list(&directories.old)?,
         };
-        LoadSelection::affected(loader, directories, listings).ok()?
+        Some(ListedDirectories {
+            paths: directories,
+            listings,
+        })
     }
 
     fn read_sequentially(&self, source: &Source, selection: &OldNew<LoadSelection>) -> BothSides {

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `loaded` | the result |
 //! | `commits`, `existing` | read the versions to compare with |
+//! | `history_directories` | loads new versions in history directories after their predecessors |
 //! | `json_files` | reports changed schemas in `.json` files |
 //! | `accept_files` | finds the accepted breaks that apply |
 //! | `check`, `audit` | put these together for each command |
@@ -14,6 +15,7 @@
 mod loaded;
 mod commits;
 mod existing;
+mod history_directories;
 mod json_files;
 mod accept_files;
 mod check;

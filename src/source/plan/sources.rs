@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::followed::FollowedPath;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{Diagnostics, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
+use crate::source::read::HistoryDirectory;
 use crate::source::request::Source;
 use crate::vfs::{
     CheckedRevision, ComparisonBase, GitPath, LocatedPath, Repositories, Revision, Snapshot,
@@ -19,6 +20,10 @@ pub struct Plan {
     pub proposed: Vec<Source>,
     /// The existing versions. Empty if everything is new.
     pub against: Vec<Source>,
+    /// Whether a proposed directory of versions is checked as a history. That requires naming it,
+    /// so that its old breaks do not fail later branches.
+    pub detects_histories: bool,
+    pub diagnostics: Diagnostics,
     /// Which commit `against` is, if the user did not name it.
     pub compared_with: Option<String>,
 }
@@ -30,6 +35,8 @@ impl Plan {
         let mut plan = Self {
             proposed: inputs.proposed.clone(),
             against: inputs.against.clone(),
+            detects_histories: inputs.against.is_empty() && !inputs.proposed.is_empty(),
+            diagnostics: Diagnostics::default(),
             compared_with: None,
         };
 
@@ -37,13 +44,16 @@ impl Plan {
             plan.proposed.push(whole_repository(context)?);
         }
         if inputs.staged {
-            plan.read_from_index(&context.repositories)?;
+            plan.read_from_index(context)?;
         }
 
         // Files in memory have no past in git, so without existing versions they are simply new.
         let is_in_memory = |source: &Source| matches!(source, Source::Memory { .. });
-        if plan.against.is_empty() && !plan.proposed.iter().all(is_in_memory) {
-            plan.choose_base(context)?;
+        if plan.against.is_empty()
+            && !plan.proposed.iter().all(is_in_memory)
+            && let Err(error) = plan.choose_base(context)
+        {
+            plan.continue_without_base(context, error)?;
         }
         if plan.follows_paths() {
             plan.complete_revisions();
@@ -84,20 +94,27 @@ impl Plan {
         }
     }
 
-    /// Makes paths mean the staged files. Existing versions that git does not track, such as the
-    /// response of a registry, stay on disk.
-    fn read_from_index(&mut self, repositories: &Repositories) -> Result<()> {
+    /// Redirects paths to the staged files. Untracked baselines, such as a saved registry response,
+    /// stay on disk. In a hook, so do generated inputs.
+    fn read_from_index(&mut self, context: &LoadContext<'_>) -> Result<()> {
+        let is_hook = context.inputs.environment.is_commit_hook();
         for source in &mut self.proposed {
-            if source.path().is_none() {
-                let message = format!("--staged requires paths on disk, not `{source}`");
-                return Err(usage(source, message));
+            match source.path() {
+                Some(path) if is_hook && is_never_staged(path, &context.repositories)? => {}
+                None if !is_hook => {
+                    return Err(usage(
+                        source,
+                        format!("--staged requires paths on disk, not `{source}`"),
+                    ));
+                }
+                _ => *source = source.at_revision(&Revision::Index),
             }
-            *source = source.at_revision(&Revision::Index);
         }
 
         for source in &mut self.against {
             if let Some(path) = source.path()
-                && let Some(LocatedPath { repository, path }) = repositories.try_locate(path)?
+                && let Some(LocatedPath { repository, path }) =
+                    context.repositories.try_locate(path)?
                 && Snapshot::of_index(&repository)?.exists(&path)?
             {
                 *source = source.at_revision(&Revision::Index);
@@ -148,6 +165,27 @@ impl Plan {
         Ok(())
     }
 
+    /// Returns the `error` unless all proposed sources are histories, which are their own baseline.
+    fn continue_without_base(
+        &mut self,
+        context: &LoadContext<'_>,
+        error: InputError,
+    ) -> Result<()> {
+        for source in &self.proposed {
+            if !self.detects_histories || HistoryDirectory::detect(context, source)?.is_none() {
+                return Err(error);
+            }
+        }
+        match error.kind {
+            ErrorKind::NoRepository => {}
+            ErrorKind::NoRevision => self
+                .diagnostics
+                .note(format!("not compared with git: {}", error.message)),
+            _ => return Err(error),
+        }
+        Ok(())
+    }
+
     /// Makes a proposed `git:REF` without a path mean all schemas in that revision.
     fn complete_revisions(&mut self) {
         for source in &mut self.proposed {
@@ -156,6 +194,15 @@ impl Plan {
             }
         }
     }
+}
+
+/// Whether a path is ignored, or outside any repository.
+fn is_never_staged(path: &Path, repositories: &Repositories) -> Result<bool> {
+    let Some(LocatedPath { repository, path }) = repositories.try_locate(path)? else {
+        return Ok(true);
+    };
+    Ok(!Snapshot::of_index(&repository)?.exists(&path)?
+        && repository.ignored_files(&path)?.paths().next().is_some())
 }
 
 /// Returns the source for all schemas in the repository.

@@ -4,7 +4,7 @@
 //! error.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use itertools::Itertools;
 
@@ -106,6 +106,43 @@ fn is_shared(child: &Child, proposed: &[String]) -> bool {
     !is_hidden_or_document(child) && proposed.contains(&child.name)
 }
 
+/// A file or directory whose name has a version number or a date.
+#[derive(Clone)]
+pub struct NumberedEntry {
+    pub child: Child,
+    /// The most significant number first: `[7, 1]` for `v7.1` and for `7/1`.
+    pub version: Vec<u64>,
+}
+
+impl NumberedEntry {
+    /// Returns the version if it is a single number.
+    pub fn number(&self) -> Option<u64> {
+        self.version.iter().copied().exactly_one().ok()
+    }
+}
+
+/// Lists the numbered entries of a directory, oldest first.
+pub fn numbered_entries(tree: &FileTree, directory: &Path) -> Result<Vec<NumberedEntry>> {
+    let mut entries = Vec::new();
+    for (version, children) in &DirectoryEntries::new(&tree.list(directory)?).numbered {
+        for child in children {
+            entries.extend(with_minor_versions(tree, child, version)?);
+        }
+    }
+    entries.sort_by(|one, other| one.version.cmp(&other.version));
+    Ok(entries)
+}
+
+/// Fails if the names of some versions do not sort by time, as with `01-03-2024`.
+pub fn ensure_clear_order(versions: &[&Child], directory: &Origin) -> Result<()> {
+    let stems: Vec<&str> = versions.iter().copied().map(stem).collect();
+    if version_name::have_clear_order(&stems) {
+        return Ok(());
+    }
+    let message = format!("the order of {} is not clear", names(versions));
+    Err(no_history(directory, message))
+}
+
 /// The entries of a directory, as they would count in a history.
 #[derive(Default)]
 struct DirectoryEntries<'c> {
@@ -168,7 +205,10 @@ impl<'c> DirectoryEntries<'c> {
     ) -> Result<History> {
         let mut history = self.empty_history(tree);
         if self.unnumbered.is_empty() {
-            self.ensure_clear_order(directory)?;
+            ensure_clear_order(
+                &self.numbered.values().flatten().copied().collect_vec(),
+                directory,
+            )?;
         } else {
             let names = names(&self.unnumbered);
             let message = format!("no version number in the name of {names}");
@@ -179,16 +219,6 @@ impl<'c> DirectoryEntries<'c> {
             history.append(read_version(tree, directory, version, children, read)?);
         }
         Ok(history)
-    }
-
-    fn ensure_clear_order(&self, directory: &Origin) -> Result<()> {
-        let versions: Vec<&Child> = self.numbered.values().flatten().copied().collect();
-        let stems: Vec<&str> = versions.iter().copied().map(stem).collect();
-        if version_name::have_clear_order(&stems) {
-            return Ok(());
-        }
-        let message = format!("the order of {} is not clear", names(&versions));
-        Err(no_history(directory, message))
     }
 }
 
@@ -207,42 +237,41 @@ fn read_version(
         return Ok(Input::unreadable(directory.clone(), error).into());
     };
 
-    let minor_versions = minor_versions(tree, child)?;
-    if minor_versions.is_empty() {
-        // A version such as `1.4` is no single number, and is only known by its name.
-        let number = match version {
-            [only] => Some(*only),
-            _ => None,
-        };
-        return Ok(read(&child.path, PathKind::Any, number));
-    }
-
     let mut history = History::default();
-    for path in minor_versions {
-        history.append(read(&path, PathKind::Directory, None));
+    for entry in with_minor_versions(tree, child, version)? {
+        history.append(read(&entry.child.path, PathKind::Any, entry.number()));
     }
     Ok(history)
 }
 
-/// Returns the entries of a version like `7/` in order, if it has only directories like `0/` and
-/// `1/`. No package has such a name.
-fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<PathBuf>> {
-    if !version.is_dir || tree.is_symlink(&version.path)? {
-        return Ok(Vec::new());
+/// Expands a directory like `7/` to its entries if it has only directories like `0/` and `1/`. No
+/// package has such a name.
+fn with_minor_versions(
+    tree: &FileTree,
+    major: &Child,
+    version: &[u64],
+) -> Result<Vec<NumberedEntry>> {
+    let itself = vec![NumberedEntry {
+        child: major.clone(),
+        version: version.to_vec(),
+    }];
+    if !major.is_dir || tree.is_symlink(&major.path)? {
+        return Ok(itself);
     }
 
-    let mut numbered = Vec::new();
-    for child in tree.list(&version.path)? {
-        if is_hidden_or_document(&child) {
-            continue;
-        }
+    let mut minors = Vec::new();
+    for child in tree.list(&major.path)? {
         match child.name.parse::<u64>() {
-            Ok(number) if child.is_dir => numbered.push((number, child.path)),
-            _ => return Ok(Vec::new()),
+            Ok(minor) if child.is_dir => minors.push(NumberedEntry {
+                child,
+                version: [version, &[minor]].concat(),
+            }),
+            _ if is_hidden_or_document(&child) => {}
+            _ => return Ok(itself),
         }
     }
-    numbered.sort();
-    Ok(numbered.into_iter().map(|(_, path)| path).collect())
+    minors.sort_by(|one, other| one.version.cmp(&other.version));
+    Ok(if minors.is_empty() { itself } else { minors })
 }
 
 /// Returns the name of a directory, or that of a file without its extension.

@@ -4,11 +4,15 @@
 //! list of versions. `accept_file` is the format of the files in `.protoward/`.
 
 mod detect;
-mod version_name;
+pub mod version_name;
 pub mod directory;
 mod reader;
 pub mod accept_file;
 pub mod proposed;
+mod declared_types;
+mod history_directory;
 
+pub use declared_types::are_versions_of_one_schema;
 pub use detect::is_json_schema;
+pub use history_directory::{HistoryDirectory, HistoryEntry};
 pub use reader::{Reader, searches_repository};

@@ -76,7 +76,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Does the same as [`Self::schema`], for a path with this version number in its name.
-    fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
+    pub fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
         let origin = self.tree.origin(path);
         let version = Arc::new(Version { origin, number });
         self.file_or_directory(path, kind, &version)

@@ -156,6 +156,18 @@ impl Source {
         }
     }
 
+    /// Returns another path in the same file tree. In git, it starts at the top of the repository.
+    pub(crate) fn with_path(&self, path: PathBuf) -> Self {
+        match self {
+            Self::Git { revision, .. } => Self::Git {
+                revision: revision.clone(),
+                path: Some(GitPath::FromTop(path)),
+                is_tree: false,
+            },
+            _ => Self::Path(path),
+        }
+    }
+
     /// Turns a path that is relative to `base` into one that is relative to the working directory.
     #[must_use]
     pub fn under(&self, base: &Path) -> Self {

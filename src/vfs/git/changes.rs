@@ -6,6 +6,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::objects::EntryKind;
+use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
 
@@ -102,18 +103,7 @@ impl Snapshot {
             new.all_files()?;
         }
 
-        let mut args = vec![
-            "diff",
-            // Print modes and whole ids instead of a patch.
-            "--raw",
-            "--no-abbrev",
-            // A moved file is a deleted and an added one, so that each record has one path.
-            "--no-renames",
-            // Untracked files alone do not make a submodule count as changed.
-            "--ignore-submodules=untracked",
-            "-z",
-        ];
-        args.extend(self.tree_id());
+        let mut args = Vec::from_iter(self.tree_id());
         if let Some(new) = new {
             args.extend(new.tree_id());
             // The index has no tree id. `--cached` makes it one side of the comparison.
@@ -121,14 +111,7 @@ impl Snapshot {
                 args.push("--cached");
             }
         }
-        args.push("--");
-        let output = self.repository.output(&args)?;
-
-        // `:100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0`
-        let records = output.split('\0').tuples();
-        Ok(records
-            .filter_map(|(details, path)| ChangedPath::parse(details, path))
-            .collect())
+        self.repository.raw_diff(&args)
     }
 
     /// Returns the files that were moved between this snapshot and `new`.
@@ -162,5 +145,63 @@ impl Snapshot {
             });
         }
         Ok(renames)
+    }
+}
+
+impl Repository {
+    /// Returns the changes of the next commit. For a merge, these are the paths that differ from
+    /// all of its parents.
+    pub fn staged_changes(&self) -> Result<Vec<ChangedPath>> {
+        let mut changes = self.staged_since(None)?;
+        for commit in self.merged_commits()? {
+            let differing: HashSet<_> = self
+                .staged_since(Some(&commit))?
+                .into_iter()
+                .map(|change| change.path)
+                .collect();
+            changes.retain(|change| differing.contains(&change.path));
+        }
+        Ok(changes)
+    }
+
+    /// Compares the index with a commit. The default is `HEAD`, which may be unborn.
+    fn staged_since(&self, commit: Option<&str>) -> Result<Vec<ChangedPath>> {
+        self.raw_diff(&Vec::from_iter(std::iter::once("--cached").chain(commit)))
+    }
+
+    /// Returns the files that are untracked or have unstaged changes, except ignored ones.
+    pub fn unstaged_files(&self) -> Result<Vec<String>> {
+        let output = self.output(&[
+            "ls-files",
+            "-z",
+            "--modified",
+            "--others",
+            "--exclude-standard",
+        ])?;
+        Ok(output.split_terminator('\0').map(str::to_owned).collect())
+    }
+
+    /// Runs `git diff` with the arguments that select its two sides.
+    fn raw_diff(&self, sides: &[&str]) -> Result<Vec<ChangedPath>> {
+        let mut args = vec![
+            "diff",
+            // Print modes and whole ids instead of a patch.
+            "--raw",
+            "--no-abbrev",
+            // A moved file is a deleted and an added one, so that each record has one path.
+            "--no-renames",
+            // Untracked files alone do not make a submodule count as changed.
+            "--ignore-submodules=untracked",
+            "-z",
+        ];
+        args.extend(sides);
+        args.push("--");
+        let output = self.output(&args)?;
+
+        // `:100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0`
+        let records = output.split('\0').tuples();
+        Ok(records
+            .filter_map(|(details, path)| ChangedPath::parse(details, path))
+            .collect())
     }
 }

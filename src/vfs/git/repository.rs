@@ -149,6 +149,20 @@ impl Repository {
         Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
     }
 
+    /// Returns the ids of the commits that are being merged into `HEAD`.
+    pub(super) fn merged_commits(&self) -> Result<Vec<String>> {
+        // In a `pre-merge-commit` hook, `MERGE_HEAD` does not exist yet.
+        let mut names: Vec<_> = self.environment.merged_commits().collect();
+        if names.is_empty() && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
+            names.push("MERGE_HEAD");
+        }
+        names.sort_unstable();
+        names
+            .into_iter()
+            .filter_map(|name| self.commit_id(name).transpose())
+            .collect()
+    }
+
     /// Whether the index has a file at `path`, or below it.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
         let files = self.output(&["ls-files", "-z", "--", &with_slashes(path)])?;

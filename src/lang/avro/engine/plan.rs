@@ -9,11 +9,11 @@ use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::load::{AvroSet, ScannedText};
 use crate::lang::avro::pairing::{
-    AddedType, CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType,
-    VersionedTypePair, has_other_statements, header_violations, list_types,
-    moved_to_excluded_paths, pair_collections, paired_files,
+    CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType, VersionedTypePair,
+    has_other_statements, header_violations, list_types, moved_to_excluded_paths, pair_collections,
+    paired_files,
 };
-use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
+use crate::lang::engine::{EngineOptions, InvalidFile};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
 use crate::model::{
@@ -128,12 +128,7 @@ impl Planner<'_> {
         }
 
         let origin = &options.versions[self.versions.new.index].origin;
-        self.add_types(TypeChanges::new(
-            &types,
-            &options.exclusions,
-            self.max_predecessors(),
-            origin,
-        )?);
+        self.add_types(TypeChanges::new(&types, &options.exclusions, origin)?);
         if !self.proposes_one_schema() {
             for pair in pair_collections(&files, &options.exclusions) {
                 self.add_collection(&pair)?;
@@ -173,19 +168,6 @@ impl Planner<'_> {
         matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
     }
 
-    /// Returns how many lower version directories a new type is compared with.
-    fn max_predecessors(&self) -> usize {
-        if self.versions.old.index + 1 != self.versions.new.index {
-            return 0;
-        }
-        // An audit would report the changes between the lower directories again.
-        if self.options.mode == Mode::Check && self.options.strategy.is_transitive() {
-            usize::MAX
-        } else {
-            1
-        }
-    }
-
     fn add_types(&mut self, changes: TypeChanges<'_>) {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
 
@@ -193,7 +175,7 @@ impl Planner<'_> {
             self.add_changed(pair);
         }
         for added in changes.added {
-            self.add_added(&added);
+            self.add_added(added);
         }
         if !self.proposes_one_schema() {
             for removed in changes.removed {
@@ -213,29 +195,12 @@ impl Planner<'_> {
         }
     }
 
-    fn add_added(&mut self, added: &AddedType<'_>) {
-        let Some(new) = self.parse(self.versions.new, added.new) else {
-            return;
-        };
-        if added.predecessors.is_empty() {
-            self.report(&added::RULE, added.new, added::describe);
+    fn add_added(&mut self, added: &VersionedType<'_>) {
+        if let Some(new) = self.parse(self.versions.new, added) {
+            self.report(&added::RULE, added, added::describe);
             self.plan
                 .pairs
                 .push(Arc::new(SchemaPair { old: None, new }));
-            return;
-        }
-
-        // A predecessor is in the proposed files, but counts as an existing version.
-        let existing = IndexedSet {
-            index: self.versions.old.index,
-            ..self.versions.new
-        };
-        for predecessor in &added.predecessors {
-            let old = self.parse(existing, predecessor);
-            self.plan.pairs.push(Arc::new(SchemaPair {
-                old,
-                new: new.clone(),
-            }));
         }
     }
 

@@ -40,6 +40,13 @@ pub fn scan_namespace(path: &Path, text: &[u8]) -> String {
         .to_owned()
 }
 
+/// Returns the full names of the types that a file defines at its top level.
+pub fn scan_type_names(path: &Path, text: &[u8]) -> Vec<String> {
+    AvroOutline::new(AvroForm::detect(path, text), text)
+        .names
+        .defined
+}
+
 /// Loads a single file with the files that it needs. Fails if it is invalid.
 pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
     let FileInput {

@@ -138,7 +138,7 @@ impl<'a> AvroChanges<'a> {
     }
 
     /// Counts work, and fails if there has been too much.
-    pub fn spend(&mut self, steps: usize) -> Result<()> {
+    fn spend(&mut self, steps: usize) -> Result<()> {
         self.steps += steps;
         if self.steps <= MAX_STEPS {
             return Ok(());

@@ -8,7 +8,6 @@ use std::hash::Hash;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::directories::{DirectoryLikeness, DirectoryVersions};
 use super::types::VersionedType;
 use crate::model::{OldNew, is_for_tests, shared_parts};
 
@@ -25,34 +24,24 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The ids of the types that have one.
     paired: HashSet<usize>,
-    /// The ids of the new types whose next lower version directory is still there. They continue
-    /// that, so no copy elsewhere is their old version.
-    successors: HashSet<usize>,
 }
 
 impl<'a> AvroPairing<'a> {
-    pub(super) fn new(old: &[&'a VersionedType<'a>], new: Vec<&'a VersionedType<'a>>) -> Self {
+    pub(super) fn new(types: &'a OldNew<Vec<VersionedType<'a>>>) -> Self {
         let mut pairing = Self {
             pairs: Vec::new(),
-            left: OldNew {
-                old: old.to_vec(),
-                new,
-            },
+            left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
-            successors: HashSet::default(),
         };
-        pairing.pair_by_full_name(old);
-        pairing.pair_renamed(old);
+        pairing.pair_by_full_name();
+        pairing.pair_renamed();
         pairing
     }
 
     /// Pairs the types that kept their full name, starting with those that also kept their place.
-    fn pair_by_full_name(&mut self, old: &[&'a VersionedType<'a>]) {
+    fn pair_by_full_name(&mut self) {
         self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
-        self.pair_anywhere(|avro_type| {
-            Some((top_level(avro_type)?.name?, &avro_type.directory.numbers))
-        });
-        self.pair_with_lower_directory(old, DirectoryLikeness::FullName);
+
         self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
 
         // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
@@ -70,20 +59,19 @@ impl<'a> AvroPairing<'a> {
                 let is_nested = pair.old.is_nested && pair.new.is_nested;
                 let has_copies = pair.old.has_copies || pair.new.has_copies;
                 if !(is_nested && has_copies) {
-                    self.add_unless_successor(pair);
+                    self.add(pair);
                 }
             }
         }
     }
 
     /// Pairs the remaining types by weaker evidence, such as their simple name or an alias.
-    fn pair_renamed(&mut self, old: &[&'a VersionedType<'a>]) {
+    fn pair_renamed(&mut self) {
         self.pair_in_file(|avro_type| top_level(avro_type)?.simple_name());
         self.pair_by_alias();
         for pair in self.sole_pairs_in_files() {
             self.add(pair);
         }
-        self.pair_with_lower_directory(old, DirectoryLikeness::AnyName);
 
         // A file has moved with its namespace, or has no name but its own.
         self.pair_anywhere(|avro_type| {
@@ -109,7 +97,7 @@ impl<'a> AvroPairing<'a> {
             };
             for alias in &definition.shape.aliases {
                 if let Some(&old) = old_by_name.get(&Some(&**alias)) {
-                    self.add_unless_successor(OldNew { old, new });
+                    self.add(OldNew { old, new });
                 }
             }
         }
@@ -117,45 +105,14 @@ impl<'a> AvroPairing<'a> {
 
     /// Pairs the types that have the same path and the same key.
     fn pair_in_file<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
-        for group in self.groups(|avro_type| Some((avro_type.path, key(avro_type)?))) {
-            for pair in ranked_pairs(&group) {
-                self.add(pair);
-            }
-        }
+        self.pair_anywhere(|avro_type| Some((avro_type.path, key(avro_type)?)));
     }
 
     /// Pairs the types that have the same key.
     fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
         for group in self.groups(key) {
             for pair in ranked_pairs(&group) {
-                self.add_unless_successor(pair);
-            }
-        }
-    }
-
-    /// Pairs each new type with the one in its next lower version directory, if that one is gone.
-    fn pair_with_lower_directory(
-        &mut self,
-        old: &[&'a VersionedType<'a>],
-        likeness: DirectoryLikeness,
-    ) {
-        self.drop_paired();
-        let mut versioned = self.left.new.clone();
-        versioned.retain(|avro_type| !avro_type.directory.numbers.is_empty());
-        if versioned.is_empty() {
-            return;
-        }
-        versioned.sort_by_key(|avro_type| &avro_type.directory.numbers);
-
-        let directories = DirectoryVersions::new(old.iter().copied(), likeness);
-        for new in versioned {
-            let Some(old) = directories.next_lower(new) else {
-                continue;
-            };
-            if self.paired.contains(&old.id) {
-                self.successors.insert(new.id);
-            } else {
-                self.add_unless_successor(OldNew { old, new });
+                self.add(pair);
             }
         }
     }
@@ -195,12 +152,6 @@ impl<'a> AvroPairing<'a> {
             }
         }
         groups.into_values().collect()
-    }
-
-    fn add_unless_successor(&mut self, pair: VersionedTypePair<'a>) {
-        if !self.successors.contains(&pair.new.id) {
-            self.add(pair);
-        }
     }
 
     /// Pairs two types, unless one of them already has a partner.

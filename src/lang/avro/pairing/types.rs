@@ -1,11 +1,9 @@
 //! Lists the named types of a version, and the schemas that have no name.
 
 use std::path::Path;
-use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::version_directory::VersionDirectory;
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
 use crate::lang::avro::schema::namespace_of;
 use crate::lang::avro::{AvroOutline, AvroShape};
@@ -25,8 +23,6 @@ pub struct VersionedType<'a> {
     pub path: &'a Path,
     /// Where it is defined. `None` if the version is one schema.
     pub definition: Option<AvroDefinition<'a>>,
-    /// What its path says about its version.
-    pub(super) directory: Rc<VersionDirectory<'a>>,
     /// Whether it is defined inside of another type.
     pub is_nested: bool,
     /// Whether its version defines its name more than once.
@@ -88,14 +84,6 @@ impl<'a> VersionedType<'a> {
             return false;
         };
         index.is_collection(file) && !index.outline(file).stands_for(name)
-    }
-
-    /// Whether it is all that its file has at the top level.
-    pub(super) fn fills_file(&self) -> bool {
-        let Some(AvroDefinition { index, file, .. }) = self.definition else {
-            return false;
-        };
-        !self.is_nested && (self.name.is_none() || index.outline(file).names.defined.len() == 1)
     }
 }
 
@@ -293,7 +281,6 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         name,
         path: Path::new(""),
         definition: None,
-        directory: Rc::default(),
         is_nested: false,
         has_copies: false,
         checked_path: Some(Path::new("")),
@@ -309,7 +296,6 @@ fn add_file<'a>(
     whole_paths: &HashSet<&Path>,
 ) {
     let outline = file.outline();
-    let directory = Rc::new(VersionDirectory::around(file.path));
     let new_type = |name, shape| VersionedType {
         id: 0,
         name,
@@ -319,7 +305,6 @@ fn add_file<'a>(
             file: file.file,
             shape,
         }),
-        directory: Rc::clone(&directory),
         is_nested: false,
         has_copies: false,
         checked_path: file.checked_path,

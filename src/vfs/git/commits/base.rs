@@ -14,7 +14,6 @@ use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{Incomplete, IncompleteCause, InputError, MissingData, Result};
-use crate::vfs::disk;
 use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::vfs::git::objects::short_id;
@@ -48,6 +47,26 @@ impl<'a> CheckedRevision<'a> {
             Self::WorkTree => "HEAD",
             Self::Named(name) | Self::Pushed(name) => name,
         }
+    }
+}
+
+impl Repository {
+    /// Returns the last common ancestor of `other` and the `checked` revision, which is at `head`.
+    pub(super) fn merge_base(
+        &self,
+        other: &str,
+        head: &str,
+        checked: CheckedRevision<'_>,
+    ) -> Result<Option<String>> {
+        // During a merge, the files already contain the changes of the merged branches.
+        let merged = if checked == CheckedRevision::WorkTree {
+            self.merged_commits()?
+        } else {
+            Vec::new()
+        };
+        let mut args = vec!["merge-base", "--end-of-options", other, head];
+        args.extend(merged.iter().map(String::as_str));
+        self.query(&args)
     }
 }
 
@@ -283,7 +302,11 @@ impl CheckedBranch<'_> {
         let target_branch = self.target_branch()?;
         let tip = self.target_tip(target_branch.as_deref())?;
 
-        let Some(fork_point) = self.fork_point(&tip)? else {
+        let fork_point = self.fork_point(&tip)?;
+        if let Some(base) = self.base_in_hook(fork_point.as_deref())? {
+            return Ok(base);
+        }
+        let Some(fork_point) = fork_point else {
             let message = format!("cannot find where this branch left `{}`", tip.name);
             return Err(self.repository.missing_history_error(message)?);
         };
@@ -303,21 +326,31 @@ impl CheckedBranch<'_> {
         self.base_without_own_commits(target_branch.as_deref())
     }
 
+    /// Returns another base for a commit that a hook should not block because of its ancestry.
+    fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<ComparisonBase>> {
+        if !self.repository.environment.is_commit_hook()
+            || self.revision != CheckedRevision::WorkTree
+        {
+            return Ok(None);
+        }
+        match (&self.repository.merged_commits()?[..], fork_point) {
+            // The merged branch may have breaks that the target branch lacks.
+            ([merged], _) if fork_point != Some(merged) => {
+                self.base_at(merged, "the merged commit").map(Some)
+            }
+            // An orphan branch never left the target branch.
+            (_, None) => self.base_at(&self.head, "the last commit").map(Some),
+            _ => Ok(None),
+        }
+    }
+
     /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
     /// if there is none, or if a shallow clone cannot be sure of it.
     fn fork_point(&self, tip: &BranchTip) -> Result<Option<String>> {
         let repository = self.repository;
 
-        let mut args = vec!["merge-base", "--end-of-options", &tip.id, &self.head];
-        // During a merge, the files already contain the changes of the other branch.
-        if self.revision == CheckedRevision::WorkTree
-            && disk::exists(&repository.git_dir.join("MERGE_HEAD"))?
-        {
-            args.push("MERGE_HEAD");
-        }
-
         let is_shallow = repository.is_shallow()?;
-        let Some(commit) = repository.query(&args)? else {
+        let Some(commit) = repository.merge_base(&tip.id, &self.head, self.revision)? else {
             return Ok(None);
         };
 

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use super::base::CheckedRevision;
 use crate::model::Result;
-use crate::vfs::disk;
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
 use crate::vfs::git::snapshot::Snapshot;
@@ -48,11 +47,6 @@ impl Repository {
             return Ok(Some(other_id.to_owned()));
         }
 
-        let mut args = vec!["merge-base", "--end-of-options", other_id, checked_id];
-        // During a merge, the files already contain the changes of the branch that is merged.
-        if checked == CheckedRevision::WorkTree && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
-            args.push("MERGE_HEAD");
-        }
-        self.query(&args)
+        self.merge_base(other_id, checked_id, checked)
     }
 }

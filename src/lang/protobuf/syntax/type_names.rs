@@ -1,0 +1,35 @@
+//! Lists the types of a source without parsing it, so that syntax errors do not hide them.
+
+use super::header::FileHeader;
+use super::lexer::{Lexer, TokenKind};
+use super::value::MAX_NAME_LENGTH;
+
+/// Returns the full names of the top-level messages, enums and services.
+pub fn scan_type_names(text: &[u8]) -> Vec<String> {
+    let mut prefix = FileHeader::scan(text).package;
+    if prefix.len() > MAX_NAME_LENGTH {
+        return Vec::new();
+    }
+    if !prefix.is_empty() {
+        prefix.push('.');
+    }
+
+    let mut names = Vec::new();
+    let mut lexer = Lexer::new(text);
+    let mut depth = 0usize;
+    loop {
+        let token = lexer.next_token();
+        match &text[token.span.range()] {
+            _ if token.kind == TokenKind::End => return names,
+            b"{" => depth += 1,
+            b"}" => depth = depth.saturating_sub(1),
+            b"message" | b"enum" | b"service"
+                if depth == 0 && lexer.peek_token().kind == TokenKind::Word =>
+            {
+                let name = String::from_utf8_lossy(&text[lexer.next_token().span.range()]);
+                names.push(format!("{prefix}{name}"));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! Loads the versions in history directories that a check compares with their predecessors: the
+//! latest ones of a named directory, and those that a branch adds.
+
+use std::path::PathBuf;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use crate::lang::is_schema;
+use crate::model::{Result, Strategy};
+use crate::source::context::LoadContext;
+use crate::source::history::History;
+use crate::source::plan::ChangedFiles;
+use crate::source::read::{HistoryDirectory, HistoryEntry, directory};
+use crate::source::request::{Extent, LoadOptions, is_input_name};
+use crate::vfs::{absolute_path, shell_quote};
+use crate::wording;
+
+/// The history directories at or below one proposed source.
+pub(super) struct HistoryLoader<'a> {
+    pub(super) context: &'a LoadContext<'a>,
+    pub(super) options: LoadOptions<'a>,
+    /// The source itself, if the user named a history directory and no baseline.
+    pub(super) named: Option<HistoryDirectory>,
+    /// `None` if there is no baseline with a list of files.
+    pub(super) changes: Option<ChangedFiles>,
+}
+
+/// The parts of a source that still have to be compared with the baseline.
+pub(super) enum Remainder {
+    All,
+    /// The edited entries of a history that cannot be loaded as one schema, such as descriptor sets.
+    Entries(Vec<PathBuf>),
+    Nothing,
+}
+
+impl HistoryLoader<'_> {
+    /// Returns a history for each version to check.
+    pub(super) fn load(&self) -> Result<(Vec<History>, Remainder)> {
+        let extended = match &self.changes {
+            Some(changes) => changes.extended_histories(self.context)?,
+            None => Vec::new(),
+        };
+        let versions = self.select(&extended)?;
+        let mut histories: Vec<_> = versions
+            .iter()
+            .map(|(directory, entry)| self.history(directory, entry))
+            .try_collect()?;
+
+        let remainder = self.remainder(&versions)?;
+        if let Some(named) = &self.named
+            && let Some(last) = histories.last_mut()
+        {
+            for note in self.notes(named, &versions)? {
+                last.diagnostics.note(note);
+            }
+        }
+        Ok((histories, remainder))
+    }
+
+    fn select<'h>(
+        &'h self,
+        extended: &'h [HistoryDirectory],
+    ) -> Result<Vec<(&'h HistoryDirectory, &'h HistoryEntry)>> {
+        let mut versions = Vec::new();
+        // A named history that is new as a whole is checked as it would be outside git.
+        if let Some(changes) = self.changes_to_existing_path()? {
+            for directory in extended {
+                for entry in directory
+                    .entries
+                    .iter()
+                    .filter(|entry| self.has_root(entry))
+                {
+                    if changes.adds_version(self.context, directory, entry)? {
+                        versions.push((directory, entry));
+                    }
+                }
+            }
+        }
+        if let Some(named) = &self.named {
+            versions.extend(named.latest_versions().map(|entry| (named, entry)));
+        }
+        Ok(versions
+            .into_iter()
+            .unique_by(|(_, entry)| absolute_path(entry.path()))
+            .collect())
+    }
+
+    fn changes_to_existing_path(&self) -> Result<Option<&ChangedFiles>> {
+        match &self.changes {
+            Some(changes) if self.named.is_some() && changes.is_checked_path_new()? => Ok(None),
+            changes => Ok(changes.as_ref()),
+        }
+    }
+
+    fn has_root(&self, entry: &HistoryEntry) -> bool {
+        self.options
+            .roots
+            .iter()
+            .all(|root| entry.types.contains(root))
+    }
+
+    /// Loads an entry after those of its predecessors that the check can select.
+    fn history(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> Result<History> {
+        let mut entries = vec![entry];
+        entries.extend(directory.predecessors(entry));
+        let names = entries
+            .iter()
+            .rev()
+            .map(|entry| &entry.numbered.child)
+            .collect_vec();
+        directory::ensure_clear_order(&names, &directory.origin())?;
+
+        // A registry can reuse any earlier version, whatever the strategy.
+        if self.options.extent == Extent::Files && !self.is_transitive() {
+            entries.truncate(2);
+        }
+        let mut history = History::default();
+        for entry in entries.into_iter().rev() {
+            history.append(directory.load(self.context, entry));
+        }
+        Ok(history)
+    }
+
+    fn is_transitive(&self) -> bool {
+        self.options.strategy.is_some_and(Strategy::is_transitive)
+    }
+
+    fn remainder(&self, versions: &[(&HistoryDirectory, &HistoryEntry)]) -> Result<Remainder> {
+        if versions.is_empty() {
+            return Ok(Remainder::All);
+        }
+        let Some(changes) = self.changes_to_existing_path()? else {
+            return Ok(Remainder::Nothing);
+        };
+        if !changes.has_changes_besides(versions) {
+            return Ok(Remainder::Nothing);
+        }
+
+        if let Some(named) = &self.named
+            && (self.options.extent == Extent::Roots || !self.has_sources(named)?)
+        {
+            let edited = named.entries.iter().filter(|entry| changes.edits(entry));
+            return Ok(Remainder::Entries(
+                edited.map(|entry| entry.path().clone()).collect(),
+            ));
+        }
+        Ok(Remainder::All)
+    }
+
+    fn has_sources(&self, directory: &HistoryDirectory) -> Result<bool> {
+        let listing = self
+            .context
+            .loader
+            .list(&directory.tree, &directory.path, is_input_name)?;
+        Ok(listing
+            .files
+            .iter()
+            .any(|file| is_schema(file.name.as_ref())))
+    }
+
+    /// Describes the parts of a named directory that are not checked.
+    fn notes(
+        &self,
+        named: &HistoryDirectory,
+        checked: &[(&HistoryDirectory, &HistoryEntry)],
+    ) -> Result<Vec<String>> {
+        let mut notes = Vec::new();
+        let latest = named.latest_versions().collect_vec();
+        let earlier = latest
+            .iter()
+            .flat_map(|entry| named.predecessors(entry))
+            .collect_vec();
+        if earlier.len() > checked.len() && !self.is_transitive() {
+            let argument = shell_quote(&named.origin().argument());
+            notes.push(format!(
+                "older versions were not checked: run `protoward audit {argument}`"
+            ));
+        }
+
+        if self.changes_to_existing_path()?.is_none() {
+            let versions: HashSet<_> = latest
+                .iter()
+                .chain(&earlier)
+                .map(|entry| entry.path().as_path())
+                .collect();
+            let mut others = self
+                .context
+                .loader
+                .list(&named.tree, &named.path, is_schema)?
+                .files;
+            others.retain(|file| {
+                !named
+                    .path
+                    .join(&file.name)
+                    .ancestors()
+                    .any(|path| versions.contains(path))
+            });
+            if !others.is_empty() {
+                let names = wording::list(others.iter().map(|file| &file.name));
+                notes.push(format!("not part of a history, and not checked: {names}"));
+            }
+        }
+        Ok(notes)
+    }
+}

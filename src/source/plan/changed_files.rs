@@ -1,0 +1,273 @@
+//! Finds the versions that a change adds to history directories.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use super::followed::FollowedPath;
+use crate::lang::{DirectoryListing, is_schema};
+use crate::model::{OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::read::{HistoryDirectory, HistoryEntry, directory, version_name};
+use crate::source::request::is_input_name;
+use crate::vfs::{
+    ChangedPath, FileTree, TreePath, absolute_path, disk, path_below, relative_to_here,
+};
+
+/// The schema files that differ between the baseline and the proposed version.
+pub struct ChangedFiles {
+    /// The compared directories, or the top of the repository. All paths are relative to them.
+    roots: OldNew<TreePath>,
+    checked: PathBuf,
+    added: BTreeSet<PathBuf>,
+    deleted: BTreeSet<PathBuf>,
+    /// `None` if other changes cannot be ruled out.
+    edited: Option<BTreeSet<PathBuf>>,
+}
+
+impl ChangedFiles {
+    /// Asks git for the changes since the latest commit of the baseline, if there is one.
+    pub fn in_git(followed: &FollowedPath) -> Result<Option<Self>> {
+        let FollowedPath { new, snapshots } = followed;
+        let Some(old) = snapshots.last() else {
+            return Ok(None);
+        };
+        let top = match new.snapshot {
+            Some(_) => PathBuf::new(),
+            None => new.repository.directory().to_owned(),
+        };
+        let roots = OldNew {
+            old: TreePath {
+                tree: FileTree::Git(old.clone()),
+                path: PathBuf::new(),
+            },
+            new: TreePath {
+                tree: FileTree::of_snapshot(new.snapshot.as_ref()),
+                path: top,
+            },
+        };
+
+        let diff = old.diff(new.snapshot.as_ref())?;
+        let is_complete =
+            snapshots.len() == 1 && !diff.iter().any(ChangedPath::involves_symlink_or_submodule);
+        let mut changes = Self {
+            roots,
+            checked: new.path.clone(),
+            added: BTreeSet::new(),
+            deleted: BTreeSet::new(),
+            edited: is_complete.then(BTreeSet::new),
+        };
+        for file in old.changed_in(new.snapshot.as_ref())? {
+            changes.insert(file.into())?;
+        }
+        Ok(Some(changes))
+    }
+
+    pub fn between_directories(
+        roots: OldNew<TreePath>,
+        listings: &OldNew<DirectoryListing>,
+    ) -> Self {
+        let names = listings.as_ref().map(|listing| {
+            listing
+                .files
+                .iter()
+                .map(|file| &file.name)
+                .collect::<BTreeSet<_>>()
+        });
+        Self {
+            roots,
+            checked: PathBuf::new(),
+            added: names
+                .new
+                .difference(&names.old)
+                .map(PathBuf::from)
+                .collect(),
+            deleted: names
+                .old
+                .difference(&names.new)
+                .map(PathBuf::from)
+                .collect(),
+            edited: None,
+        }
+    }
+
+    fn insert(&mut self, file: PathBuf) -> Result<()> {
+        // A source outside the checked path may be imported.
+        if !(is_schema(&file) || (is_input_name(&file) && file.starts_with(&self.checked))) {
+            return Ok(());
+        }
+        if !exists(&self.roots.old, &file)? {
+            self.added.insert(file);
+        } else if !exists(&self.roots.new, &file)? {
+            self.deleted.insert(file);
+        } else if let Some(edited) = &mut self.edited {
+            edited.insert(file);
+        }
+        Ok(())
+    }
+
+    /// Whether the baseline lacks the checked path.
+    pub fn is_checked_path_new(&self) -> Result<bool> {
+        Ok(!exists(&self.roots.old, &self.checked)?)
+    }
+
+    /// Returns the history directories that have a new entry.
+    pub fn extended_histories(&self, context: &LoadContext<'_>) -> Result<Vec<HistoryDirectory>> {
+        let added = self
+            .added
+            .iter()
+            .filter(|file| file.starts_with(&self.checked));
+        let numbered = added
+            .flat_map(|file| file.ancestors())
+            .filter(|path| version_of(path).is_some());
+
+        let mut histories = Vec::new();
+        for parent in numbered.filter_map(Path::parent).collect::<BTreeSet<_>>() {
+            let directory = self.locate(parent);
+            if !directory.tree.is_dir(&directory.path)? {
+                continue;
+            }
+            let entries = directory::numbered_entries(&directory.tree, &directory.path)?;
+            let mut has_new_entry = false;
+            for entry in &entries {
+                has_new_entry = has_new_entry || self.is_added(&entry.child.path)?;
+            }
+            if has_new_entry {
+                histories.extend(HistoryDirectory::link(context, directory, entries)?);
+            }
+        }
+        Ok(histories)
+    }
+
+    /// Whether an entry is a new version that the check covers.
+    pub fn adds_version(
+        &self,
+        context: &LoadContext<'_>,
+        history: &HistoryDirectory,
+        entry: &HistoryEntry,
+    ) -> Result<bool> {
+        Ok(history.predecessors(entry).next().is_some()
+            && self.is_added(entry.path())?
+            && !self.is_moved(history, entry)
+            && !self.is_exempt(context, entry))
+    }
+
+    /// Whether anything changed, apart from adding these versions and deleting older ones than
+    /// their predecessors.
+    pub fn has_changes_besides(&self, versions: &[(&HistoryDirectory, &HistoryEntry)]) -> bool {
+        let mut added = self.added.clone();
+        let mut deleted = self.deleted.clone();
+        for (history, entry) in versions {
+            for file in self.added_below(&self.relative(entry.path())) {
+                added.remove(file);
+            }
+            if let Some(previous) = history.predecessors(entry).next() {
+                let directory = self.relative(&history.path);
+                deleted.retain(|file| {
+                    version_in(&directory, file)
+                        .is_none_or(|version| version >= previous.numbered.version)
+                });
+            }
+        }
+        !(added.is_empty()
+            && deleted.is_empty()
+            && self.edited.as_ref().is_some_and(BTreeSet::is_empty))
+    }
+
+    /// Whether the baseline may have other contents for an entry.
+    pub fn edits(&self, entry: &HistoryEntry) -> bool {
+        let path = self.relative(entry.path());
+        self.edited
+            .as_ref()
+            .is_none_or(|edited| edited.iter().any(|file| file.starts_with(&path)))
+    }
+
+    fn is_added(&self, entry: &Path) -> Result<bool> {
+        let path = self.relative(entry);
+        let has_added_file = self
+            .added_below(&path)
+            .any(|file| file.starts_with(&self.checked));
+        Ok(has_added_file && !exists(&self.roots.old, &path)?)
+    }
+
+    /// Whether an entry was only renamed (`v2` to `002`), or moved with its directory.
+    fn is_moved(&self, history: &HistoryDirectory, entry: &HistoryEntry) -> bool {
+        let directory = self.relative(&history.path);
+        let path = self.relative(entry.path());
+        let suffixes: Vec<_> = self
+            .added_below(&path)
+            .filter_map(|file| file.strip_prefix(&directory).ok())
+            .collect();
+        let is_new_directory = matches!(exists(&self.roots.old, &directory), Ok(false));
+        self.deleted.iter().any(|file| {
+            version_in(&directory, file).as_ref() == Some(&entry.numbered.version)
+                || (is_new_directory && suffixes.iter().any(|suffix| file.ends_with(suffix)))
+        })
+    }
+
+    /// Whether an entry is excluded, or in a test or vendor directory.
+    fn is_exempt(&self, context: &LoadContext<'_>, entry: &HistoryEntry) -> bool {
+        let exclusions = context.exclusions();
+        let namespace = entry.types.namespaces().next().unwrap_or_default();
+        self.added_below(&self.relative(entry.path())).all(|file| {
+            let inside = with_slashes(file.strip_prefix(&self.checked).unwrap_or(file));
+            exclusions.has_path(&with_slashes(file))
+                || exclusions.has_path(&inside)
+                || is_test_or_third_party(&inside, namespace)
+        })
+    }
+
+    fn added_below<'c>(&'c self, path: &'c Path) -> impl Iterator<Item = &'c PathBuf> {
+        self.added
+            .range(path.to_owned()..)
+            .take_while(move |file| file.starts_with(path))
+    }
+
+    /// Converts a relative path to one in the proposed tree.
+    fn locate(&self, relative: &Path) -> TreePath {
+        let TreePath { tree, path } = &self.roots.new;
+        let mut path: PathBuf = path.join(relative).components().collect();
+        if path.is_absolute() {
+            path = relative_to_here(&path);
+        }
+        TreePath {
+            tree: tree.clone(),
+            path,
+        }
+    }
+
+    /// The inverse of [`Self::locate`].
+    fn relative(&self, path: &Path) -> PathBuf {
+        let root = &self.roots.new;
+        let relative = match root.tree {
+            FileTree::Disk => absolute_path(&root.path).and_then(|root| path_below(&root, path)),
+            FileTree::Git(_) | FileTree::Memory(_) => {
+                path.strip_prefix(&root.path).ok().map(Path::to_owned)
+            }
+        };
+        relative.unwrap_or_else(|| path.to_owned())
+    }
+}
+
+fn exists(root: &TreePath, relative: &Path) -> Result<bool> {
+    let path = root.path.join(relative);
+    match &root.tree {
+        FileTree::Disk => disk::exists(&path),
+        FileTree::Memory(files) => Ok(files.is_file(&path) || files.is_dir(&path)),
+        FileTree::Git(snapshot) => snapshot.exists(&path),
+    }
+}
+
+/// Returns the version in the last component of a path.
+fn version_of(path: &Path) -> Option<Vec<u64>> {
+    let stem = if is_input_name(path) {
+        path.file_stem()
+    } else {
+        path.file_name()
+    };
+    version_name::of(stem?.to_str()?)
+}
+
+/// Returns the version of the entry of `directory` that contains `file`.
+fn version_in(directory: &Path, file: &Path) -> Option<Vec<u64>> {
+    version_of(file.strip_prefix(directory).ok()?.iter().next()?.as_ref())
+}

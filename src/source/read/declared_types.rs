@@ -1,0 +1,157 @@
+//! Tells versions of one schema from unrelated schemas, by the full names of their types.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use itertools::Itertools;
+
+use super::directory::PathKind;
+use super::proposed;
+use super::reader::Reader;
+use crate::lang::{Language, is_schema};
+use crate::model::Result;
+use crate::source::context::LoadContext;
+use crate::source::request::{Inputs, Source, is_input_name};
+use crate::vfs::{Child, FileTree, TreePath};
+use crate::wording;
+
+/// The full name of a type.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct TypeName {
+    language: Language,
+    name: String,
+}
+
+/// The types that identify the schema in a file or directory.
+#[derive(Default)]
+pub struct DeclaredTypes {
+    pub(super) names: BTreeSet<TypeName>,
+    /// The types in a package that is named after the directory: `shop.v1.Order` in `v1/`.
+    in_own_package: BTreeSet<TypeName>,
+}
+
+impl DeclaredTypes {
+    /// Scans a file or directory. An unreadable file declares nothing; loading it reports the error.
+    pub(super) fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
+        let mut types = Self::default();
+        if tree.reject_escaping_symlinks(path).is_err() {
+            return Ok(types);
+        }
+        if !tree.is_dir(path)? {
+            types.names.extend(scan_file(context, tree, path));
+            return Ok(types);
+        }
+
+        let directory = Child::name_of(path);
+        let files = context.loader.list(tree, path, is_input_name)?.files;
+        for file in &files {
+            if is_schema(file.name.as_ref()) || files.len() == 1 {
+                for name in scan_file(context, tree, &path.join(&file.name)) {
+                    types.insert(name, &directory);
+                }
+            }
+        }
+        Ok(types)
+    }
+
+    fn insert(&mut self, mut declared: TypeName, directory: &str) {
+        // A number cannot name a package, so `shop.v7_1` in `7/1/` only repeats the version.
+        if directory.parse::<u64>().is_ok() {
+            declared.name = without_release(&declared.name, directory);
+        }
+        if declared.name.split('.').rev().skip(1).contains(&directory) {
+            self.in_own_package.insert(declared.clone());
+        }
+        self.names.insert(declared);
+    }
+
+    /// Whether `later` is a version of the same schema: it shares at least half of the types of
+    /// the smaller one.
+    pub(super) fn is_continued_by(&self, later: &Self) -> bool {
+        // The packages `shop.v1` and `shop.v2` may both have copies of the same dependencies.
+        let earlier = if self.in_own_package.is_empty() {
+            &self.names
+        } else {
+            &self.in_own_package
+        };
+        let shared = earlier.intersection(&later.names).count();
+        shared > 0 && 2 * shared >= earlier.len().min(later.names.len())
+    }
+
+    /// Whether a type has this full or simple name.
+    pub fn contains(&self, wanted: &str) -> bool {
+        let mut names = self.names.iter().map(|declared| declared.name.as_str());
+        names.any(|name| name == wanted || wording::simple_name(name) == wanted)
+    }
+
+    /// Returns the package or namespace of each type.
+    pub fn namespaces(&self) -> impl Iterator<Item = &str> {
+        self.names
+            .iter()
+            .map(|declared| declared.name.rsplit_once('.').unwrap_or_default().0)
+    }
+}
+
+/// Turns `shop.v7_1.Order` into `shop.*.Order` if `minor` is `1`.
+fn without_release(name: &str, minor: &str) -> String {
+    let is_release = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{minor}"));
+    name.split('.')
+        .map(|part| if is_release(part) { "*" } else { part })
+        .join(".")
+}
+
+fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Vec<TypeName> {
+    // A pipe can be read only once.
+    if tree.is_disk() && !path.is_file() {
+        return Vec::new();
+    }
+
+    let (language, names) = match Language::of(path) {
+        Some(language) => {
+            let text = tree
+                .reject_escaping_symlinks(path)
+                .and_then(|()| tree.read(path, context.inputs.max_size));
+            (
+                language,
+                language.scan_type_names(path, &text.unwrap_or_default()),
+            )
+        }
+        None => match Reader::new(context, tree.clone(), None)
+            .schema(path, PathKind::Any)
+            .versions
+            .pop()
+        {
+            Some(input) if input.is_avro() => (Language::Avro, input.roots()),
+            Some(input) => (Language::Protobuf, input.roots()),
+            None => return Vec::new(),
+        },
+    };
+    names
+        .into_iter()
+        .map(|name| TypeName { language, name })
+        .collect()
+}
+
+/// Whether there are several proposed paths, and each continues the schema in the previous one.
+pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
+    let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
+    let scan = |source: &Source| {
+        let TreePath { tree, path } = proposed::locate(&context, source).ok()??;
+        DeclaredTypes::scan(&context, &tree, &path).ok()
+    };
+    let continues = |(old, new): (&Source, &Source)| {
+        !overlap(old, new)
+            && scan(old)
+                .zip(scan(new))
+                .is_some_and(|(old, new)| old.is_continued_by(&new))
+    };
+    inputs.proposed.len() > 1 && inputs.proposed.iter().tuple_windows().all(continues)
+}
+
+/// Whether one source contains the other on disk.
+fn overlap(one: &Source, other: &Source) -> bool {
+    let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
+    real(one)
+        .zip(real(other))
+        .is_some_and(|(one, other)| one.starts_with(&other) || other.starts_with(&one))
+}

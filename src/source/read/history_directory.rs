@@ -1,0 +1,166 @@
+//! Detects histories: numbered or dated entries of a directory that declare the same types.
+//!
+//! `v1.proto` and `v2.proto` form one if both declare `shop.Order`. The packages `shop.v1` and
+//! `shop.v2` do not. A directory can have several histories, and other schemas next to them.
+
+use std::cell::OnceCell;
+use std::path::PathBuf;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::declared_types::{DeclaredTypes, TypeName};
+use super::directory::{self, NumberedEntry, PathKind};
+use super::proposed;
+use super::reader::Reader;
+use crate::model::{Origin, Result};
+use crate::source::context::LoadContext;
+use crate::source::history::History;
+use crate::source::request::Source;
+use crate::vfs::{FileTree, TreePath};
+
+/// The numbered entries of a directory, linked into histories.
+pub struct HistoryDirectory {
+    pub tree: FileTree,
+    pub path: PathBuf,
+    /// Oldest first.
+    pub entries: Vec<HistoryEntry>,
+}
+
+/// A numbered entry, which may be a version in a history.
+pub struct HistoryEntry {
+    pub numbered: NumberedEntry,
+    pub types: DeclaredTypes,
+    /// The index of the previous version.
+    predecessor: Option<usize>,
+    loaded: OnceCell<History>,
+}
+
+impl HistoryDirectory {
+    /// Returns the directory that a source names, if it has a history.
+    pub fn detect(context: &LoadContext<'_>, source: &Source) -> Result<Option<Self>> {
+        if !source.may_list_versions() {
+            return Ok(None);
+        }
+        // Loading the source reports why it cannot be found or listed.
+        let Ok(Some(directory)) = proposed::locate(context, source) else {
+            return Ok(None);
+        };
+        let TreePath { tree, path } = &directory;
+        let listed = tree
+            .reject_escaping_symlinks(path)
+            .and_then(|()| directory::numbered_entries(tree, path));
+        Self::link(context, directory, listed.unwrap_or_default())
+    }
+
+    /// Finds the predecessor of each entry. Returns `None` if no entry has one.
+    pub fn link(
+        context: &LoadContext<'_>,
+        directory: TreePath,
+        numbered: Vec<NumberedEntry>,
+    ) -> Result<Option<Self>> {
+        if numbered.len() < 2 {
+            return Ok(None);
+        }
+
+        let TreePath { tree, path } = directory;
+        let mut entries = Vec::new();
+        let mut latest_by_type = HashMap::default();
+        for (_, same_version) in &numbered.into_iter().chunk_by(|entry| entry.version.clone()) {
+            let earlier = entries.len();
+            for numbered in same_version {
+                let types = DeclaredTypes::scan(context, &tree, &numbered.child.path)?;
+                let predecessor = predecessor_by_types(&entries, &latest_by_type, &types)
+                    .or_else(|| predecessor_by_name(&entries[..earlier], &numbered, &types));
+                entries.push(HistoryEntry {
+                    numbered,
+                    types,
+                    predecessor,
+                    loaded: OnceCell::new(),
+                });
+            }
+            for (index, entry) in entries.iter().enumerate().skip(earlier) {
+                latest_by_type.extend(entry.types.names.iter().map(|name| (name.clone(), index)));
+            }
+        }
+
+        let has_history = entries.iter().any(|entry| entry.predecessor.is_some());
+        Ok(has_history.then_some(Self {
+            tree,
+            path,
+            entries,
+        }))
+    }
+
+    pub fn origin(&self) -> Origin {
+        self.tree.origin(&self.path)
+    }
+
+    /// Returns the earlier versions of an entry, newest first.
+    pub fn predecessors<'h>(
+        &'h self,
+        entry: &'h HistoryEntry,
+    ) -> impl Iterator<Item = &'h HistoryEntry> {
+        std::iter::successors(Some(entry), |later| self.entries.get(later.predecessor?)).skip(1)
+    }
+
+    /// Returns the latest version of each history.
+    pub fn latest_versions(&self) -> impl Iterator<Item = &HistoryEntry> {
+        let superseded: HashSet<_> = self
+            .entries
+            .iter()
+            .filter_map(|entry| entry.predecessor)
+            .collect();
+        let entries = self.entries.iter().enumerate();
+        entries
+            .filter(move |(index, entry)| {
+                entry.predecessor.is_some() && !superseded.contains(index)
+            })
+            .map(|(_, entry)| entry)
+    }
+
+    /// Loads an entry, at most once. Only a saved registry response has several versions.
+    pub fn load(&self, context: &LoadContext<'_>, entry: &HistoryEntry) -> History {
+        let reader = Reader::new(context, self.tree.clone(), None);
+        let read = || reader.numbered_schema(entry.path(), PathKind::Any, entry.numbered.number());
+        entry.loaded.get_or_init(read).clone()
+    }
+}
+
+impl HistoryEntry {
+    pub fn path(&self) -> &PathBuf {
+        &self.numbered.child.path
+    }
+}
+
+/// Finds the latest entry that declares the same types.
+fn predecessor_by_types(
+    entries: &[HistoryEntry],
+    latest_by_type: &HashMap<TypeName, usize>,
+    types: &DeclaredTypes,
+) -> Option<usize> {
+    let candidates = types
+        .names
+        .iter()
+        .filter_map(|name| latest_by_type.get(name).copied());
+    candidates
+        .unique()
+        .filter(|&index| entries[index].types.is_continued_by(types))
+        .max()
+}
+
+/// Lets `v3.proto` continue an established history even if it is invalid or renames its types.
+/// Otherwise, the check would pass on the versions before it. A valid `v3/` may be a new package.
+fn predecessor_by_name(
+    earlier: &[HistoryEntry],
+    entry: &NumberedEntry,
+    types: &DeclaredTypes,
+) -> Option<usize> {
+    let previous = earlier
+        .last()
+        .filter(|previous| previous.predecessor.is_some())?;
+    let pattern =
+        |entry: &NumberedEntry| entry.child.name.replace(|c: char| c.is_ascii_digit(), "");
+    let may_be_package = entry.child.is_dir && !types.names.is_empty();
+    (!may_be_package && pattern(entry) == pattern(&previous.numbered)).then(|| earlier.len() - 1)
+}
