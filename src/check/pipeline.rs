@@ -193,6 +193,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
     CheckResult {
         subject: SubjectResult { summary, ..result },
         compared_with: context.history.compared_with.clone(),
+        is_new: context.history.is_new(),
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: summary::broker_line(context, &pairs),
         rejected_consumer: registry.rejected_consumer,

@@ -7,6 +7,7 @@
 mod examples;
 mod terminal;
 mod args;
+mod suggestions;
 mod files;
 mod run;
 pub mod edit;
@@ -25,7 +26,11 @@ use crate::output::{self, Verbosity};
 
 /// Runs the `protoward` command with the arguments, the environment and the streams of the process.
 pub fn main() -> ExitCode {
-    let verdict = match run_command(Cli::parse().command) {
+    let cli = match Cli::try_parse() {
+        Ok(cli) => cli,
+        Err(error) => return usage_error(&error),
+    };
+    let verdict = match run_command(cli.command) {
         Ok(verdict) => verdict,
         Err(error) => {
             // `:#` includes the causes.
@@ -35,6 +40,15 @@ pub fn main() -> ExitCode {
         }
     };
     ExitCode::from(verdict.exit_code())
+}
+
+/// Prints a corrected command line if there is one. Otherwise, clap prints its message and exits.
+fn usage_error(error: &clap::Error) -> ExitCode {
+    let Some(message) = suggestions::for_error(error) else {
+        error.exit()
+    };
+    print_details(&message);
+    ExitCode::from(Verdict::Invalid.exit_code())
 }
 
 fn run_command(command: Command) -> anyhow::Result<Verdict> {

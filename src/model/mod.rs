@@ -43,6 +43,7 @@ pub use options::rule::{Levels, Rule};
 pub use options::strategy::{Direction, Strategy};
 pub use origin::{Origin, Version, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
+pub use report::baseline::GitBaseline;
 pub use report::check::{CheckReport, CheckResult};
 pub use report::diagnostic::{Diagnostic, Diagnostics};
 pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};

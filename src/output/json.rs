@@ -72,7 +72,7 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
         registry_accepts: subject.registry_accepts,
         reused_version: check.and_then(|check| check.reused_version),
         refused_consumer: rejected_consumer.map(|rejection| &rejection.broker_line),
-        compared_with: check.and_then(|check| check.compared_with.as_ref()),
+        compared_with: check.and_then(|check| check.compared_with.as_ref()).map(ToString::to_string),
 
         files: size.files,
         changed: size.changed,

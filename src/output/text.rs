@@ -8,7 +8,7 @@ use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection};
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::view::ReportView;
-use crate::output::parts::{diagnostic, summary};
+use crate::output::parts::{diagnostic, scope, summary};
 
 /// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
 pub(super) fn print(out: &mut Printer, check: &CheckReport) {
@@ -19,11 +19,28 @@ pub(super) fn print(out: &mut Printer, check: &CheckReport) {
     }
 
     print_notes(out, report);
-    for hint in hints(check) {
-        print_aside(out, "help", &hint);
+    print_help(out, report, hints(check));
+    summary::print(out, report);
+}
+
+/// Prints the hints and the command that explains the worst failing finding, as one paragraph.
+pub(super) fn print_help(out: &mut Printer, report: ReportView<'_>, mut hints: Vec<String>) {
+    let worst = report
+        .results()
+        .flat_map(|result| &result.subject().findings)
+        .chain(report.run_findings())
+        .filter(|finding| finding.fails())
+        .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id));
+    if let Some(Finding { rule, .. }) = worst {
+        hints.push(format!("for details, run `protoward explain {}`", rule.id));
+    }
+
+    for hint in &hints {
+        print_aside(out, "help", hint);
+    }
+    if !hints.is_empty() {
         out.end_line();
     }
-    summary::print(out, report);
 }
 
 /// Prints the accepted findings, those that fail the check, the warnings and the harmless changes,
@@ -145,11 +162,23 @@ pub(super) fn print_log(out: &mut Printer, report: ReportView<'_>) {
     }
 
     for result in report.results() {
+        let subject = result.subject();
+        out.line(format!(
+            "checked: {} ({})",
+            scope::schema(subject),
+            scope::settings(subject)
+        ));
+        if let Some(check) = result.as_check()
+            && let Some(baseline) = &check.compared_with
+        {
+            out.line(format!("baseline: {baseline}"));
+        }
+
         // The comparisons of an audit are in its grid instead.
         if result.matrix().is_some() {
             continue;
         }
-        for comparison in &result.subject().comparisons {
+        for comparison in &subject.comparisons {
             print_comparison(out, comparison);
         }
     }

@@ -53,7 +53,7 @@ type Case = (&'static [Type], &'static str, i32, &'static str);
 
 #[rustfmt::skip]
 const CASES: &[Case] = &[
-    (&[STABLE], "", 0, "no changed schema files"),
+    (&[STABLE], "", 0, "no schema changes"),
     (&[STABLE, BROKEN], "", 1, "1 breaking change"),
     (&[USES_BROKEN, BROKEN], "", 1, "1 breaking change"),
     (&[STABLE, BROKEN], "--exclude drafts", 0, "1 excluded file"),

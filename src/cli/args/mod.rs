@@ -13,6 +13,7 @@ use std::sync::LazyLock;
 use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs};
+use shared::{OUTPUT, REGISTRIES};
 pub use values::{Denial, InspectFormat, ReportFile, RuleToExplain};
 use values::{one_of, parse_reason};
 
@@ -23,9 +24,6 @@ use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
 use crate::settings::{NonBlank, Settings};
 use crate::source::Source;
-
-/// The heading of the options that only apply to Pulsar.
-const PULSAR: &str = "Apache Pulsar";
 
 /// The output of `--version`. `-V` prints only the first line.
 static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
@@ -39,13 +37,14 @@ static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
     )
 });
 
-/// Finds changes to Protobuf and Avro schemas that break other programs or stored data.
+/// Finds changes to Protobuf and Avro schemas that break programs or stored data.
 ///
 /// Checks whether programs that use different versions of a schema can still read each other's
 /// data.
 #[derive(Debug, Parser)]
 #[command(version, long_version = LONG_VERSION.as_str())]
 #[command(max_term_width = 80, arg_required_else_help = true)]
+#[command(after_help = examples::OVERVIEW)]
 pub struct Cli {
     #[command(subcommand)]
     pub command: Command,
@@ -110,95 +109,53 @@ pub enum Command {
 #[command(override_usage = "protoward check [OPTIONS] [PROPOSED]... [--against <HISTORY>...]")]
 #[command(after_long_help = examples::help("check"))]
 pub struct CheckArgs {
-    /// What to check: files, directories or subjects.
-    ///
-    /// This can be a `.proto`, `.avsc`, `.avdl` or `.avpr` file, a directory, a descriptor set from
-    /// `protoc` or `buf build`, schema data from a registry, or `-` for standard input.
-    /// `git:REF:PATH` reads any of these from git. Multiple schemas are checked one by one.
-    ///
-    /// It can also be the name of a subject in `protoward.toml`. By default, all subjects are
-    /// checked, or all schemas in the repository if there are no subjects.
+    /// Files, directories, revisions or subjects [default: all].
     #[arg(value_hint = ValueHint::AnyPath)]
     pub proposed: Vec<Source>,
 
-    /// Earlier versions: files, git:REF, pulsar:TOPIC, ….
+    /// Earlier versions: a revision, path or registry.
     ///
-    /// By default, this is the commit where the branch left the default branch. In CI, it is the
-    /// commit where the pull request left its target, the one before the push, or the previous tag.
-    ///
-    /// In git, `git:REF` is the same path at a branch, tag or commit, and `git:REF:PATH` is another
-    /// path. `git:REF...` is the commit where HEAD branched off from REF. `git:A..B` is A and every
-    /// commit after it up to B that changed the path. `git:v*` is all matching tags in version
-    /// order (pre-releases only if nothing else matches); `git:v1.4..v*` starts at v1.4. `git:` is
-    /// the staged files.
-    ///
-    /// A directory contains one file or directory per version, ordered by number or date:
-    /// `1.proto`, `v2/`, `order-2024-03-01.proto`. Without such names, or as `tree:DIR`, it is a
-    /// single version.
-    ///
-    /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry, whose strategy
-    /// then applies. See --registry.
-    ///
-    /// List multiple versions from oldest to newest. Put PROPOSED before this option, or after
-    /// `--`.
+    /// For example: main, 'v*', old.proto, history/, pulsar:TOPIC or confluent:SUBJECT. List
+    /// several from oldest to newest.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub against: Vec<Source>,
 
     /// Check staged files instead of the working tree.
-    ///
-    /// This is for pre-commit hooks: it checks what will be committed, and ignores unstaged
-    /// changes.
     #[arg(long)]
     pub staged: bool,
 
     /// Reserve removed numbers and names, and check again.
-    ///
-    /// Adds `reserved` statements to the `.proto` files that are checked, and changes nothing else
-    /// in them.
     #[arg(long)]
     pub fix: bool,
 
     #[command(flatten)]
     pub comparison: ComparisonArgs,
 
-    /// Output format: text (default), markdown, json, ….
-    ///
-    /// text: for people. short: one line per finding. json: for programs. markdown: for reviewers.
-    /// github: annotations in GitHub Actions. gitlab: a code quality report. sarif: SARIF 2.1.0 for
-    /// code scanning. junit: a test report. broker: the line that a Pulsar broker logs for each
-    /// topic that it rejects.
+    /// text (default), short, markdown, json, github, gitlab, sarif, junit or broker.
     #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<Format>())]
-    #[arg(hide_default_value = true, hide_possible_values = true)]
+    #[arg(hide_default_value = true, hide_possible_values = true, help_heading = OUTPUT)]
     pub format: Format,
 
     /// Also write a report to a file: sarif=FILE.
-    ///
-    /// Supports the same formats as --format. Can be repeated.
     #[arg(long, value_name = "FORMAT=FILE", value_parser = ReportFile::<Format>::parse)]
-    #[arg(hide_short_help = true)]
+    #[arg(hide_short_help = true, help_heading = OUTPUT)]
     pub report: Vec<ReportFile<Format>>,
 
     #[command(flatten)]
     pub output: OutputArgs,
 
-    /// Act as a registry: test, register or consume.
-    ///
-    /// test: answer a compatibility request. register: a producer connects, or a schema is
-    /// uploaded; a schema that is already registered is reused. consume: a consumer connects, and
-    /// must be able to read the topic's data.
-    #[arg(long = "as", ignore_case = true, value_parser = one_of::<Operation>(), hide_possible_values = true, help_heading = PULSAR)]
+    /// Act as a Pulsar broker: test, register or consume.
+    #[arg(long = "as", ignore_case = true, value_parser = one_of::<Operation>())]
+    #[arg(hide_possible_values = true, hide_short_help = true, help_heading = REGISTRIES)]
     pub operation: Option<Operation>,
 
-    /// The broker's checker: advanced or root-name.
-    ///
-    /// `advanced`, the default, has all rules of PIP-246. `root-name` compares only the names of
-    /// the root messages. Brokers use it unless they are configured otherwise.
-    #[arg(long, ignore_case = true, value_parser = one_of::<Checker>(), help_heading = PULSAR)]
+    /// The broker's checker: advanced (default) or root-name.
+    #[arg(long, ignore_case = true, value_parser = one_of::<Checker>(), help_heading = REGISTRIES)]
     #[arg(hide_possible_values = true, hide_short_help = true)]
     pub checker: Option<Checker>,
 
     /// With --as register: reject new schemas.
-    #[arg(long, hide_short_help = true, help_heading = PULSAR)]
+    #[arg(long, hide_short_help = true, help_heading = REGISTRIES)]
     pub no_auto_update: bool,
 }
 
@@ -263,9 +220,9 @@ pub struct AuditArgs {
     /// `1.proto`, `v2/`, `order-2024-03-01.proto`. Without such names, or as `tree:DIR`, it is a
     /// single version.
     ///
-    /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to
-    /// B that changed PATH, and `git:v*:PATH` is all matching tags in version order (pre-releases
-    /// only if nothing else matches). Without a path, all schemas are compared.
+    /// In git, a branch or tag is one version. `A..B` is A and every later commit up to B that
+    /// changed a schema, and `v*` is all matching tags in version order. `git:v*:PATH` selects one
+    /// path.
     ///
     /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry. With several of
     /// them, or with a pattern such as 'pulsar:shop/prod/*', the result is a table of those that
@@ -280,12 +237,14 @@ pub struct AuditArgs {
     ///
     /// html is one page that needs no network. It shows the findings of each pair of versions.
     #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<AuditFormat>())]
+    #[arg(help_heading = OUTPUT)]
     pub format: AuditFormat,
 
     /// Also write a report to a file: html=FILE.
     ///
     /// Supports the same formats as --format. Can be repeated.
     #[arg(long, value_name = "FORMAT=FILE", value_parser = ReportFile::<AuditFormat>::parse)]
+    #[arg(help_heading = OUTPUT)]
     pub report: Vec<ReportFile<AuditFormat>>,
 
     #[command(flatten)]
@@ -324,6 +283,7 @@ pub struct InspectArgs {
     ///
     /// JSON output is the same for a `.proto` file and its descriptor set.
     #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<InspectFormat>())]
+    #[arg(help_heading = OUTPUT)]
     pub format: InspectFormat,
 
     #[command(flatten)]

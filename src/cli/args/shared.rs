@@ -15,55 +15,37 @@ use crate::settings::Settings;
 use crate::source::{InputType, Inputs, Registries};
 use crate::vfs::{Environment, MaxSize};
 
+// The headings in the help.
+const RULES: &str = "Rules";
+const INPUTS: &str = "Inputs";
+pub(super) const REGISTRIES: &str = "Registries";
+pub(super) const OUTPUT: &str = "Output";
+
 /// The options of all commands that compare.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
-    /// What fails, such as wire, api or confluent.
-    ///
-    /// wire: a value is lost, misread or refused, or a call fails. standard: also what a
-    /// conservative rule rejects, such as int32 to int64 with BACKWARD. json: also a changed name
-    /// or form in JSON. api: also what may change generated code, or the meaning of a number.
-    /// pulsar: exactly what Pulsar's broker rejects. confluent: standard, and also what
-    /// Confluent's Schema Registry refuses.
-    ///
-    /// The default is standard, but pulsar with --root or with schema data from Pulsar, and
-    /// confluent with `confluent:SUBJECT`.
+    /// wire, standard, json, api, pulsar or confluent.
     #[arg(long, ignore_case = true, value_parser = one_of::<Profile>(), hide_possible_values = true)]
+    #[arg(help_heading = RULES)]
     pub profile: Option<Profile>,
 
-    /// Required compatibility, such as FULL (default).
+    /// BACKWARD, FORWARD or FULL (default).
     ///
-    /// BACKWARD: new readers can read old data. FORWARD: old readers can read new data. FULL: both.
-    /// These compare with the latest version only. Add _TRANSITIVE to compare with all earlier
-    /// versions, for example FULL_TRANSITIVE. ALWAYS_COMPATIBLE (or NONE) and
-    /// ALWAYS_INCOMPATIBLE compare nothing. Case-insensitive; `-` and `_` are interchangeable.
-    ///
-    /// With a live registry, the default is the strategy of the topic or subject. Otherwise, it is
-    /// BACKWARD in the profile confluent.
-    #[arg(long)]
+    /// BACKWARD: new readers can read old data. FORWARD: the reverse. FULL: both. Add _TRANSITIVE
+    /// to compare with all earlier versions.
+    #[arg(long, help_heading = RULES)]
     pub strategy: Option<Strategy>,
 
     /// Fail on a rule, `warnings` or `accepted`.
-    ///
-    /// `protoward explain` lists the rules. With `accepted`, only the files that the target branch
-    /// has in .protoward/ count. Can be repeated.
-    #[arg(long, value_name = "RULE", value_parser = Denial::parse)]
+    #[arg(long, value_name = "RULE", value_parser = Denial::parse, help_heading = RULES)]
     pub deny: Vec<Denial>,
 
     /// Check only this message and the types it uses.
-    ///
-    /// Use this for the message type of a topic. Can be repeated. By default, all messages and
-    /// services are checked. Schema data from Pulsar specifies its own root message.
-    #[arg(long, value_name = "MESSAGE")]
+    #[arg(long, value_name = "MESSAGE", help_heading = RULES)]
     pub root: Vec<String>,
 
-    /// Leave out packages or paths: 'acme.*.v1alpha1'.
-    ///
-    /// Packages and namespaces include those below. A pattern with a `/` is a path in the repository or the
-    /// checked directory: `drafts/`, `**/gen/`, with globs as in .gitignore. `@unstable` is all
-    /// packages that end in a version such as `v1alpha1` or `v2beta`. Excluded types are still
-    /// compared where others use them. Can be repeated.
-    #[arg(long, value_name = "PATTERN", hide_short_help = true)]
+    /// Leave out packages or paths: 'acme.*.v1alpha1', drafts/, @unstable.
+    #[arg(long, value_name = "PATTERN", hide_short_help = true, help_heading = INPUTS)]
     pub exclude: Vec<String>,
 
     #[command(flatten)]
@@ -71,10 +53,11 @@ pub struct ComparisonArgs {
 
     /// Read settings from this file instead of protoward.toml.
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, hide_short_help = true)]
+    #[arg(help_heading = INPUTS)]
     pub config: Option<PathBuf>,
 
     /// Ignore protoward.toml.
-    #[arg(long, conflicts_with = "config", hide_short_help = true)]
+    #[arg(long, conflicts_with = "config", hide_short_help = true, help_heading = INPUTS)]
     pub no_config: bool,
 }
 
@@ -118,44 +101,33 @@ impl ComparisonArgs {
 #[derive(Debug, Args)]
 pub struct InputArgs {
     /// Search this directory for imports first.
-    ///
-    /// Imports from the same repository are found without this option. Use it for files from
-    /// elsewhere, and for those that a registry response imports but does not contain. Can be
-    /// repeated.
     #[arg(short = 'I', long, value_name = "DIR", value_hint = ValueHint::DirPath)]
+    #[arg(hide_short_help = true, help_heading = INPUTS)]
     pub proto_path: Vec<PathBuf>,
 
-    /// Input type: proto, descriptor-set, native, registry or avro.
-    ///
-    /// Applies to all inputs. By default, the type is detected from the content, then the file
-    /// name.
+    /// Skip detection: proto, descriptor-set, native, registry or avro.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = one_of::<InputType>())]
-    #[arg(hide_possible_values = true, hide_short_help = true)]
+    #[arg(hide_possible_values = true, hide_short_help = true, help_heading = INPUTS)]
     pub input_type: Option<InputType>,
 
     /// The maximum size of an input, including imports.
-    ///
-    /// In bytes, or with a suffix of K, M or G. Larger inputs are rejected.
     #[arg(long, value_name = "SIZE", default_value_t, hide_short_help = true)]
+    #[arg(help_heading = INPUTS)]
     pub max_input_size: MaxSize,
 
-    /// The address of a live registry.
-    ///
-    /// By default, this is PULSAR_ADMIN_URL for `pulsar:TOPIC`, and SCHEMA_REGISTRY_URL for
-    /// `confluent:SUBJECT`. Credentials come from PULSAR_TOKEN, and from SCHEMA_REGISTRY_USER_INFO
-    /// (key:secret) or SCHEMA_REGISTRY_TOKEN. To trust a private CA, set SSL_CERT_FILE.
+    /// The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL].
     #[arg(long, value_name = "URL", value_hint = ValueHint::Url, hide_short_help = true)]
+    #[arg(help_heading = REGISTRIES)]
     pub registry: Option<String>,
 
-    /// A PEM file with a client certificate for the registry, and its key.
-    ///
-    /// Repeat the option if they are in two files.
+    /// A PEM file with a client certificate, its key, or both.
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, hide_short_help = true)]
+    #[arg(help_heading = REGISTRIES)]
     pub client_cert: Vec<PathBuf>,
 
-    /// How long a request to a registry may take. The default is 30.
+    /// The time limit for each request [default: 30].
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600))]
-    #[arg(hide_short_help = true)]
+    #[arg(hide_short_help = true, help_heading = REGISTRIES)]
     pub timeout: Option<u64>,
 }
 
@@ -183,20 +155,20 @@ impl InputArgs {
 pub struct OutputArgs {
     /// Write to this file instead of standard output.
     #[arg(long = "output", value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(hide_short_help = true, help_heading = OUTPUT)]
     pub file: Option<PathBuf>,
 
-    /// When to use colors.
-    ///
-    /// `auto` uses colors in a terminal, unless NO_COLOR is set.
+    /// When to use colors: auto (default), always or never.
     #[arg(long, value_name = "WHEN", default_value_t, hide_short_help = true)]
+    #[arg(hide_default_value = true, hide_possible_values = true, help_heading = OUTPUT)]
     pub color: ColorChoice,
 
     /// Print only problems.
-    #[arg(short, long, conflicts_with = "verbose")]
+    #[arg(short, long, conflicts_with = "verbose", help_heading = OUTPUT)]
     pub quiet: bool,
 
-    /// Also print harmless changes, and what was read.
-    #[arg(short, long)]
+    /// List all changes, and the inputs that were read.
+    #[arg(short, long, help_heading = OUTPUT)]
     pub verbose: bool,
 }
 

@@ -7,6 +7,13 @@ const INSPECT_CODES: &str =
     "0, or 2 if the command or an input is invalid, or 3 if a registry's data is.";
 const PLAIN_CODES: &str = "0, or 2 if the command or an input is invalid.";
 
+/// The end of the top-level help.
+pub const OVERVIEW: &str = "\
+Examples:
+  protoward check                                # does this branch break?
+  protoward check new.proto --against old.proto  # is the new file compatible?
+  protoward diff v1.3.0 v1.4.0                   # what changed in a release?";
+
 /// What follows the options in the help and the man page of a command.
 pub struct Epilogue {
     /// Command lines with comments. They must not be wrapped.

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 
+use super::baseline::GitBaseline;
 use super::diagnostic::Diagnostics;
 use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
@@ -90,7 +91,9 @@ pub struct CheckResult {
     /// The settings, comparisons and findings.
     pub subject: SubjectResult,
     /// Which commit the schema was compared with, and why, unless the user named it.
-    pub compared_with: Option<String>,
+    pub compared_with: Option<GitBaseline>,
+    /// Whether the schema is known to have no earlier version.
+    pub is_new: bool,
     /// How many harmless additions are only counted, because the user did not ask to list them.
     pub unlisted: usize,
     /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted

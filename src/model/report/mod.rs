@@ -7,5 +7,6 @@ pub mod input_log;
 pub mod matrix;
 pub mod rejected_clients;
 pub mod subject;
+pub mod baseline;
 pub mod check;
 pub mod audit;

@@ -12,7 +12,7 @@ use foldhash::HashMap;
 
 use crate::model::{AuditReport, AuditResult, Direction, Finding, Level, Status, Verdict, Version};
 use crate::output::parts::verdict::VerdictSentence;
-use crate::output::parts::words;
+use crate::output::parts::{scope, words};
 use crate::wording;
 
 /// The most packages of which a sentence says that they have all recent breaks.
@@ -185,7 +185,7 @@ impl<'a> AuditAnswer<'a> {
     }
 }
 
-/// Says what was audited, and how: `2 schemas, 32 versions, FULL, standard profile`.
+/// Says what was audited, and how: `2 schemas, 32 versions (BACKWARD)`.
 pub fn describe_scope(report: &AuditReport) -> String {
     let mut items = Vec::new();
     if report.histories.len() > 1 {
@@ -194,13 +194,9 @@ pub fn describe_scope(report: &AuditReport) -> String {
     if let Some(versions) = report.shared_versions() {
         items.push(words::count(versions.len(), "version"));
     }
-    if let Some(result) = report.histories.first() {
-        items.push(format!(
-            "{}, {} profile",
-            result.subject.strategy, result.subject.profile
-        ));
-    }
-    words::commas(items)
+    let first = report.histories.first();
+    let settings = first.map(|result| scope::non_default_settings(&result.subject));
+    words::commas(items) + &settings.unwrap_or_default()
 }
 
 /// The last thing in a history that is not known to be compatible. A later one is greater.

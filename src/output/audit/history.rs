@@ -4,9 +4,7 @@
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::model::{
-    AuditResult, Cell, Diagnostics, Finding, Impact, Matrix, Strategy, Verdict, WriterReader,
-};
+use crate::model::{AuditResult, Cell, Diagnostics, Finding, Impact, Matrix, Verdict};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
 use crate::output::parts::verdict::VerdictSentence;
@@ -58,106 +56,23 @@ impl<'a> AuditedHistory<'a> {
         })
     }
 
-    /// Says which strategies the history satisfies, and why it fails the other strategies.
-    ///
-    /// ```text
-    /// satisfies FORWARD_TRANSITIVE
-    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
-    /// ```
-    pub fn describe_strategies(&self) -> Vec<VerdictSentence> {
-        let mut sentences = Vec::new();
-
+    /// Names the strictest strategies that the history satisfies, if there are any.
+    pub fn describe_strategies(&self) -> Option<VerdictSentence> {
         let strictest = self.matrix.strictest();
-        if !strictest.is_empty() {
-            let names = words::commas(strictest);
-            sentences.push(VerdictSentence::with_first_word(
-                Verdict::Compatible,
-                "satisfies",
-                &names,
-            ));
+        if strictest.is_empty() {
+            return None;
         }
-
-        for failure in self.strategy_failures() {
-            sentences.push(self.describe_failure(&failure));
-        }
-        sentences
+        let names = words::commas(strictest);
+        Some(VerdictSentence::with_first_word(
+            Verdict::Compatible,
+            "satisfies",
+            &names,
+        ))
     }
 
-    /// Returns the strategies that the history does not satisfy, in the order of their
-    /// declaration. Strategies that fail because of the same writer and reader are grouped.
-    fn strategy_failures(&self) -> Vec<StrategyFailure> {
-        let mut failures: Vec<StrategyFailure> = Vec::new();
-        for strategy in Matrix::strategies() {
-            let Some(pair) = self.matrix.worst_pair(strategy) else {
-                continue;
-            };
-
-            let same_failure = failures
-                .iter_mut()
-                .find(|failure| self.is_same_conflict(failure.pair, pair));
-            match same_failure {
-                Some(failure) => failure.strategies.push(strategy),
-                None => failures.push(StrategyFailure {
-                    pair,
-                    strategies: vec![strategy],
-                }),
-            }
-        }
-        failures
-    }
-
-    /// Returns whether two cells of the grid stand for the same conflict between two versions.
-    fn is_same_conflict(&self, one: WriterReader<usize>, other: WriterReader<usize>) -> bool {
-        if one == other {
-            return true;
-        }
-
-        // A call goes both ways, so it does not matter which version is the writer.
-        let is_reversed = one.writer == other.reader && one.reader == other.writer;
-        let one_cell = &self.matrix.cells[one.writer][one.reader];
-        let other_cell = &self.matrix.cells[other.writer][other.reader];
-        is_reversed && other_cell.is_about_calls && one_cell == other_cell
-    }
-
-    /// Says why some strategies are not satisfied.
-    ///
-    /// ```text
-    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
-    /// undecided FORWARD: v1.proto cannot be compared with v2.proto
-    /// ```
-    fn describe_failure(&self, failure: &StrategyFailure) -> VerdictSentence {
-        let pair = failure.pair;
-        let cell = &self.matrix.cells[pair.writer][pair.reader];
-
-        let first_word = match cell.verdict {
-            Verdict::Incompatible => "not",
-            _ => "undecided",
-        };
-        let strategies = words::commas(&failure.strategies);
-        let reason = self.describe_conflict(pair, GridSign::from_cell(cell));
-        let rest = match cell.rule {
-            Some(rule) => format!("{strategies}: {reason} ({})", rule.id),
-            None => format!("{strategies}: {reason}"),
-        };
-        VerdictSentence::with_first_word(cell.verdict, first_word, &rest)
-    }
-
-    /// Says what is wrong between a writer and a reader whose cell in the grid has this sign.
-    fn describe_conflict(&self, pair: WriterReader<usize>, sign: GridSign) -> String {
-        let writer = &self.steps[pair.writer].name;
-        let reader = &self.steps[pair.reader].name;
-        match sign {
-            GridSign::Breaks => format!("{reader} cannot read data from {writer}"),
-            GridSign::Calls => {
-                let older = &self.steps[pair.writer.min(pair.reader)].name;
-                let newer = &self.steps[pair.writer.max(pair.reader)].name;
-                format!("{newer} breaks calls from clients of {older}")
-            }
-            GridSign::Policy => {
-                format!("a conservative rule rejects {reader} as a reader of {writer}")
-            }
-            _ => format!("{reader} cannot be compared with {writer}"),
-        }
+    /// Whether a grid adds anything to the timeline and the strategies.
+    pub fn needs_grid(&self) -> bool {
+        self.steps.len() > 2
     }
 
     /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
@@ -171,13 +86,6 @@ impl<'a> AuditedHistory<'a> {
             .sorted()
             .collect()
     }
-}
-
-/// A writer and a reader because of which a history does not satisfy some strategies.
-struct StrategyFailure {
-    /// The indices of the two versions.
-    pair: WriterReader<usize>,
-    strategies: Vec<Strategy>,
 }
 
 /// One version in the timeline of an audit, with the changes that it introduced.

@@ -63,7 +63,9 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     print_findings_in_full(out, report, &findings);
 
     for (result, history) in excerpt.shown.iter().zip(&histories) {
-        if let Some(history) = history {
+        if let Some(history) = history
+            && history.needs_grid()
+        {
             grid::print(out, history, room);
         }
         print_conclusions(out, result, history.as_ref());
@@ -74,6 +76,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
         print_answer(out, &answer, room);
     }
     text::print_notes(out, view);
+    text::print_help(out, view, Vec::new());
     print_summary(out, report);
 }
 
@@ -138,7 +141,7 @@ fn print_summary(out: &mut Printer, report: &AuditReport) {
     let headline = summary::headline(view);
     let scope = answer::describe_scope(report);
     out.paint(verdict_color(report.verdict()), headline)
-        .line(format!(" ({scope})"));
+        .line(format!(" in {scope}"));
 }
 
 /// Prints the consumers and new versions that Pulsar's broker rejects. Prints nothing for a topic
@@ -156,7 +159,7 @@ fn print_rejections(out: &mut Printer, report: &AuditReport) {
 ///
 /// ```text
 /// v1.proto  first version
-/// v2.proto  no new breaks, 1 harmless change
+/// v2.proto  no new breaks, 1 addition
 ///   info[ADDED]: field `shop.Parcel.grams` was added
 /// ```
 fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
@@ -232,10 +235,8 @@ fn print_conclusions(
     result: &AuditResult,
     history: Option<&AuditedHistory<'_>>,
 ) {
-    let mut sentences = match history {
-        Some(history) => history.describe_strategies(),
-        None => Vec::new(),
-    };
+    let mut sentences = Vec::new();
+    sentences.extend(history.and_then(AuditedHistory::describe_strategies));
     sentences.extend(rejected_clients::describe(result));
     if sentences.is_empty() {
         return;

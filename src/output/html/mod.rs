@@ -18,7 +18,7 @@ use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::escape;
 use crate::output::parts::summary::{self, UpgradeAdvice};
 use crate::output::parts::view::{AuditLayout, ReportView, ResultView};
-use crate::output::parts::words;
+use crate::output::parts::{scope, words};
 use crate::vfs::RepoPaths;
 
 /// How many of the latest versions the grid has. Browsers get slow with more.

@@ -61,7 +61,9 @@ pub(super) fn add_histories(comment: &mut MarkdownComment, report: &AuditReport,
     for result in &excerpt.shown {
         if let Some(history) = AuditedHistory::new(result) {
             add_timeline(comment, &history, room);
-            add_grid(comment, &history, room);
+            if history.needs_grid() {
+                add_grid(comment, &history, room);
+            }
 
             let strategies = history.describe_strategies();
             comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));

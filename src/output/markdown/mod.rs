@@ -71,7 +71,7 @@ fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: S
 
     let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, style);
     let run_findings = summary::describe_run_findings(report);
-    let sentences = summaries.iter().map(|(_, summary)| summary.to_string());
+    let sentences = summaries.iter().map(ToString::to_string);
     comment.add_lines(
         sentences
             .chain(omitted)

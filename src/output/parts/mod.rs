@@ -13,4 +13,5 @@ pub mod view;
 pub mod entry;
 pub mod diagnostic;
 pub mod listing;
+pub mod scope;
 pub mod summary;

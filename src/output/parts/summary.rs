@@ -3,30 +3,29 @@
 use std::cmp::Reverse;
 use std::iter;
 
-use foldhash::HashSet;
-
 use super::entry::{self, Entry, Severity};
 use super::printer::{Color, Printer, Style};
+use super::scope::{self, Compared};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    Calls, Diagnostics, Direction, Finding, Level, Origin, Rejection, SchemaSize, Summary, Verdict,
+    Calls, ChangeKind, Diagnostics, Direction, Finding, Level, Rejection, Summary, Verdict,
 };
+use crate::wording;
 
 /// Prints a line for each result that has room. A line with the totals follows if there are
 /// several results, or if a run-level finding or error would otherwise go uncounted.
 ///
 /// ```text
-/// orders: 1 breaking change (…). Details: protoward explain TYPE_CHANGED
-/// payments: compatible: 2 files, 5 messages (…), 1 warning
+/// orders: 1 breaking change since main (4f2a91c)
+/// payments: compatible with main (4f2a91c): 1 warning
 /// 2 subjects: 1 incompatible, 1 compatible
 /// ```
 pub fn print(out: &mut Printer, report: ReportView<'_>) {
     let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, out.style);
-    for (result, summary) in summaries {
-        summary.paint(out);
-        end_with_rule(out, &result.subject().findings);
+    for summary in summaries {
+        summary.paint(out).end_line();
     }
     if let Some(omitted) = omitted {
         out.line(omitted);
@@ -42,37 +41,21 @@ pub fn print(out: &mut Printer, report: ReportView<'_>) {
     }
 }
 
-/// Ends a line with the command that explains the worst failing finding, if there is one.
-fn end_with_rule(out: &mut Printer, findings: &[Finding]) {
-    if let Some(rule) = rule_to_explain(findings) {
-        out.put(". Details: protoward explain ").put(rule);
-    }
-    out.end_line();
-}
-
-/// Returns the id of the rule with the most serious finding that fails the check. Of several such
-/// rules, it returns the first in the alphabet.
-fn rule_to_explain(findings: &[Finding]) -> Option<&'static str> {
-    let worst = findings
-        .iter()
-        .filter(|finding| finding.fails())
-        .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id))?;
-    Some(worst.rule.id)
-}
-
 /// The summaries that a report for people has room for.
-pub struct ShownSummaries<'a> {
+pub struct ShownSummaries {
     /// Those of all results or, if there are many, of those with the worst verdicts.
-    pub summaries: Vec<(ResultView<'a>, VerdictSentence)>,
+    pub summaries: Vec<VerdictSentence>,
     /// A sentence that counts the others, if there are any.
     pub omitted: Option<String>,
 }
 
-impl<'a> ShownSummaries<'a> {
-    pub fn new(report: ReportView<'a>, style: Style) -> Self {
-        let mut summaries: Vec<_> = for_each_result(report).collect();
+impl ShownSummaries {
+    pub fn new(report: ReportView<'_>, style: Style) -> Self {
+        let mut summaries: Vec<_> = for_each_result(report)
+            .map(|(_, summary)| summary)
+            .collect();
         if summaries.len() > listing::MAX_SUMMARIES && !style.is_verbose() {
-            summaries.sort_by_key(|(_, summary)| Reverse(summary.verdict));
+            summaries.sort_by_key(|summary| Reverse(summary.verdict));
         }
         let omitted = listing::abridge(&mut summaries, listing::MAX_SUMMARIES, "subject", style);
         Self { summaries, omitted }
@@ -119,17 +102,16 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
     if let Some(sentence) = describe_run_findings(report) {
         sentence.paint(out.put("; "));
     }
-    end_with_rule(out, report.run_findings());
+    out.end_line();
 }
 
 /// Counts the run-level findings, if there are any: `1 breaking change outside of any subject`.
 pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> {
     let findings = report.run_findings();
     let passing = PassingCounts::new(findings.iter());
-    let counts = match describe_problems(findings.iter(), iter::empty(), 0) {
-        Some(problems) => problems + &passing.describe(),
-        None => words::list_counts(&passing.with_nouns())?,
-    };
+    let problems = count_problems(findings.iter(), iter::empty(), 0);
+    let counts =
+        words::list_counts(&[&problems[..], &passing.serious(), &passing.minor()].concat())?;
     Some(VerdictSentence {
         verdict: Verdict::of(findings, &Diagnostics::default()),
         start: counts,
@@ -163,41 +145,108 @@ pub fn for_each_result(
     };
     report
         .results()
-        .map(move |result| (result, describe(result, advice)))
+        .zip(scope::labels(report))
+        .map(move |(result, label)| {
+            let mut summary = describe(result, advice);
+            if !label.is_empty() {
+                summary.start = format!("{label}: {}", summary.start);
+            }
+            (result, summary)
+        })
 }
 
-/// Sums up one result: its verdict, its scope, and the counts of passing findings. The
-/// sentence has no period.
+/// Sums up one result in a sentence without a period.
 ///
 /// ```text
-/// orders: compatible: shop.Order (order.proto compared with main, FULL, wire profile), 1 warning
+/// no schema changes since main (4f2a91c)
+/// compatible with main (4f2a91c): 3 additions; upgrade in any order
+/// 2 breaking changes and 1 warning since v1.4.0 (BACKWARD, api profile)
 /// ```
 pub fn describe(result: ResultView<'_>, advice: UpgradeAdvice) -> VerdictSentence {
     let subject = result.subject();
-    let start = match &subject.name {
-        Some(name) => format!("{name}: {}", describe_result(result)),
-        None => describe_result(result),
+    let mut sentence = match (result.verdict(), subject.summary) {
+        (Verdict::Compatible, Some(Summary::Unchanged)) => describe_unchanged(result),
+        (Verdict::Compatible, _) => describe_pass(result),
+        _ => describe_failure(result),
     };
 
-    let scope = describe_scope(result);
-    let excluded_files = subject.size.unwrap_or_default().excluded;
-    let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
-    let passing = PassingCounts::from_result(result).describe();
-    let fixable = match count_fixable(result) {
-        0 => String::new(),
-        number => format!(", {number} fixable with `--fix`"),
-    };
-    let summary = match subject.summary {
-        None => String::new(),
-        Some(Summary::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
-        Some(summary) => format!("; {}", describe_summary(summary)),
-    };
-
-    VerdictSentence {
-        verdict: result.verdict(),
-        start,
-        rest: format!(" ({scope}){excluded}{passing}{fixable}{summary}"),
+    let excluded = subject.size.unwrap_or_default().excluded;
+    sentence.rest += &words::trailing_counts(&[(excluded, "excluded file")]);
+    sentence.rest += &scope::non_default_settings(subject);
+    for step in next_steps(result, advice) {
+        sentence.rest += "; ";
+        sentence.rest += &step;
     }
+    sentence
+}
+
+fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
+    let since = Compared::new(result).after_changes();
+    VerdictSentence {
+        verdict: Verdict::Compatible,
+        start: describe_summary(Summary::Unchanged).to_owned(),
+        // Other messages in the same files may have changed.
+        rest: match &result.subject().root {
+            Some(root) => format!(" in {root}{since}"),
+            None => since,
+        },
+    }
+}
+
+fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
+    let (baseline, separator) = match Compared::new(result) {
+        Compared::One(name) | Compared::Several(name) => (format!(" with {name}"), ':'),
+        Compared::History(versions) => (format!(" across {versions}"), ':'),
+        Compared::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
+        Compared::New(None) => (": the schema is new".to_owned(), ','),
+        Compared::Reused(number) => (format!(": already registered as v{number}"), ','),
+        Compared::Nothing => (": nothing was compared".to_owned(), ','),
+    };
+
+    let passing = PassingCounts::from_result(result);
+    VerdictSentence {
+        verdict: Verdict::Compatible,
+        start: "compatible".to_owned(),
+        rest: match words::list_counts(&[passing.serious(), passing.minor()].concat()) {
+            Some(counts) => format!("{baseline}{separator} {counts}"),
+            None => baseline,
+        },
+    }
+}
+
+fn describe_failure(result: ResultView<'_>) -> VerdictSentence {
+    let subject = result.subject();
+    let errors = subject.diagnostics.errors().count();
+    let problems = count_problems(subject.findings.iter(), result.rejections(), errors);
+    let passing = PassingCounts::from_result(result);
+    let counts = words::counts(&[&problems[..], &passing.serious()].concat());
+
+    let verdict = result.verdict();
+    VerdictSentence {
+        verdict,
+        start: wording::join_with_and(&counts),
+        rest: match Compared::new(result) {
+            // An input error may be older than the baseline.
+            Compared::One(name) if verdict == Verdict::Invalid => {
+                format!(" while comparing with {name}")
+            }
+            compared => compared.after_changes(),
+        },
+    }
+}
+
+fn next_steps(result: ResultView<'_>, advice: UpgradeAdvice) -> Vec<String> {
+    let mut steps = Vec::new();
+    let fixable = count_fixable(result);
+    if fixable > 0 {
+        steps.push(format!("{fixable} fixable with `--fix`"));
+    }
+    match result.subject().summary {
+        None | Some(Summary::Unchanged | Summary::NothingCompared) => {}
+        Some(Summary::Order(..)) if advice == UpgradeAdvice::Withheld => {}
+        Some(summary) => steps.push(describe_summary(summary).to_owned()),
+    }
+    steps
 }
 
 /// Returns the result of a whole run in a few words: `2 breaking changes, 1 warning`.
@@ -207,7 +256,7 @@ pub fn headline(report: ReportView<'_>) -> String {
     let rejections = report.results().flat_map(ResultView::rejections);
     let errors = entry::errors(report).count();
 
-    let problems = describe_problems(findings.clone(), rejections, errors);
+    let problems = words::list_counts(&count_problems(findings.clone(), rejections, errors));
     let result = problems.as_deref().unwrap_or("compatible");
 
     // Harmless changes are not worth a place in the headline.
@@ -216,32 +265,12 @@ pub fn headline(report: ReportView<'_>) -> String {
     format!("{result}{passing}")
 }
 
-/// Says what fails the check of a result, or else what is compatible: `1 breaking change in
-/// shop.Order`, `compatible: 2 files, 5 messages`.
-fn describe_result(result: ResultView<'_>) -> String {
-    let subject = result.subject();
-    let problems = describe_problems(
-        subject.findings.iter(),
-        result.rejections(),
-        subject.diagnostics.errors().count(),
-    );
-    match (problems, &subject.root) {
-        (Some(problems), Some(root)) => format!("{problems} in {root}"),
-        (Some(problems), None) => problems,
-        (None, Some(root)) => format!("compatible: {root}"),
-        (None, None) => match describe_size(subject.size.unwrap_or_default()) {
-            Some(size) => format!("compatible: {size}"),
-            None => "compatible".to_owned(),
-        },
-    }
-}
-
-/// Counts what fails the check: `2 breaking changes, 1 error`. Returns `None` if nothing does.
-fn describe_problems<'a>(
+/// Counts the problems that fail the check.
+fn count_problems<'a>(
     findings: impl Iterator<Item = &'a Finding>,
     rejections: impl Iterator<Item = &'a Rejection>,
     errors: usize,
-) -> Option<String> {
+) -> [(usize, &'static str); 4] {
     let mut breaks = 0;
     let mut undecided = 0;
     for finding in findings {
@@ -255,12 +284,12 @@ fn describe_problems<'a>(
         .filter(|rejection| rejection.verdict != Verdict::Compatible)
         .count();
 
-    words::list_counts(&[
+    [
         (breaks, "breaking change"),
         (undecided, "undecided finding"),
         (rejected, "refusal"),
         (errors, "error"),
-    ])
+    ]
 }
 
 /// How many findings of each sort there are that do not fail the check.
@@ -269,7 +298,9 @@ pub struct PassingCounts {
     accepted_breaks: usize,
     warnings: usize,
     accepted_warnings: usize,
-    harmless: usize,
+    additions: usize,
+    removals: usize,
+    other_changes: usize,
 }
 
 impl PassingCounts {
@@ -281,31 +312,42 @@ impl PassingCounts {
                 (Severity::Accepted, Level::Error) => counts.accepted_breaks += 1,
                 (Severity::Warning, Level::Warning) => counts.warnings += 1,
                 (Severity::Accepted, Level::Warning) => counts.accepted_warnings += 1,
-                (Severity::Info, Level::Info) => counts.harmless += 1,
+                (Severity::Info, Level::Info) => match finding.kind() {
+                    ChangeKind::Addition => counts.additions += 1,
+                    ChangeKind::Removal => counts.removals += 1,
+                    ChangeKind::Other => counts.other_changes += 1,
+                },
                 _ => {}
             }
         }
         counts
     }
 
-    /// Counts the passing findings of a result, and the harmless changes that it does not list.
+    /// Counts the passing findings of a result, and the additions that it does not list.
     fn from_result(result: ResultView<'_>) -> Self {
         let mut counts = Self::new(result.subject().findings.iter());
-        counts.harmless += result.as_check().map_or(0, |check| check.unlisted);
+        counts.additions += result.as_check().map_or(0, |check| check.unlisted);
         counts
     }
 
     /// Returns the counts as the continuation of a list: `, 1 accepted break, 2 warnings`.
     pub fn describe(&self) -> String {
-        words::trailing_counts(&self.with_nouns())
+        words::trailing_counts(&[self.serious(), self.minor()].concat())
     }
 
-    fn with_nouns(&self) -> [(usize, &'static str); 4] {
+    fn serious(&self) -> [(usize, &'static str); 3] {
         [
             (self.accepted_breaks, "accepted break"),
             (self.warnings, "warning"),
             (self.accepted_warnings, "accepted warning"),
-            (self.harmless, "harmless change"),
+        ]
+    }
+
+    fn minor(&self) -> [(usize, &'static str); 3] {
+        [
+            (self.additions, "addition"),
+            (self.removals, "removal"),
+            (self.other_changes, "edit"),
         ]
     }
 }
@@ -321,86 +363,15 @@ fn count_fixable(result: ResultView<'_>) -> usize {
         .count()
 }
 
-/// Says how much of a schema has changed, or else how large it is: `2 files, 5 messages`. Returns
-/// `None` if there is nothing to count.
-fn describe_size(size: SchemaSize) -> Option<String> {
-    match size.changed {
-        Some(0) => Some("no changed schema files".to_owned()),
-        Some(changed) => Some(words::count(changed, "changed file")),
-        None => words::list_counts(&[
-            (size.files, "file"),
-            (size.messages, "message"),
-            (size.services, "service"),
-        ]),
-    }
-}
-
-/// Says what was compared, and how: `proto compared with main, FULL, standard profile`.
-pub fn describe_scope(result: ResultView<'_>) -> String {
-    let subject = result.subject();
-    let versions = describe_versions(result);
-    let strategy = if subject.is_strategy_of_registry {
-        format!("{} from the registry", subject.strategy)
-    } else {
-        subject.strategy.to_string()
-    };
-    format!("{versions}, {strategy}, {} profile", subject.profile)
-}
-
-/// Says which versions were compared: `proto compared with main` or, in an audit, `4 versions`.
-fn describe_versions(result: ResultView<'_>) -> String {
-    if let Some(matrix) = result.matrix() {
-        return words::count(matrix.versions.len(), "version");
-    }
-
-    let proposed = &result.subject().proposed.origin;
-    let Some(existing) = describe_existing_versions(result) else {
-        return proposed.to_string();
-    };
-    match proposed {
-        Origin::Path(path) if path == "." => format!("compared with {existing}"),
-        _ => format!("{proposed} compared with {existing}"),
-    }
-}
-
-/// Names the existing versions that were compared: `main`, `3 versions of pulsar:shop/prod/orders`.
-/// Returns `None` if there were none.
-fn describe_existing_versions(result: ResultView<'_>) -> Option<String> {
-    if let ResultView::Check(check) = result
-        && let Some(commit) = &check.compared_with
-    {
-        return Some(commit.clone());
-    }
-
-    let versions: HashSet<_> = result
-        .subject()
-        .comparisons
-        .iter()
-        .map(|comparison| &comparison.existing)
-        .collect();
-    let any_version = versions.iter().next()?;
-    let name = match versions.len() {
-        1 => any_version.name(),
-        number => words::count(number, "version"),
-    };
-
-    match &any_version.origin {
-        Origin::Registry(subject) => Some(format!("{name} of {subject}")),
-        _ => Some(name),
-    }
-}
-
 /// Says what a compatible verdict means.
 pub fn describe_summary(summary: Summary) -> &'static str {
     match summary {
         Summary::BrokerRejects => "the broker still rejects it",
         Summary::RegistryRejects => "the registry still rejects it",
         Summary::ConsumerRejected => "only for producers: consumers are refused",
-        Summary::RegistryAcceptsAll => {
-            "nothing was compared, because the registry accepts everything: set `--strategy`"
-        }
-        Summary::NothingCompared => "there was nothing to compare",
-        Summary::Unchanged => "no declaration has changed",
+        Summary::RegistryAcceptsAll => "the registry accepts everything: set `--strategy`",
+        Summary::NothingCompared => "nothing was compared",
+        Summary::Unchanged => "no schema changes",
         Summary::Order(direction, calls) => describe_upgrade_order(direction, calls),
     }
 }
@@ -411,16 +382,16 @@ fn describe_upgrade_order(direction: Option<Direction>, calls: Calls) -> &'stati
     match direction {
         None => match calls {
             Calls::None | Calls::Known => "upgrade in any order",
-            Calls::New => "upgrade in any order, but servers first for new methods",
+            Calls::New => "upgrade in any order, but servers first",
         },
         Some(Direction::Backward) => match calls {
             Calls::None => "upgrade readers first",
-            Calls::Known | Calls::New => "upgrade servers first, and other readers first",
+            Calls::Known | Calls::New => "upgrade servers and other readers first",
         },
         Some(Direction::Forward) => match calls {
             Calls::None => "upgrade writers first",
-            Calls::Known => "upgrade clients first, and other writers first",
-            Calls::New => "upgrade writers first, but servers before clients call new methods",
+            Calls::Known => "upgrade clients and other writers first",
+            Calls::New => "upgrade writers first, but servers before callers",
         },
     }
 }

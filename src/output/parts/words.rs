@@ -31,14 +31,18 @@ pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{ending}")
 }
 
-/// Lists a [`count`] for each number that is not zero: `1 error, 2 warnings`. Returns `None` if all
-/// numbers are zero.
-pub fn list_counts(numbers: &[(usize, &str)]) -> Option<String> {
-    let counts: Vec<String> = numbers
+/// Returns a [`count`] for each number that is not zero.
+pub fn counts(numbers: &[(usize, &str)]) -> Vec<String> {
+    numbers
         .iter()
         .filter(|(number, _)| *number > 0)
         .map(|(number, noun)| count(*number, noun))
-        .collect();
+        .collect()
+}
+
+/// Lists the [`counts`]: `1 error, 2 warnings`. Returns `None` if all numbers are zero.
+pub fn list_counts(numbers: &[(usize, &str)]) -> Option<String> {
+    let counts = counts(numbers);
     if counts.is_empty() {
         return None;
     }

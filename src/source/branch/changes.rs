@@ -11,13 +11,14 @@ use crate::lang::{Language, is_schema};
 use crate::model::rules::settings_changed::SettingsRole;
 use crate::model::rules::{file_skipped, settings_changed};
 use crate::model::{
-    ErrorKind, Exclusions, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
+    ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, MissingData, OldNew, Result,
+    with_slashes,
 };
 use crate::source::request::{Inputs, Source};
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{
-    CheckedRevision, ComparisonBase, GitPath, MaxSize, Repositories, Repository, Revision,
-    Snapshot, SnapshotId, disk, repository_top,
+    CheckedRevision, GitPath, MaxSize, Repositories, Repository, Revision, Snapshot, SnapshotId,
+    disk, repository_top,
 };
 
 /// The work tree or the index, and the commit that it is compared with.
@@ -163,10 +164,10 @@ enum DefaultBase {
 }
 
 fn default_base(repository: &Repository) -> Result<DefaultBase> {
-    let base = match ComparisonBase::find(repository, CheckedRevision::WorkTree) {
+    let base = match GitBaseline::find(repository, CheckedRevision::WorkTree) {
         Ok(base) => base,
         Err(error) if error.kind == ErrorKind::NoRevision => {
-            let incomplete = ComparisonBase::incomplete(repository, MissingData::Settings)?;
+            let incomplete = GitBaseline::incomplete(repository, MissingData::Settings)?;
             return Ok(incomplete.map_or(DefaultBase::Nothing, DefaultBase::Hidden));
         }
         Err(error) => return Err(error),

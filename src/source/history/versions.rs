@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 
 use super::input::Input;
-use crate::model::{Diagnostics, ErrorKind, FileViolation, InputError, Origin, Strategy};
+use crate::model::{
+    Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, Origin, Strategy,
+};
 use crate::registry::confluent::LiveResponse;
 use crate::vfs::SnapshotId;
 
@@ -23,9 +25,8 @@ pub struct History {
     /// The latest commit in which the checked path was looked up, unless a later version is from
     /// elsewhere.
     pub base: Option<SnapshotId>,
-    /// The baseline and why it was chosen, unless the user named it:
-    /// `71aa48a, where this branch left main`.
-    pub compared_with: Option<String>,
+    /// The baseline and why it was chosen, unless the user named it.
+    pub compared_with: Option<GitBaseline>,
     pub live: LiveAnswers,
     /// The lines for `--verbose`.
     pub log: Vec<String>,
@@ -74,6 +75,11 @@ impl History {
             (_, Some(evidence)) => Baseline::New(evidence),
             (_, None) => Baseline::Missing,
         }
+    }
+
+    /// Whether the last version is known to be the first one.
+    pub fn is_new(&self) -> bool {
+        matches!(self.baseline(), Baseline::New(evidence) if evidence != NewSchema::Skipped)
     }
 
     /// Whether its only version stands for a place without schemas, such as a new topic.

@@ -6,7 +6,7 @@ use super::existing::ExistingReader;
 use super::loaded::Loaded;
 use super::{accept_files, json_files};
 use crate::lang::LoadSelection;
-use crate::model::{ErrorKind, InputError, OldNew, Result};
+use crate::model::{ErrorKind, GitBaseline, InputError, OldNew, Result};
 use crate::parallel;
 use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};
@@ -183,7 +183,7 @@ impl CheckLoader<'_> {
     }
 
     /// Describes the baseline commit, unless the user named it.
-    fn describe_baseline(&self, existing: &[Input]) -> Option<String> {
+    fn describe_baseline(&self, existing: &[Input]) -> Option<GitBaseline> {
         // `git:main...` does not tell the user which commit it is.
         if let [only] = existing
             && only.content.is_ok()
@@ -191,10 +191,7 @@ impl CheckLoader<'_> {
             && let Some(Revision::MergeBase(branch, other)) = against.bare_revision()
             && other.is_empty()
         {
-            return Some(format!(
-                "{}, where this branch left {branch}",
-                only.version.name()
-            ));
+            return Some(GitBaseline::fork_point(only.version.name(), branch));
         }
         self.plan.compared_with.clone()
     }

@@ -5,12 +5,11 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::followed::FollowedPath;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, GitBaseline, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::request::Source;
 use crate::vfs::{
-    CheckedRevision, ComparisonBase, GitPath, LocatedPath, Repositories, Revision, Snapshot,
-    repository_top,
+    CheckedRevision, GitPath, LocatedPath, Repositories, Revision, Snapshot, repository_top,
 };
 
 /// The sources of a check.
@@ -20,7 +19,7 @@ pub struct Plan {
     /// The existing versions. Empty if everything is new.
     pub against: Vec<Source>,
     /// Which commit `against` is, if the user did not name it.
-    pub compared_with: Option<String>,
+    pub compared_with: Option<GitBaseline>,
 }
 
 impl Plan {
@@ -128,7 +127,7 @@ impl Plan {
         {
             return Err(bare_repository_error(on_disk));
         }
-        let base = ComparisonBase::find(&repository, checked)?;
+        let base = GitBaseline::find(&repository, checked)?;
 
         // Then the paths mean the files of the pushed commit, not those on disk.
         if let Some(name) = pushed {
@@ -137,14 +136,14 @@ impl Plan {
                 *source = source.at_revision(&revision);
             }
         }
-        if let Some(commit) = base.commit {
+        if let Some(commit) = base.commit.clone() {
             self.against.push(Source::Git {
                 revision: Revision::Commit(commit),
                 path: None,
                 is_tree: false,
             });
         }
-        self.compared_with = Some(base.description);
+        self.compared_with = Some(base);
         Ok(())
     }
 

@@ -30,9 +30,7 @@ mod commits;
 
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
-pub use commits::{
-    BranchTip, CheckedRevision, ComparisonBase, NamedCommits, OtherBranches, name_or_head,
-};
+pub use commits::{BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head};
 pub use discovery::{LocatedPath, Repositories};
 pub use fetch::is_commit_id;
 pub use listing::Listing;

@@ -155,7 +155,7 @@ fn many_files_with_the_same_name() {
     scratch.commit(&[]);
     scratch
         .run_safely(&["check", "repo"])
-        .exits_with(0, &["compatible: no changed schema files"])
+        .exits_with(0, &["no schema changes"])
         .lacks("cannot find");
 }
 

@@ -196,7 +196,8 @@ fn assert_verdicts_agree(reports: &Reports, about: &str) {
 /// The names of formats, each with whether its report shows that the check failed.
 fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
     let lines = |format| reports.text(format).lines();
-    let text = !lines("text").any(|line| line.starts_with("compatible"));
+    let text = !lines("text")
+        .any(|line| line.starts_with("compatible") || line.starts_with("no schema changes"));
     let short =
         lines("short").any(|line| line.contains(": error") || line.contains(": undecided["));
     let github = lines("github").any(|line| line.starts_with("::error "));

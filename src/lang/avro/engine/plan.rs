@@ -17,8 +17,8 @@ use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
 use crate::model::{
-    Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile, Result,
-    Rule, SourceFile, with_slashes,
+    Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile,
+    Property, Result, Rule, SourceFile, with_slashes,
 };
 
 /// The differences between two sets of schemas, before any schema is compared.
@@ -201,6 +201,7 @@ impl Planner<'_> {
                     &message_removed::RULE,
                     removed,
                     message_removed::describe_removed,
+                    Change::removed,
                 );
             }
         }
@@ -218,7 +219,7 @@ impl Planner<'_> {
             return;
         };
         if added.predecessors.is_empty() {
-            self.report(&added::RULE, added.new, added::describe);
+            self.report(&added::RULE, added.new, added::describe, Change::added);
             self.plan
                 .pairs
                 .push(Arc::new(SchemaPair { old: None, new }));
@@ -271,10 +272,12 @@ impl Planner<'_> {
         rule: &'static Rule,
         avro_type: &VersionedType<'_>,
         describe: fn(&str, &str) -> Description,
+        change: fn(Property, String) -> Change,
     ) {
         let name = avro_type.element();
         let mut violation = FileViolation::file_level(rule, &name, describe("schema", &name))
             .affecting([avro_type.to_source_file()]);
+        violation.changes.push(change(Property::Name, name));
         if let Some(definition) = avro_type.definition {
             violation = violation.in_file(&definition.index.files[definition.file].origin);
         }

@@ -9,7 +9,7 @@ use super::collections::CollectionPair;
 use super::types::PairedFile;
 use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
 use crate::model::rules::{added, edited, not_compared};
-use crate::model::{Description, FileViolation, OldNew, Result, with_slashes};
+use crate::model::{Change, Description, FileViolation, OldNew, Property, Result, with_slashes};
 
 /// A violation, and the byte offset that it points at in the file of each version that has its
 /// element.
@@ -128,7 +128,9 @@ fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Opti
     let what_happened = match (messages.old, messages.new) {
         (None, _) => {
             let description = added::describe("message", name);
-            return Some(FileViolation::file_level(&added::RULE, name, description));
+            let mut violation = FileViolation::file_level(&added::RULE, name, description);
+            violation.changes.push(Change::added(Property::Name, name));
+            return Some(violation);
         }
         (Some(_), None) => "was removed",
         (Some(old), Some(new)) if old.signature != new.signature => "changed",

@@ -13,22 +13,12 @@ use itertools::Itertools;
 use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
-use crate::model::{Incomplete, IncompleteCause, InputError, MissingData, Result};
+use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::disk;
 use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
-
-/// What the proposed schemas are compared with.
-#[derive(Debug)]
-pub struct ComparisonBase {
-    /// The name of a tag, or the abbreviated id of a commit. `None` if there is no earlier commit,
-    /// so that all schemas are new.
-    pub commit: Option<String>,
-    /// The commit and why it was chosen: `71aa48a, where this branch left origin/main`.
-    pub description: String,
-}
 
 /// Where the proposed schemas are.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -51,10 +41,10 @@ impl<'a> CheckedRevision<'a> {
     }
 }
 
-impl ComparisonBase {
+impl GitBaseline {
     /// Finds what the checked revision should be compared with. If that is unclear, or the clone
     /// lacks it, this fails with help on how to name or fetch it.
-    pub fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
+    pub(crate) fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
         // Git can list the files of the work tree while the base is chosen.
         repository.prefetch_work_tree_files();
 
@@ -92,7 +82,10 @@ impl ComparisonBase {
 
     /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
     /// the base. Returns `None` unless the clone lacks the target branch or its history.
-    pub fn incomplete(repository: &Repository, what: MissingData) -> Result<Option<Incomplete>> {
+    pub(crate) fn incomplete(
+        repository: &Repository,
+        what: MissingData,
+    ) -> Result<Option<Incomplete>> {
         let branch = CheckedBranch {
             repository,
             remote: remote_with_commits(repository)?,
@@ -103,20 +96,6 @@ impl ComparisonBase {
         match branch.incomplete_without_target(what.clone())? {
             Some(incomplete) => Ok(Some(incomplete)),
             None => repository.incomplete_if_shallow(what),
-        }
-    }
-
-    fn at_commit(commit: &str, reason: &str) -> Self {
-        Self {
-            commit: Some(commit.to_owned()),
-            description: format!("{commit}, {reason}"),
-        }
-    }
-
-    fn nothing(reason: &str) -> Self {
-        Self {
-            commit: None,
-            description: format!("nothing, because {reason}"),
         }
     }
 }
@@ -177,13 +156,13 @@ impl OtherBranches {
 ///
 /// A tag is usually a release, so its base is the previous release. The version numbers decide
 /// which one that is, because it may be on another branch.
-fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
+fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBaseline> {
     // A commit without a parent is not always the first one: some projects publish each release as
     // such a commit. The tags of their other releases give them away.
     if repository.is_root_commit(head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
-            return Ok(ComparisonBase::nothing("this is the first commit"));
+            return Ok(GitBaseline::nothing("this is the first commit"));
         }
     }
 
@@ -195,7 +174,7 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<Compari
     };
 
     if let Some(previous) = previous_release(repository, &release, head)? {
-        return Ok(ComparisonBase::at_commit(&previous, "the previous release"));
+        return Ok(GitBaseline::previous_release(previous));
     }
 
     let message = format!("cannot find the release before `{tag}`");
@@ -279,7 +258,7 @@ pub struct BranchTip {
 impl CheckedBranch<'_> {
     /// Finds the commit to compare this branch with. Usually, that is where it left the branch that
     /// it will be merged into.
-    fn base(&self) -> Result<ComparisonBase> {
+    fn base(&self) -> Result<GitBaseline> {
         let target_branch = self.target_branch()?;
         let tip = self.target_tip(target_branch.as_deref())?;
 
@@ -288,7 +267,8 @@ impl CheckedBranch<'_> {
             return Err(self.repository.missing_history_error(message)?);
         };
         if fork_point != self.head {
-            return self.base_at(&fork_point, &format!("where this branch left {}", tip.name));
+            let commit = self.repository.abbreviate(&fork_point)?;
+            return Ok(GitBaseline::fork_point(commit, &tip.name));
         }
 
         // The target branch already contains the checked commit. If the user named that commit,
@@ -300,7 +280,7 @@ impl CheckedBranch<'_> {
             let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
             return Err(self.repository.revision_error(message).help(help));
         }
-        self.base_without_own_commits(target_branch.as_deref())
+        self.base_without_own_commits(&tip, target_branch.as_deref())
     }
 
     /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
@@ -359,14 +339,22 @@ impl CheckedBranch<'_> {
     }
 
     /// Finds the base of a branch whose commits are all on `target_branch` already.
-    fn base_without_own_commits(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
+    fn base_without_own_commits(
+        &self,
+        tip: &BranchTip,
+        target_branch: Option<&str>,
+    ) -> Result<GitBaseline> {
         if !self.repository.environment.is_ci() {
-            return self.base_at(&self.head, "the last commit");
+            return self.base_at(&self.head, &tip.name, "the last commit");
         }
         if let Some(pushed) = self.build.pushed_branch.as_deref()
             && Some(pushed) != target_branch
         {
-            return self.base_at(&self.head, "because this branch has no commit of its own");
+            return self.base_at(
+                &self.head,
+                &tip.name,
+                "because this branch has no commit of its own",
+            );
         }
 
         // CI builds a push to the target branch itself, so the pushed commits are what is new.
@@ -375,12 +363,12 @@ impl CheckedBranch<'_> {
 
     /// Finds the commit that the target branch had before the push that CI builds. Fails if the CI
     /// system does not name it, or if the clone lacks it.
-    fn base_before_push(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
+    fn base_before_push(&self, target_branch: Option<&str>) -> Result<GitBaseline> {
         let repository = self.repository;
 
         let Some(before) = &self.build.commit_before else {
             if repository.is_root_commit(&self.head)? {
-                return Ok(ComparisonBase::nothing("this is the first commit"));
+                return Ok(GitBaseline::nothing("this is the first commit"));
             }
             let message = "cannot tell which commits are new in this build";
             let help = "if each push is one commit, use `--against git:HEAD~1`; \
@@ -397,13 +385,13 @@ impl CheckedBranch<'_> {
         }
 
         let branch = target_branch.unwrap_or("the branch");
-        self.base_at(before, &format!("{branch} before this push"))
+        self.base_at(before, branch, &format!("{branch} before this push"))
     }
 
     /// Makes a commit the base, under its abbreviated id.
-    fn base_at(&self, commit: &str, reason: &str) -> Result<ComparisonBase> {
+    fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<GitBaseline> {
         let abbreviated = self.repository.abbreviate(commit)?;
-        Ok(ComparisonBase::at_commit(&abbreviated, reason))
+        Ok(GitBaseline::on_branch(abbreviated, branch, reason))
     }
 
     /// Returns the branch that changes are merged into, without the name of the remote: the target

@@ -16,5 +16,5 @@ mod revision;
 mod base;
 mod fork;
 
-pub use base::{BranchTip, CheckedRevision, ComparisonBase, OtherBranches};
+pub use base::{BranchTip, CheckedRevision, OtherBranches};
 pub use revision::{NamedCommits, name_or_head};

@@ -1,0 +1,63 @@
+//! The baseline that was chosen from git.
+
+use std::fmt;
+
+/// A baseline from git whose commit the user did not name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct GitBaseline {
+    /// A tag or an abbreviated commit id. `None` if there is no earlier commit.
+    pub commit: Option<String>,
+    /// The branch that the commit was taken from. `None` for a tag.
+    pub branch: Option<String>,
+    /// Why it was chosen: `the previous release`.
+    pub reason: String,
+}
+
+impl GitBaseline {
+    /// The commit where the checked branch left `branch`.
+    pub(crate) fn fork_point(commit: String, branch: &str) -> Self {
+        Self::on_branch(commit, branch, &format!("where this branch left {branch}"))
+    }
+
+    pub(crate) fn on_branch(commit: String, branch: &str, reason: &str) -> Self {
+        Self {
+            commit: Some(commit),
+            branch: Some(branch.to_owned()),
+            reason: reason.to_owned(),
+        }
+    }
+
+    pub(crate) fn previous_release(tag: String) -> Self {
+        Self {
+            commit: Some(tag),
+            branch: None,
+            reason: "the previous release".to_owned(),
+        }
+    }
+
+    pub(crate) fn nothing(reason: &str) -> Self {
+        Self {
+            commit: None,
+            branch: None,
+            reason: format!("because {reason}"),
+        }
+    }
+
+    /// Returns `main (4f2a91c)` or `v1.4.0`, or `None` if there is no earlier commit.
+    pub fn name(&self) -> Option<String> {
+        let commit = self.commit.as_ref()?;
+        match &self.branch {
+            Some(branch) => Some(format!("{branch} ({commit})")),
+            None => Some(commit.clone()),
+        }
+    }
+}
+
+/// Shows the commit and the reason: `4f2a91c, where this branch left main`.
+impl fmt::Display for GitBaseline {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let commit = self.commit.as_deref().unwrap_or("nothing");
+        write!(formatter, "{commit}, {}", self.reason)
+    }
+}
