@@ -35,29 +35,29 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "explain" -d 'Ex
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print a man page'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: a revision, path or registry' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'
 confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'Required compatibility, such as FULL (default)' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message and the types it uses' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l max-input-size -d 'The maximum size of an input, including imports' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -d 'The address of a live registry' -r -f
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -d 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l timeout -d 'The time limit for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l format -d 'Output format: text (default), markdown, json, …' -r -f -a "text\t'For people'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l format -d 'text (default), short, markdown, json, github, gitlab, sarif, junit or broker' -r -f -a "text\t'For people'
 short\t'One line for each finding'
 json\t'For programs, documented and stable'
 markdown\t'For reviewers and release notes'
@@ -68,45 +68,45 @@ junit\t'For tools that show test results'
 broker\t'The lines that Pulsar\'s broker logs'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l report -d 'Also write a report to a file: sarif=FILE' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l output -d 'Write to this file instead of standard output' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l color -d 'When to use colors' -r -f -a "auto\t''
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l as -d 'Act as a registry: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l as -d 'Act as a Pulsar broker: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
 register\t'A producer connects, or a schema is uploaded. One that is already registered is reused'
 consume\t'A consumer connects, and must be able to read the topic\'s data'"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l checker -d 'The broker\'s checker: advanced or root-name' -r -f -a "advanced\t'All rules of PIP-246'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l staged -d 'Check staged files instead of the working tree'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l fix -d 'Reserve removed numbers and names, and check again'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s q -l quiet -d 'Print only problems'
-complete -c protoward -n "__fish_protoward_using_subcommand check" -s v -l verbose -d 'Also print harmless changes, and what was read'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended. Reviewers see it' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: a revision, path or registry' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'
 confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'Required compatibility, such as FULL (default)' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message and the types it uses' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l max-input-size -d 'The maximum size of an input, including imports' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l registry -d 'The address of a live registry' -r -f
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l registry -d 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l timeout -d 'The time limit for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l format -d 'Output format: text (default), markdown, json, …' -r -f -a "text\t'For people'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l format -d 'text (default), short, markdown, json, github, gitlab, sarif, junit or broker' -r -f -a "text\t'For people'
 short\t'One line for each finding'
 json\t'For programs, documented and stable'
 markdown\t'For reviewers and release notes'
@@ -117,41 +117,41 @@ junit\t'For tools that show test results'
 broker\t'The lines that Pulsar\'s broker logs'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l report -d 'Also write a report to a file: sarif=FILE' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l output -d 'Write to this file instead of standard output' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l color -d 'When to use colors' -r -f -a "auto\t''
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l as -d 'Act as a registry: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l as -d 'Act as a Pulsar broker: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
 register\t'A producer connects, or a schema is uploaded. One that is already registered is reused'
 consume\t'A consumer connects, and must be able to read the topic\'s data'"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l checker -d 'The broker\'s checker: advanced or root-name' -r -f -a "advanced\t'All rules of PIP-246'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l staged -d 'Check staged files instead of the working tree'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l fix -d 'Reserve removed numbers and names, and check again'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s q -l quiet -d 'Print only problems'
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verbose -d 'Also print harmless changes, and what was read'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails, such as wire, api or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
 api\t'Also what may change generated code, or the meaning of a number'
 pulsar\t'Exactly what Pulsar\'s broker rejects'
 confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'Required compatibility, such as FULL (default)' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message and the types it uses' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l max-input-size -d 'The maximum size of an input, including imports' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l registry -d 'The address of a live registry' -r -f
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l registry -d 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l timeout -d 'The time limit for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l format -d 'Output format' -r -f -a "text\t''
 markdown\t''
@@ -159,32 +159,32 @@ json\t''
 html\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l report -d 'Also write a report to a file: html=FILE' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l output -d 'Write to this file instead of standard output' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l color -d 'When to use colors' -r -f -a "auto\t''
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s q -l quiet -d 'Print only problems'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -s v -l verbose -d 'Also print harmless changes, and what was read'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l root -d 'Show only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'An encoded `FileDescriptorSet`'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l max-input-size -d 'The maximum size of an input, including imports' -r
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l registry -d 'The address of a live registry' -r -f
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l registry -d 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l timeout -d 'The time limit for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l format -d 'Output format' -r -f -a "text\t''
 json\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l output -d 'Write to this file instead of standard output' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l color -d 'When to use colors' -r -f -a "auto\t''
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s q -l quiet -d 'Print only problems'
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s v -l verbose -d 'Also print harmless changes, and what was read'
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand init" -s n -l print -d 'Print the file instead of writing it'
 complete -c protoward -n "__fish_protoward_using_subcommand init" -s h -l help -d 'Print help (see more with \'--help\')'

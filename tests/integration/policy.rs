@@ -75,7 +75,7 @@ const CASES: &[Case] = &[
     (&[STABLE, INVALID], "", 2, "api/Cart"),
     (&[STABLE, INVALID_FIXTURE], "", 0, "FILE_SKIPPED"),
     (&[STABLE, DELETED], "--profile api", 1, "MESSAGE_REMOVED"),
-    (&[STABLE, DELETED], "--profile api --exclude old", 0, "compatible"),
+    (&[STABLE, DELETED], "--profile api --exclude old", 0, "no schema changes"),
     (&[STABLE, DELETED, MOVED], "--exclude drafts/", 1, "Fax.id"),
     (&[STABLE, DELETED_FIXTURE], "--profile api", 0, "accepted"),
 ];

@@ -10,7 +10,8 @@ use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    Calls, ChangeKind, Diagnostics, Direction, Finding, Level, Rejection, Summary, Verdict,
+    Calls, ChangeKind, Diagnostics, Direction, Finding, Level, Property, Rejection, Summary,
+    Verdict,
 };
 use crate::wording;
 
@@ -300,13 +301,14 @@ pub struct PassingCounts {
     accepted_warnings: usize,
     additions: usize,
     removals: usize,
-    other_changes: usize,
+    edits: usize,
 }
 
 impl PassingCounts {
     /// Counts those of the findings that pass.
     pub fn new<'a>(findings: impl Iterator<Item = &'a Finding>) -> Self {
         let mut counts = Self::default();
+        let mut reservations: usize = 0;
         for finding in findings {
             match (Severity::from_finding(finding), finding.level) {
                 (Severity::Accepted, Level::Error) => counts.accepted_breaks += 1,
@@ -315,11 +317,15 @@ impl PassingCounts {
                 (Severity::Info, Level::Info) => match finding.kind() {
                     ChangeKind::Addition => counts.additions += 1,
                     ChangeKind::Removal => counts.removals += 1,
-                    ChangeKind::Other => counts.other_changes += 1,
+                    ChangeKind::Other if is_reservation(finding) => reservations += 1,
+                    ChangeKind::Other => counts.edits += 1,
                 },
                 _ => {}
             }
         }
+
+        // Removing a field and reserving its number is one change to its author.
+        counts.edits += reservations.saturating_sub(counts.removals);
         counts
     }
 
@@ -347,9 +353,13 @@ impl PassingCounts {
         [
             (self.additions, "addition"),
             (self.removals, "removal"),
-            (self.other_changes, "edit"),
+            (self.edits, "edit"),
         ]
     }
+}
+
+fn is_reservation(finding: &Finding) -> bool {
+    matches!(&finding.changes[..], [change] if change.property == Property::Reserved)
 }
 
 /// Counts the findings that are gone after `--fix`.

@@ -57,7 +57,7 @@ fn refs_that_look_like_options() {
         "git:-b",
         "git:--upload-pack=x",
     ] {
-        check(arg).exits_with(0, &["compatible"]);
+        check(arg).exits_with(0, &["no schema changes"]);
     }
     for arg in ["git:--all", "git:-"] {
         check(arg).exits_with(2, &["unknown revision"]);
@@ -147,7 +147,7 @@ fn imports_cannot_follow_links_out_of_the_repository() {
         ] {
             scratch
                 .check("repo", args)
-                .exits_with(0, &["compatible"])
+                .exits_with(0, &["no schema changes"])
                 .lacks("password");
         }
     }
@@ -185,7 +185,7 @@ fn the_settings_of_git_are_not_read() {
         for args in [&["o.proto"][..], &["."], &["o.proto", "-I", "."]] {
             scratch
                 .check("repo", args)
-                .exits_with(0, &["compatible"])
+                .exits_with(0, &["no schema changes"])
                 .lacks("[core]")
                 .lacks("password");
         }
@@ -257,7 +257,7 @@ fn unusual_file_names() {
     for name in ["new\nline.proto", "-x.proto", ":(top)y.proto"] {
         scratch
             .check("repo", &["--against", "git:main", "--", name])
-            .exits_with(0, &["compatible"]);
+            .exits_with(0, &["no schema changes"]);
     }
     scratch.check(
         "repo",

@@ -178,7 +178,9 @@ fn many_versions_with_a_missing_import_in_a_large_repository() {
         "--strategy",
         "FULL_TRANSITIVE",
     ];
-    scratch.run_safely(&args).exits_with(0, &["compatible"]);
+    scratch
+        .run_safely(&args)
+        .exits_with(0, &["no schema changes"]);
 }
 
 #[test]

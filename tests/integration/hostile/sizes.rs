@@ -224,7 +224,7 @@ fn check_declarations(many: usize) {
         scratch.write("a.proto", &text);
         scratch
             .run_safely(&["check", "a.proto", "--against", "a.proto", "--root", "a.M"])
-            .exits_with(0, &["compatible"]);
+            .exits_with(0, &["no schema changes"]);
     }
 }
 

@@ -24,7 +24,7 @@ existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
-    <system-out>files: 3 breaking changes (order, next.proto compared with 2 versions, FULL_TRANSITIVE, standard profile), 1 accepted break, 2 warnings, 1 fixable with `--fix`
+    <system-out>files: 3 breaking changes, 1 accepted break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3
@@ -73,7 +73,7 @@ lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} 
 path: shop.Order.payment, field 5
 help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
-    <system-out>topic: 4 breaking changes, 1 undecided finding in shop.Order (order, next.proto compared with 2 versions, FULL_TRANSITIVE, pulsar profile), 2 warnings, 1 fixable with `--fix`
+    <system-out>topic, shop.Order: 4 breaking changes, 1 undecided finding and 2 warnings against 2 versions (FULL_TRANSITIVE, pulsar profile); 1 fixable with `--fix`
 
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3
@@ -91,6 +91,6 @@ note: this assumes a broker with PIP-246, which is not on by default: without it
       <error type="invalid-schema" message="expected `;`, found `}`">expected `;`, found `}`
 help: add `;` after `1`</error>
     </testcase>
-    <system-out>broken: 1 error (broken.proto, FULL_TRANSITIVE, standard profile)</system-out>
+    <system-out>broken: 1 error (FULL_TRANSITIVE)</system-out>
   </testsuite>
 </testsuites>
