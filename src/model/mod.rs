@@ -22,7 +22,7 @@ pub use exclusions::{Exclusions, PathPatterns, UNSTABLE};
 pub use finding::acceptance::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ElementKind, SuppressionKey,
 };
-pub use finding::change::{Change, InnerProperty, Property};
+pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
 pub use finding::described::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
 pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};
@@ -43,6 +43,7 @@ pub use options::rule::{Levels, Rule};
 pub use options::strategy::{Direction, Strategy};
 pub use origin::{Origin, Version, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
+pub use report::baseline::GitBaseline;
 pub use report::check::{CheckReport, CheckResult};
 pub use report::diagnostic::{Diagnostic, Diagnostics};
 pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};

@@ -53,7 +53,7 @@ type Case = (&'static [Type], &'static str, i32, &'static str);
 
 #[rustfmt::skip]
 const CASES: &[Case] = &[
-    (&[STABLE], "", 0, "no changed schema files"),
+    (&[STABLE], "", 0, "no schema changes"),
     (&[STABLE, BROKEN], "", 1, "1 breaking change"),
     (&[USES_BROKEN, BROKEN], "", 1, "1 breaking change"),
     (&[STABLE, BROKEN], "--exclude drafts", 0, "1 excluded file"),
@@ -75,7 +75,7 @@ const CASES: &[Case] = &[
     (&[STABLE, INVALID], "", 2, "api/Cart"),
     (&[STABLE, INVALID_FIXTURE], "", 0, "FILE_SKIPPED"),
     (&[STABLE, DELETED], "--profile api", 1, "MESSAGE_REMOVED"),
-    (&[STABLE, DELETED], "--profile api --exclude old", 0, "compatible"),
+    (&[STABLE, DELETED], "--profile api --exclude old", 0, "no schema changes"),
     (&[STABLE, DELETED, MOVED], "--exclude drafts/", 1, "Fax.id"),
     (&[STABLE, DELETED_FIXTURE], "--profile api", 0, "accepted"),
 ];

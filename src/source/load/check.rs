@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::model::GitBaseline;
 use super::existing::ExistingReader;
 use super::history_directories::{HistoryLoader, Remainder};
 use super::loaded::Loaded;
@@ -238,7 +239,7 @@ impl CheckLoader<'_> {
     }
 
     /// Describes the baseline commit, unless the user named it.
-    fn describe_baseline(&self, existing: &[Input]) -> Option<String> {
+    fn describe_baseline(&self, existing: &[Input]) -> Option<GitBaseline> {
         // `git:main...` does not tell the user which commit it is.
         if let [only] = existing
             && only.content.is_ok()
@@ -246,10 +247,7 @@ impl CheckLoader<'_> {
             && let Some(Revision::MergeBase(branch, other)) = against.bare_revision()
             && other.is_empty()
         {
-            return Some(format!(
-                "{}, where this branch left {branch}",
-                only.version.name()
-            ));
+            return Some(GitBaseline::fork_point(only.version.name(), branch));
         }
         self.plan.compared_with.clone()
     }

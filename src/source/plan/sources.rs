@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use crate::model::GitBaseline;
 use super::followed::FollowedPath;
 use crate::model::{Diagnostics, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::read::HistoryDirectory;
 use crate::source::request::Source;
 use crate::vfs::{
-    CheckedRevision, ComparisonBase, GitPath, LocatedPath, Repositories, Revision, Snapshot,
-    repository_top,
+    CheckedRevision, GitPath, LocatedPath, Repositories, Revision, Snapshot, repository_top,
 };
 
 /// The sources of a check.
@@ -25,7 +25,7 @@ pub struct Plan {
     pub detects_histories: bool,
     pub diagnostics: Diagnostics,
     /// Which commit `against` is, if the user did not name it.
-    pub compared_with: Option<String>,
+    pub compared_with: Option<GitBaseline>,
 }
 
 impl Plan {
@@ -145,7 +145,7 @@ impl Plan {
         {
             return Err(bare_repository_error(on_disk));
         }
-        let base = ComparisonBase::find(&repository, checked)?;
+        let base = GitBaseline::find(&repository, checked)?;
 
         // Then the paths mean the files of the pushed commit, not those on disk.
         if let Some(name) = pushed {
@@ -154,14 +154,14 @@ impl Plan {
                 *source = source.at_revision(&revision);
             }
         }
-        if let Some(commit) = base.commit {
+        if let Some(commit) = base.commit.clone() {
             self.against.push(Source::Git {
                 revision: Revision::Commit(commit),
                 path: None,
                 is_tree: false,
             });
         }
-        self.compared_with = Some(base.description);
+        self.compared_with = Some(base);
         Ok(())
     }
 

@@ -155,7 +155,7 @@ fn many_files_with_the_same_name() {
     scratch.commit(&[]);
     scratch
         .run_safely(&["check", "repo"])
-        .exits_with(0, &["compatible: no changed schema files"])
+        .exits_with(0, &["no schema changes"])
         .lacks("cannot find");
 }
 
@@ -178,7 +178,9 @@ fn many_versions_with_a_missing_import_in_a_large_repository() {
         "--strategy",
         "FULL_TRANSITIVE",
     ];
-    scratch.run_safely(&args).exits_with(0, &["compatible"]);
+    scratch
+        .run_safely(&args)
+        .exits_with(0, &["no schema changes"]);
 }
 
 #[test]
