@@ -22,7 +22,7 @@ pub use exclusions::{Exclusions, PathPatterns, UNSTABLE};
 pub use finding::acceptance::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ElementKind, SuppressionKey,
 };
-pub use finding::change::{Change, InnerProperty, Property};
+pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
 pub use finding::described::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
 pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};

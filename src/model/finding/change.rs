@@ -13,6 +13,17 @@ use crate::wording;
 /// How a value that one version lacks is written in tables.
 const ABSENT: &str = "absent";
 
+/// Whether a finding is about an added, a removed or an edited declaration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum ChangeKind {
+    /// Only the new version has the declaration.
+    Addition,
+    /// Only the old version has the declaration.
+    Removal,
+    /// The declaration was edited, or the finding is not about a declaration.
+    Other,
+}
+
 /// A property of a declaration that has another value now.
 ///
 /// A declaration that is added or removed has one change. For a field or an enum value of
@@ -71,6 +82,14 @@ impl Change {
             changes.push(Self::added(Property::Content, summary));
         }
         changes
+    }
+
+    pub(super) fn kind(&self) -> ChangeKind {
+        match (&self.property, &self.values.old, &self.values.new) {
+            (Property::Name | Property::Number, None, Some(_)) => ChangeKind::Addition,
+            (Property::Name | Property::Number, Some(_), None) => ChangeKind::Removal,
+            _ => ChangeKind::Other,
+        }
     }
 
     /// Returns both values, with the word `absent` for one that is not there.

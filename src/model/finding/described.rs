@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::acceptance::{Acceptance, SuppressionKey};
-use super::change::Change;
+use super::change::{Change, ChangeKind};
 use super::fix::Fix;
 use super::impact::Impact;
 use crate::model::{
@@ -59,6 +59,11 @@ impl Finding {
     /// Whether it fails the check: it is an error, and not accepted.
     pub fn fails(&self) -> bool {
         self.level == Level::Error && self.accepted().is_none()
+    }
+
+    /// Classifies it by its most important change, regardless of its rule and level.
+    pub fn kind(&self) -> ChangeKind {
+        self.changes.first().map_or(ChangeKind::Other, Change::kind)
     }
 
     /// Returns why it is accepted, or `None` if it is not.
