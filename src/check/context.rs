@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::subject::Subject;
-use crate::lang::{AnyViolation, EngineOptions, Mode, Pair};
-use crate::model::{Fingerprint, LevelPolicy, OldNew, SchemaSize, Version};
+use crate::lang::{AnyViolation, EngineOptions, Mode, Pair, Schemas};
+use crate::model::{DeclaredNames, Fingerprint, LevelPolicy, OldNew, SchemaSize, Version};
 use crate::registry::{CheckRequest, Registry, Scope, select_registry};
 use crate::source::{AcceptFiles, History, Loaded, ResolvedHistory, RootOptions};
 
@@ -124,6 +124,19 @@ impl<'a> CheckContext<'a> {
             excluded: one.excluded + other.excluded,
             unread: one.unread + other.unread,
         })
+    }
+
+    /// Returns the names in the last two versions, if a changelog needs them.
+    pub fn declared_names(&self) -> OldNew<DeclaredNames> {
+        match &self.history.versions[..] {
+            [.., old, new] if self.subject.is_changelog => OldNew { old, new }.map(|input| {
+                input
+                    .schemas()
+                    .map(Schemas::declared_names)
+                    .unwrap_or_default()
+            }),
+            _ => OldNew::default(),
+        }
     }
 
     /// Returns the line that the broker logs for a violation, if the subject is a topic.

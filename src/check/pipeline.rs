@@ -196,6 +196,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: summary::broker_line(context, &pairs),
         rejected_consumer: registry.rejected_consumer,
+        declared: context.declared_names(),
         reused_version: reused.and_then(|version| version.number),
     }
 }

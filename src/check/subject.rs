@@ -2,7 +2,7 @@
 //!
 //! The command line and the settings file are both converted to subjects.
 
-use crate::model::{AllowEntry, Broker, Level, LevelPolicy, Profile, Rule, Strategy};
+use crate::model::{AllowEntry, Broker, Direction, Level, LevelPolicy, Profile, Rule, Strategy};
 use crate::source::{Extent, Inputs, LoadOptions, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
@@ -32,6 +32,8 @@ pub struct Subject {
     /// Whether harmless additions may be counted instead of listed. That is much faster if
     /// there are thousands.
     pub is_brief: bool,
+    /// Whether the report includes the details that only a changelog needs.
+    pub(crate) is_changelog: bool,
     /// In an audit, for how many of the latest versions the matrix also lists why they cannot read
     /// each other.
     pub explained_versions: usize,
@@ -56,6 +58,25 @@ impl Subject {
             inputs,
             ..Self::default()
         }
+    }
+
+    /// Overrides the settings that would hide a difference from the latest version. The others
+    /// still decide which changes are breaking.
+    pub(crate) fn for_changelog(mut self) -> Self {
+        // A live registry may have a strategy that compares nothing.
+        let fallback = self.inputs.live().map(|_| Strategy::Full);
+        self.strategy = match self.strategy.map(Strategy::directions) {
+            Some([Direction::Backward]) => Some(Strategy::Backward),
+            Some([Direction::Forward]) => Some(Strategy::Forward),
+            Some(_) => Some(Strategy::Full),
+            None => fallback,
+        };
+        for (_, level) in &mut self.levels {
+            *level = Level::Info.max(*level);
+        }
+        self.broker = None;
+        self.is_changelog = true;
+        self
     }
 
     /// Whether the user asks about root messages, whatever the inputs are.

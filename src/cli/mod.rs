@@ -17,7 +17,7 @@ use std::process::ExitCode;
 use args::{Cli, Command};
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
-use commands::{accept, audit, check, explain, init, inspect, man};
+use commands::{accept, audit, check, diff, explain, init, inspect, man};
 use terminal::{Stream, print, print_details};
 
 use crate::model::Verdict;
@@ -37,10 +37,12 @@ pub fn main() -> ExitCode {
     ExitCode::from(verdict.exit_code())
 }
 
-fn run_command(command: Command) -> anyhow::Result<Verdict> {
+fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
+    run::resolve_revisions(&mut command)?;
     match command {
         Command::Check(args) => check::run(&args),
         Command::Accept(args) => accept::run(args),
+        Command::Diff(args) => diff::run(&args),
         Command::Audit(args) => audit::run(&args),
         Command::Inspect(args) => inspect::run(&args),
         Command::Init { print: true } => succeed_with(&init::preview()?),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::Language;
 use crate::model::{
-    Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, SourceFile, UsedBy,
-    Violation,
+    Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Signature, SourceFile,
+    UsedBy, Violation,
 };
 
 /// A violation in any language.
@@ -21,6 +21,11 @@ pub trait Node: Any + Send + Sync {
     fn describe(&self, violation: &AnyViolation) -> Description;
 
     fn element(&self) -> Element;
+
+    /// Returns the kind and type of the declaration, if there is one.
+    fn signature(&self) -> Option<Signature> {
+        None
+    }
 
     /// Returns `None` for a file-level violation.
     fn language(&self) -> Option<Language> {

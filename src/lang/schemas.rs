@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use super::{Language, SchemaSet};
-use crate::model::{InputError, OldNew, Origin, Result};
+use crate::model::{DeclaredNames, InputError, OldNew, Origin, Result};
 use crate::vfs::FileTreeId;
 
 /// The parts of a [`SchemaSet`] that are needed before it is compared.
@@ -14,6 +14,9 @@ pub trait SetContents {
 
     /// Returns the full names of the types that the set declares, once for each declaration.
     fn declared_names(&self) -> Vec<&str>;
+
+    /// Returns the packages or namespaces of the files that were read, with duplicates.
+    fn namespaces(&self) -> Vec<&str>;
 
     /// Returns the paths that the files import, to tell whether they depend on a submodule.
     fn dependencies(&self) -> Vec<Dependency<'_>>;
@@ -63,6 +66,15 @@ impl Schemas {
 
     pub fn contents(&self) -> impl Iterator<Item = &dyn SetContents> {
         self.sets.iter().map(SchemaSet::contents)
+    }
+
+    pub fn declared_names(&self) -> DeclaredNames {
+        let packages = self.contents().flat_map(SetContents::namespaces);
+        let types = self.contents().flat_map(SetContents::declared_names);
+        DeclaredNames {
+            packages: packages.map(str::to_owned).collect(),
+            types: types.map(str::to_owned).collect(),
+        }
     }
 
     /// Returns the languages in which two versions are compared: all of them for directories, and

@@ -23,7 +23,9 @@ pub use finding::acceptance::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ElementKind, SuppressionKey,
 };
 pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
-pub use finding::described::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
+pub use finding::described::{
+    Description, Evidence, Example, Finding, Occurrence, Signature, Status, UsedBy,
+};
 pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};
 pub use finding::impact::Impact;
@@ -43,7 +45,7 @@ pub use options::rule::{Levels, Rule};
 pub use options::strategy::{Direction, Strategy};
 pub use origin::{Origin, Version, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
-pub use report::check::{CheckReport, CheckResult};
+pub use report::check::{CheckReport, CheckResult, DeclaredNames};
 pub use report::diagnostic::{Diagnostic, Diagnostics};
 pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};
 pub use report::input_log::InputLog;

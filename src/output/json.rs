@@ -145,7 +145,7 @@ fn finding(finding: &Finding) -> impl Serialize {
 }
 
 /// Converts a change. A value that a version lacks is `null`.
-fn change(change: &Change) -> impl Serialize {
+pub(super) fn change(change: &Change) -> impl Serialize {
     object! {
         property: change.property.to_string(),
         from: &change.values.old,

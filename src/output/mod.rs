@@ -14,6 +14,8 @@ mod html;
 mod json;
 mod ci;
 #[cfg(feature = "cli")]
+pub mod changelog;
+#[cfg(feature = "cli")]
 pub mod explain;
 #[cfg(feature = "cli")]
 pub mod inspect;

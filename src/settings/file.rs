@@ -12,7 +12,7 @@ use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{
     BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin, PathPatterns,
 };
-use crate::source::Source;
+use crate::source::{Inputs, NameResolver, Source};
 
 /// The name of the settings file.
 pub const FILE_NAME: &str = "protoward.toml";
@@ -34,7 +34,7 @@ const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"regist
 /// # Errors
 ///
 /// The first error, with its position.
-pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
+pub fn parse(bytes: &[u8], path: &Path, inputs: &Inputs) -> Result<Settings, InputError> {
     let file = SettingsText {
         origin: path.into(),
         bytes: bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes),
@@ -42,6 +42,7 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     };
 
     let mut top = file.deserialize()?;
+    file.resolve_revisions(&mut top, inputs)?;
     file.check_top(&top)?;
     file.check_subjects(&top)?;
     file.check_allow_entries(&top)?;
@@ -141,6 +142,21 @@ impl SettingsText<'_> {
                 let message = "this entry needs an `element`, a `path`, a `property` or a `kind`";
                 let error = self.error(Some(entry.span()), message);
                 return Err(error.help("to lower a rule everywhere, use `[rules]`"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Resolves the revisions in `against` that have no prefix.
+    fn resolve_revisions(&self, top: &mut Settings, inputs: &Inputs) -> Result<(), InputError> {
+        for table in &mut top.subject {
+            let subject = table.get_mut();
+            let resolver = NameResolver::new(inputs, &subject.proposed).relative_to(self.directory);
+            subject.against = resolver.resolve_all(&subject.against)?;
+            if subject.proposed.is_empty() {
+                for source in &subject.against {
+                    resolver.ensure_known(source)?;
+                }
             }
         }
         Ok(())

@@ -40,5 +40,7 @@ pub use load::{Loaded, load, load_accept_files, load_all, load_history};
 pub use read::accept_file::text as accept_file_text;
 #[cfg(feature = "registries")]
 pub use registry::expand;
-pub use request::{Extent, InputType, Inputs, LoadOptions, Locator, Source, Topic, is_input_name};
+pub use request::{
+    Extent, InputType, Inputs, LoadOptions, Locator, NameResolver, Source, Topic, is_input_name,
+};
 pub use roots::{ResolvedHistory, RootOptions};

@@ -17,7 +17,7 @@ use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
-    Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Status, UsedBy,
+    Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
 };
 use crate::parallel;
 
@@ -131,6 +131,7 @@ impl<'a> Describer<'a> {
             status,
             element: main.violation.element.clone(),
             package: main.violation.node.element().namespace,
+            signature: self.signature(main),
             component: main.pair.component,
             description,
             changes: group.changes(),
@@ -142,6 +143,13 @@ impl<'a> Describer<'a> {
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,
         }
+    }
+
+    fn signature(&self, main: LeveledViolation<'_>) -> Option<Box<Signature>> {
+        if !self.context.subject.is_changelog {
+            return None;
+        }
+        main.violation.node.signature().map(Box::new)
     }
 
     /// Puts the `shown` violation of a group into words, with a help that fits the whole group.
@@ -296,6 +304,7 @@ pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup
         status: suppressor.status(group, &suppression_key).status,
         element: violation.element.clone(),
         package: None,
+        signature: None,
         component: None,
         description: violation.node.describe(violation),
         changes: group.changes(),

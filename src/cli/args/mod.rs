@@ -7,11 +7,13 @@
 
 mod values;
 mod shared;
+mod diff;
 
 use std::sync::LazyLock;
 
 use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
+pub use diff::DiffArgs;
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs};
 pub use values::{Denial, InspectFormat, ReportFile, RuleToExplain};
 use values::{one_of, parse_reason};
@@ -59,6 +61,7 @@ pub enum Command {
     #[command(mut_arg("proposed", describe_as_elements))]
     #[command(mut_arg("no_config", |argument| argument.hide(true)))]
     Accept(AcceptArgs),
+    Diff(DiffArgs),
     Audit(AuditArgs),
     Inspect(InspectArgs),
     /// Create a protoward.toml, from buf.yaml if there is one.

@@ -4,6 +4,7 @@
 mod reports;
 pub mod check;
 pub mod accept;
+pub mod diff;
 pub mod audit;
 pub mod inspect;
 pub mod init;

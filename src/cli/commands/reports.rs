@@ -69,7 +69,7 @@ fn write_all<F: Copy>(
 
 /// Fails if nothing was checked because of an error on the command line. As after the errors
 /// that clap finds, no report is written then, so the reports of earlier runs stay as they are.
-fn ensure_no_usage_error(report: ReportView<'_>) -> anyhow::Result<()> {
+pub fn ensure_no_usage_error(report: ReportView<'_>) -> anyhow::Result<()> {
     let mut errors = report.run_diagnostics().errors();
     if report.results().next().is_none()
         && let Some(error) = errors.find(|error| error.kind == ErrorKind::Usage)
@@ -95,7 +95,7 @@ fn ensure_nothing_overwritten<F>(
 }
 
 /// Prints to standard error what a result in this format does not show.
-fn print_report_details(report: ReportView<'_>, format: Format, args: &OutputArgs) {
+pub fn print_report_details(report: ReportView<'_>, format: Format, args: &OutputArgs) {
     let style = args.style(Stream::Stderr);
     let destination = match args.file {
         Some(_) => Destination::File,

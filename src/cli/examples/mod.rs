@@ -20,6 +20,7 @@ pub fn epilogue(command: &str) -> Option<Epilogue> {
     let (examples, exit_codes) = match command {
         "check" => (include_str!("check.txt"), VERDICT_CODES),
         "accept" => (include_str!("accept.txt"), VERDICT_CODES),
+        "diff" => (include_str!("diff.txt"), PLAIN_CODES),
         "audit" => (include_str!("audit.txt"), VERDICT_CODES),
         "inspect" => (include_str!("inspect.txt"), INSPECT_CODES),
         "init" => (include_str!("init.txt"), PLAIN_CODES),

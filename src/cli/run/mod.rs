@@ -10,6 +10,10 @@ mod branch;
 mod batch;
 mod check;
 mod audit;
+mod diff;
+mod revisions;
 
 pub use audit::{audit, audit_layout};
 pub use check::{Purpose, Run, check};
+pub use diff::diff;
+pub use revisions::resolve_revisions;

@@ -30,7 +30,7 @@ impl Project {
 
     /// Returns one project for all arguments, with the settings that the options name, or else
     /// with those of the first path in a repository.
-    fn for_all(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
+    pub fn for_all(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
         let mut places = arguments.iter().filter_map(place_of);
         let in_repository = places.find(|place| repository_top(place).is_some());
         let place = in_repository.unwrap_or_else(|| PathBuf::from("."));
@@ -167,6 +167,14 @@ impl LocalSettings<'_> {
     }
 }
 
+/// Whether an argument is the name of a subject in the settings of the working directory.
+pub fn is_subject(argument: &Source, args: &ComparisonArgs, inputs: &Inputs) -> Result<bool> {
+    let path = Project::here(args, inputs)?.settings;
+    Ok(parse_leniently(path.as_deref(), inputs)
+        .subject_named(argument)
+        .is_some())
+}
+
 /// Parses settings to learn their subjects. A file with errors has none here: the errors are
 /// reported if an argument needs it, and must not stop the check of another project.
 fn parse_leniently(path: Option<&Path>, inputs: &Inputs) -> Settings {
@@ -174,6 +182,6 @@ fn parse_leniently(path: Option<&Path>, inputs: &Inputs) -> Settings {
         return Settings::default();
     };
     let file = SettingsFile::read(path, inputs);
-    let layer = file.and_then(|file| settings::parse(&file.bytes, path));
+    let layer = file.and_then(|file| settings::parse(&file.bytes, path, inputs));
     layer.unwrap_or_default()
 }

@@ -71,7 +71,7 @@ pub(super) fn with_settings<R: RunReport>(
         template.inputs.base = PathBuf::from(directory);
     }
 
-    let mut report = match parse_settings(&file) {
+    let mut report = match parse_settings(&file, &template.inputs) {
         Ok(top_level) => {
             let selection = Selection {
                 command_line,
@@ -92,8 +92,8 @@ pub(super) fn with_settings<R: RunReport>(
 }
 
 /// Parses a settings file. One in a repository is untrusted, and must not name a possible secret.
-fn parse_settings(file: &SettingsFile) -> Result<Settings, InputError> {
-    let top_level = settings::parse(&file.bytes, &file.path)?;
+fn parse_settings(file: &SettingsFile, inputs: &Inputs) -> Result<Settings, InputError> {
+    let top_level = settings::parse(&file.bytes, &file.path, inputs)?;
     if repository_top(&file.path).is_some() {
         for path in top_level
             .subjects()

@@ -28,6 +28,8 @@ pub struct Finding {
     /// The package or namespace, which may be empty. Only known if whole files are
     /// compared.
     pub package: Option<Arc<str>>,
+    /// The kind and type of the element. Only set for a changelog.
+    pub(crate) signature: Option<Box<Signature>>,
     /// The part of a `KEY_VALUE` schema that it is in.
     pub component: Option<Component>,
     /// What happened and what to do, for people.
@@ -98,6 +100,15 @@ impl Finding {
             .min_by_key(|occurrence| occurrence.age)
             .unwrap_or(&self.occurrences[0])
     }
+}
+
+/// The kind and type of a declaration.
+#[derive(Debug)]
+pub struct Signature {
+    /// The language's term for it, such as `field` or `record`.
+    pub noun: &'static str,
+    /// The type of a field in the new version, such as `repeated string`.
+    pub field_type: Option<String>,
 }
 
 /// Whether a finding counts.

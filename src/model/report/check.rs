@@ -1,5 +1,6 @@
 //! The report of a check, which compares proposed schemas with their baselines.
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::diagnostic::Diagnostics;
@@ -7,7 +8,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Level};
+use crate::model::{Finding, InputError, Level, OldNew};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -101,6 +102,8 @@ pub struct CheckResult {
     pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
+    /// The names in the baseline and in the proposed version. Only set for a changelog.
+    pub(crate) declared: OldNew<DeclaredNames>,
 }
 
 impl CheckResult {
@@ -108,4 +111,11 @@ impl CheckResult {
     pub fn verdict(&self) -> Verdict {
         self.subject.verdict()
     }
+}
+
+/// The packages and top-level types of a version. Unchanged packages may be missing.
+#[derive(Debug, Default)]
+pub struct DeclaredNames {
+    pub packages: HashSet<String>,
+    pub types: HashSet<String>,
 }

@@ -49,7 +49,7 @@ pub(super) fn prose_row(cells: &[String]) -> String {
 
 /// Converts a sentence that may quote the input to Markdown, and shortens it if it is very long.
 /// Only its backticks keep their meaning.
-pub(super) fn prose(sentence: &str) -> String {
+pub fn prose(sentence: &str) -> String {
     let sentence = wording::shorten(sentence.to_owned());
 
     let mut markdown = String::new();
@@ -64,7 +64,7 @@ pub(super) fn prose(sentence: &str) -> String {
 }
 
 /// Converts any text to inline code, and shortens it if it is very long.
-pub(super) fn code(text: &str) -> String {
+pub fn code(text: &str) -> String {
     let text = wording::shorten(text.to_owned());
 
     // Markdown has no escapes between backticks. Also, a URL just before the opening backtick can

@@ -3,7 +3,7 @@
 //! It always fits into a comment. Whatever may quote the input goes through [`prose`] or
 //! [`markup::code`], so that it cannot add markup or mention anyone.
 
-mod markup;
+pub(super) mod markup;
 mod comment;
 mod findings;
 mod audit;

@@ -11,7 +11,7 @@ use crate::source::history::{History, Input, ProposedSchema};
 use crate::source::read::directory::{self, PathKind};
 use crate::source::read::{Reader, proposed};
 use crate::source::registry;
-use crate::source::request::{InputType, Source};
+use crate::source::request::{NameResolver, Source};
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{FileTree, GitPath, Revision, TreePath, disk};
 
@@ -94,12 +94,13 @@ impl<'a> ExistingReader<'a> {
             return Ok(reader.schema(path, PathKind::Any));
         }
 
-        let error = InputError::new(ErrorKind::NotFound, &path.into(), "no such file");
-        if InputType::of_name(path).is_some() {
-            return Err(error);
-        }
-        // Users often forget `git:` before a revision.
-        Err(error.help("for a revision, write `git:REF`"))
+        let inputs = self.context.inputs;
+        NameResolver::new(inputs, &inputs.proposed).ensure_known(&Source::Path(path.to_owned()))?;
+        Err(InputError::new(
+            ErrorKind::NotFound,
+            &path.into(),
+            "no such file",
+        ))
     }
 
     /// Reads a `source` that consists of a revision and perhaps a path.

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::followed::FollowedPath;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
-use crate::source::request::Source;
+use crate::source::request::{NameResolver, Source};
 use crate::vfs::{
     CheckedRevision, ComparisonBase, GitPath, LocatedPath, Repositories, Revision, Snapshot,
     repository_top,
@@ -162,6 +162,7 @@ impl Plan {
 fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     for source in &context.inputs.against {
         if source.bare_revision().is_none() {
+            NameResolver::new(context.inputs, &[]).ensure_known(source)?;
             let help =
                 "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
             return Err(usage(source, "no schema to check").help(help));

@@ -6,9 +6,11 @@ mod argument;
 mod input_type;
 mod inputs;
 mod load_options;
+mod names;
 
 pub use argument::Source;
 pub use input_type::{InputType, is_input_name};
 pub use inputs::Inputs;
 pub use load_options::{Extent, LoadOptions, RuleLookup};
 pub use locator::{Locator, Topic, is_name};
+pub use names::NameResolver;

@@ -61,6 +61,22 @@ impl Repository {
         }
     }
 
+    /// Whether a revision starts from a known commit, or from a branch that only the remote has.
+    pub fn recognizes(&self, revision: &str) -> Result<bool> {
+        let name = starting_name(revision);
+        // A short number, such as `2024`, can match the id of a commit by chance.
+        let is_known = if name.len() < MIN_ID_LENGTH && name.parse::<u32>().is_ok() {
+            self.is_tag(name)? || self.object_id(&format!("refs/heads/{name}"))?.is_some()
+        } else {
+            self.object_id(name)?.is_some()
+        };
+
+        if !is_known && let Some(remote) = self.main_remote()? {
+            return Ok(self.object_id(&format!("{remote}/{name}"))?.is_some());
+        }
+        Ok(is_known)
+    }
+
     /// Builds the error for a commit that cannot be found.
     pub(super) fn revision_error(&self, message: impl Into<String>) -> InputError {
         InputError::new(ErrorKind::NoRevision, &self.origin(), message)

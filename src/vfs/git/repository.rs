@@ -149,6 +149,11 @@ impl Repository {
         Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
     }
 
+    /// Whether any tag matches a glob.
+    pub fn has_tag_matching(&self, pattern: &str) -> Result<bool> {
+        Ok(!self.output(&["tag", "--list", "--", pattern])?.is_empty())
+    }
+
     /// Whether the index has a file at `path`, or below it.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
         let files = self.output(&["ls-files", "-z", "--", &with_slashes(path)])?;

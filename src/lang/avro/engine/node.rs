@@ -8,7 +8,7 @@ use crate::lang::avro::resolve::AvroEncoding;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::violation::AvroNode;
 use crate::lang::node::{AnyViolation, Element, Node};
-use crate::model::{Description, ElementKind, Location, OldNew, SourceFile, Violation};
+use crate::model::{Description, ElementKind, Location, OldNew, Signature, SourceFile, Violation};
 
 /// A valid schema that is compared on its own.
 #[derive(Clone)]
@@ -34,6 +34,18 @@ impl TopLevelSchema {
             document: Some(Arc::clone(document)),
             file,
         })
+    }
+
+    fn field_type(&self, full_name: &str) -> Option<String> {
+        let (owner, name) = full_name.rsplit_once('.')?;
+        let mut types = self.schema.types.iter();
+        let record = types.find(|avro_type| avro_type.full_name() == Some(owner))?;
+        let field = record
+            .kind
+            .fields()
+            .iter()
+            .find(|field| *field.name == *name)?;
+        Some(self.schema.describe(field.type_id))
     }
 
     fn locate(&self, offset: usize) -> Option<Location> {
@@ -117,6 +129,18 @@ impl Node for EngineNode {
             namespace: name.map(|name| namespace_of(name).into()),
             ..Element::default()
         }
+    }
+
+    fn signature(&self) -> Option<Signature> {
+        let noun = match self.element().kind? {
+            ElementKind::Field => "field",
+            ElementKind::Value => "symbol",
+            _ => self.pair.find_type(&self.element)?.kind.keyword(),
+        };
+        Some(Signature {
+            noun,
+            field_type: self.pair.new.field_type(&self.element),
+        })
     }
 
     fn old_location(&self) -> Option<Location> {

@@ -12,6 +12,7 @@ use super::dependencies::dependencies;
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
 use crate::lang::avro::document::{AvroDocument, AvroRoot};
+use crate::lang::avro::schema::namespace_of;
 use crate::lang::loader::SearchScope;
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
@@ -110,6 +111,13 @@ impl SetContents for AvroSet {
         files
             .flat_map(|(_, entry)| &entry.text.outline().names.defined)
             .map(String::as_str)
+            .collect()
+    }
+
+    fn namespaces(&self) -> Vec<&str> {
+        self.declared_names()
+            .into_iter()
+            .map(namespace_of)
             .collect()
     }
 

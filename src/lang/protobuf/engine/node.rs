@@ -9,7 +9,7 @@ use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::lang::protobuf::schema::{ElementId, File, Reserved};
 use crate::lang::protobuf::violation::{ProtobufNode, Suggester};
 use crate::model::{
-    Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, SourceFile,
+    Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, Signature, SourceFile,
 };
 use crate::parallel::lock;
 
@@ -37,6 +37,18 @@ impl EngineNode {
         };
         let pool = self.engine.files(index)?.pool();
         Some(Arc::clone(&pool[pool.file(declaration)].package))
+    }
+
+    fn field_type(&self) -> Option<String> {
+        let pool = self.engine.pool(self.indices.new)?;
+        let id = self.node.location.declarations.new?;
+        let field = pool.field(id)?;
+        let label = if field.is_repeated && !field.is_map {
+            "repeated "
+        } else {
+            ""
+        };
+        Some(format!("{label}{}", pool.type_name(pool.file(id), field)))
     }
 
     fn old_name(&self) -> Option<String> {
@@ -90,6 +102,13 @@ impl Node for EngineNode {
             old_name: self.old_name(),
             is_file_level: false,
         }
+    }
+
+    fn signature(&self) -> Option<Signature> {
+        Some(Signature {
+            noun: self.node.location.noun(),
+            field_type: self.field_type(),
+        })
     }
 
     fn old_location(&self) -> Option<Location> {

@@ -108,6 +108,14 @@ impl SetContents for FileSet {
             .collect()
     }
 
+    fn namespaces(&self) -> Vec<&str> {
+        self.pool()
+            .files
+            .iter()
+            .map(|file| &*file.package)
+            .collect()
+    }
+
     fn dependencies(&self) -> Vec<Dependency<'_>> {
         let used_by_production = self.imported_by_production();
         let mut dependencies = Vec::new();

@@ -1,0 +1,72 @@
+//! Resolves the revisions on the command line that have no `git:` prefix, before a command runs.
+
+use anyhow::{anyhow, bail};
+
+use super::projects::is_subject;
+use crate::cli::args::{CheckArgs, Command};
+use crate::model::InputError;
+use crate::source::NameResolver;
+use crate::vfs::shell_quote;
+
+/// Replaces each path that names a revision. Fails if a name is ambiguous.
+pub fn resolve_revisions(command: &mut Command) -> anyhow::Result<()> {
+    match command {
+        Command::Check(args) => {
+            resolve_against(args)?;
+            resolve_proposed(args)?;
+        }
+        Command::Accept(args) => resolve_against(&mut args.check)?,
+        Command::Audit(args) => {
+            let resolver = NameResolver::new(&args.comparison.reading.inputs(), &[]);
+            args.history = resolver.resolve_all(&args.history).map_err(usage_error)?;
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+fn resolve_against(args: &mut CheckArgs) -> anyhow::Result<()> {
+    let mut inputs = args.comparison.reading.inputs();
+    inputs.staged = args.staged;
+    let resolver = NameResolver::new(&inputs, &args.proposed);
+    args.against = resolver.resolve_all(&args.against).map_err(usage_error)?;
+    Ok(())
+}
+
+/// Paths and subjects take precedence here, so that `check proto` works on a branch named `proto`.
+fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
+    let inputs = args.comparison.reading.inputs();
+    let resolver = NameResolver::new(&inputs, &[]);
+    for source in &mut args.proposed {
+        if source
+            .path()
+            .is_none_or(|path| path.symlink_metadata().is_ok())
+        {
+            continue;
+        }
+        let in_git = resolver.resolve(source).map_err(usage_error)?;
+        if in_git == *source
+            || is_subject(source, &args.comparison, &inputs).map_err(usage_error)?
+        {
+            continue;
+        }
+
+        // `check main` would compare main with itself, and pass.
+        if args.against.is_empty() {
+            let name = shell_quote(&source.to_string());
+            bail!(
+                "`{source}` is a revision: compare with it using `protoward check --against {name}`, \
+                 or check it using `protoward check git:{name}`"
+            );
+        }
+        *source = in_git;
+    }
+    Ok(())
+}
+
+fn usage_error(error: InputError) -> anyhow::Error {
+    match error.help {
+        Some(help) => anyhow!("{}: {help}", error.message),
+        None => anyhow!(error.message),
+    }
+}

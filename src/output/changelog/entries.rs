@@ -1,0 +1,208 @@
+//! Groups findings into the entries of a changelog.
+
+use std::cmp::Reverse;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::item::{Item, Section};
+use crate::model::{Change, ChangeKind, CheckReport, Level, Property};
+use crate::output::parts::printer::Verbosity;
+use crate::output::parts::words::count;
+
+/// An option that changed on at least this many declarations becomes one entry.
+const MIN_OPTION_GROUP: usize = 4;
+
+/// One line of a changelog.
+pub struct Entry<'a> {
+    pub section: Section,
+    /// The name of a declaration, a package or an option.
+    pub name: &'a str,
+    /// May be empty. Code is in backticks.
+    pub description: String,
+    pub items: Vec<Item<'a>>,
+}
+
+impl<'a> Entry<'a> {
+    fn single(item: Item<'a>) -> Self {
+        Self::new(&item.finding.element, item.describe(), vec![item])
+    }
+
+    fn new(name: &'a str, description: String, items: Vec<Item<'a>>) -> Self {
+        let section = items
+            .iter()
+            .map(|item| item.section())
+            .min()
+            .unwrap_or(Section::Other);
+        Self {
+            section,
+            name,
+            description,
+            items,
+        }
+    }
+
+    pub fn level(&self) -> Level {
+        self.items
+            .iter()
+            .map(|item| item.finding.level)
+            .max()
+            .unwrap_or(Level::Info)
+    }
+
+    /// Returns the reasons, if all findings at the highest level are accepted.
+    pub fn accepted(&self) -> Option<String> {
+        let level = self.level();
+        let worst = self.items.iter().filter(|item| item.finding.level == level);
+        let reasons: Option<Vec<_>> = worst.map(|item| item.reason()).collect();
+        Some(reasons?.into_iter().unique().join("; "))
+    }
+}
+
+/// Items with the same key can share an entry.
+#[derive(PartialEq, Eq, Hash)]
+enum GroupKey<'a> {
+    Package {
+        name: &'a str,
+        verb: &'static str,
+    },
+    Option {
+        name: &'a str,
+        verb: &'static str,
+        level: Level,
+        reason: Option<&'a str>,
+    },
+    Ungrouped,
+}
+
+/// Returns the entries of all subjects, sorted by section, level and name.
+pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<Entry<'_>> {
+    let items = unique_items(report);
+    let edited = edited_packages(&items);
+    let groups = items.into_iter().into_group_map_by(|item| match verbosity {
+        Verbosity::Verbose => GroupKey::Ungrouped,
+        _ => group_key(*item, &edited),
+    });
+
+    let mut entries = Vec::new();
+    for (key, items) in groups {
+        match key {
+            GroupKey::Package { name, verb } => {
+                let description = format!("package {verb} ({})", count_nouns(&items));
+                entries.push(Entry::new(name, description, items));
+            }
+            GroupKey::Option { name, verb, .. } if items.len() >= MIN_OPTION_GROUP => {
+                let description = format!("{verb} {}", count_nouns(&items));
+                entries.push(Entry::new(name, description, items));
+            }
+            _ => entries.extend(items.into_iter().map(Entry::single)),
+        }
+    }
+    entries.sort_by_cached_key(|entry| {
+        (
+            entry.section,
+            Reverse(entry.level()),
+            entry.name,
+            entry.description.clone(),
+            entry.accepted(),
+        )
+    });
+    entries
+}
+
+/// Returns each change once, at its highest level. Several subjects and schemas can share a type.
+fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
+    let mut items = Vec::new();
+    for result in &report.subjects {
+        let declared = &result.declared;
+        items.extend(
+            result
+                .subject
+                .findings
+                .iter()
+                .map(|finding| Item { finding, declared }),
+        );
+    }
+    items.retain(|item| !item.is_change_of_use());
+    items.sort_by_key(|item| {
+        (
+            Reverse(item.finding.level),
+            item.finding.signature.is_none(),
+        )
+    });
+
+    let mut seen = HashSet::default();
+    items.retain(|item| {
+        let finding = item.finding;
+        let edit = (item.kind() == ChangeKind::Other).then(|| (&finding.changes, item.describe()));
+        seen.insert((&finding.element, item.kind(), edit))
+    });
+    items
+}
+
+/// Returns the packages that did not simply appear or disappear, such as both names of a renamed one.
+fn edited_packages<'a>(items: &[Item<'a>]) -> HashSet<&'a str> {
+    let mut packages = HashSet::default();
+    for item in items {
+        for Change { property, values } in &item.finding.changes {
+            if *property == Property::Package {
+                packages.extend(values.old.as_deref());
+                packages.extend(values.new.as_deref());
+            }
+        }
+        if item.whole_package().is_none() {
+            packages.extend(item.finding.package.as_deref());
+        }
+    }
+    packages
+}
+
+fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a> {
+    if let Some(name) = item.whole_package()
+        && !edited_packages.contains(name)
+    {
+        let verb = if item.kind() == ChangeKind::Addition {
+            "added"
+        } else {
+            "removed"
+        };
+        return GroupKey::Package { name, verb };
+    }
+
+    let finding = item.finding;
+    let [
+        Change {
+            property: Property::Option(name),
+            values,
+        },
+    ] = &finding.changes[..]
+    else {
+        return GroupKey::Ungrouped;
+    };
+    // Readers need the name of each broken route and each deprecated field.
+    if finding.rule.levels.is_about_reading() || item.section() == Section::Deprecated {
+        return GroupKey::Ungrouped;
+    }
+    let verb = match (&values.old, &values.new) {
+        (None, _) => "added to",
+        (_, None) => "removed from",
+        _ => "changed on",
+    };
+    GroupKey::Option {
+        name,
+        verb,
+        level: finding.level,
+        reason: item.reason(),
+    }
+}
+
+/// Counts the declarations of each kind, such as `2 services, 26 messages`.
+fn count_nouns(items: &[Item<'_>]) -> String {
+    let counts = items.iter().counts_by(|item| item.noun());
+    counts
+        .into_iter()
+        .sorted()
+        .rev()
+        .map(|(noun, number)| count(number, noun))
+        .join(", ")
+}
