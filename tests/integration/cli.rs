@@ -48,6 +48,7 @@ fn command_lines() {
 fn short_help_fits_on_a_screen() {
     let commands = [
         "check",
+        "diff",
         "audit",
         "inspect",
         "init",

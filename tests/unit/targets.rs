@@ -157,7 +157,11 @@ pub(crate) fn differential(bytes: &[u8]) {
 
 /// `protoward.toml`.
 pub(crate) fn settings(bytes: &[u8]) {
-    match settings::parse(bytes, Path::new("protoward.toml"), &crate::source::Inputs::default()) {
+    match settings::parse(
+        bytes,
+        Path::new("protoward.toml"),
+        &crate::source::Inputs::default(),
+    ) {
         Ok(config) => {
             let mut names: Vec<_> = config
                 .subject
@@ -182,7 +186,11 @@ pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
                 return false;
             }
         };
-        if let Err(error) = settings::parse(text.as_bytes(), Path::new("protoward.toml"), &crate::source::Inputs::default()) {
+        if let Err(error) = settings::parse(
+            text.as_bytes(),
+            Path::new("protoward.toml"),
+            &crate::source::Inputs::default(),
+        ) {
             panic!("{error} in\n{text}");
         }
         true

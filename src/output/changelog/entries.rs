@@ -123,7 +123,16 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
                 .map(|finding| Item { finding, declared }),
         );
     }
-    items.retain(|item| !item.is_change_of_use());
+    // A renamed Avro type is also reported as a removed and an added schema.
+    let renamed = changed_values(&items, &Property::Name);
+    items.retain(|item| {
+        let finding = item.finding;
+        let repeats_rename = finding.changes.is_empty()
+            && item.kind() != ChangeKind::Other
+            && finding.level < Level::Error
+            && renamed.contains(&*finding.element);
+        !repeats_rename && !item.is_change_of_use()
+    });
     items.sort_by_key(|item| {
         (
             Reverse(item.finding.level),
@@ -142,19 +151,26 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
 
 /// Returns the packages that did not simply appear or disappear, such as both names of a renamed one.
 fn edited_packages<'a>(items: &[Item<'a>]) -> HashSet<&'a str> {
-    let mut packages = HashSet::default();
+    let mut packages = changed_values(items, &Property::Package);
     for item in items {
-        for Change { property, values } in &item.finding.changes {
-            if *property == Property::Package {
-                packages.extend(values.old.as_deref());
-                packages.extend(values.new.as_deref());
-            }
-        }
         if item.whole_package().is_none() {
             packages.extend(item.finding.package.as_deref());
         }
     }
     packages
+}
+
+/// Returns the old and new values from all edits of a property.
+fn changed_values<'a>(items: &[Item<'a>], property: &Property) -> HashSet<&'a str> {
+    let mut found = HashSet::default();
+    for change in items.iter().flat_map(|item| &item.finding.changes) {
+        if change.property == *property
+            && let (Some(old), Some(new)) = (&change.values.old, &change.values.new)
+        {
+            found.extend([old.as_str(), new.as_str()]);
+        }
+    }
+    found
 }
 
 fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a> {

@@ -7,7 +7,7 @@ use super::entries::{Entry, entries};
 use super::item::Section;
 use crate::model::{CheckReport, Choice, Level};
 use crate::output::json;
-use crate::output::markdown::markup::{code, prose};
+use crate::output::markdown::markup::plain_prose;
 use crate::output::parts::document::{self, array, object};
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::view::ReportView;
@@ -16,7 +16,7 @@ use crate::output::parts::words::{pad, split_at_backticks};
 const FORMAT_VERSION: u32 = 1;
 
 /// Longer names do not widen the first column.
-const MAX_NAME_WIDTH: usize = 60;
+const MAX_NAME_WIDTH: usize = 76;
 
 /// The formats of `diff`.
 #[derive(
@@ -39,7 +39,7 @@ pub fn render(report: &CheckReport, format: ChangelogFormat, style: Style) -> St
         (_, []) if report.all_errors().next().is_some() => String::new(),
         (ChangelogFormat::Text, []) => style.render(|out| out.line(empty_message(report))),
         (ChangelogFormat::Text, _) => style.render(|out| print_text(out, &entries)),
-        (ChangelogFormat::Markdown, []) => prose(&empty_message(report)) + "\n",
+        (ChangelogFormat::Markdown, []) => plain_prose(&empty_message(report)) + "\n",
         (ChangelogFormat::Markdown, _) => style.render(|out| print_markdown(out, &entries)),
     }
 }
@@ -98,9 +98,10 @@ fn print_markdown(out: &mut Printer, entries: &[Entry<'_>]) {
         }
         out.put(format!("### {section}")).end_paragraph();
         for entry in entries {
-            let details = prose(&details(entry));
+            let details = plain_prose(&details(entry));
             let separator = if details.is_empty() { "" } else { ": " };
-            out.line(format!("- {}{separator}{details}", code(entry.name)));
+            let name = plain_prose(&format!("- `{}`", entry.name));
+            out.line(format!("{name}{separator}{details}"));
         }
     }
 }

@@ -32,10 +32,25 @@ pub struct Item<'a> {
 
 impl<'a> Item<'a> {
     pub fn kind(self) -> ChangeKind {
-        // A finding about a whole schema lists no changes.
-        match self.finding.changes[..] {
+        // A finding about a whole schema lists no changes, and one about an unreadable Avro field
+        // starts with its type.
+        match &self.finding.changes[..] {
             [] if *self.finding.rule == added::RULE => ChangeKind::Addition,
             [] if *self.finding.rule == message_removed::RULE => ChangeKind::Removal,
+            [
+                Change {
+                    property: Property::Type,
+                    values,
+                },
+                ..,
+            ] if values.old.is_none() => ChangeKind::Addition,
+            [
+                Change {
+                    property: Property::Type,
+                    values,
+                },
+                ..,
+            ] if values.new.is_none() => ChangeKind::Removal,
             _ => self.finding.kind(),
         }
     }
@@ -110,24 +125,44 @@ impl<'a> Item<'a> {
             Section::Breaking if self.kind() == ChangeKind::Removal => {
                 format!("{} removed", self.declaration())
             }
-            Section::Breaking | Section::Other if self.is_self_explanatory() => {
-                finding.changes.iter().map(describe_change).join("; ")
+            Section::Breaking | Section::Other if self.kind() == ChangeKind::Other => {
+                self.describe_edit()
             }
             _ => finding.description.message.clone(),
         }
     }
 
-    /// Whether the old and new values are enough. Otherwise, the rule's message explains the problem.
-    fn is_self_explanatory(self) -> bool {
-        let Some(change) = self.finding.changes.first() else {
-            return false;
-        };
-        match change.property {
-            Property::Content | Property::Inside(_) => false,
-            Property::Option(_) | Property::Oneof | Property::Reserved => {
-                self.finding.level == Level::Info
+    /// Shows the old and new values, or the rule's message if they do not explain the problem.
+    fn describe_edit(self) -> String {
+        let Finding {
+            changes,
+            description,
+            rule,
+            ..
+        } = self.finding;
+        let change = match &changes[..] {
+            [] => return description.message.clone(),
+            [json, name]
+                if json.property == Property::JsonName && name.property == Property::Name =>
+            {
+                name
             }
-            _ => self.kind() == ChangeKind::Other && change.values.old != change.values.new,
+            [first, ..] => first,
+        };
+
+        match (&change.property, &description.consequence) {
+            (Property::Option(_), Some(consequence)) if rule.levels.is_about_reading() => {
+                format!("{}: {consequence}", description.message)
+            }
+            (Property::Content | Property::Inside(_), _) => description.message.clone(),
+            _ if self.finding.level == Level::Info => {
+                changes.iter().map(describe_change).join("; ")
+            }
+            (Property::Option(_) | Property::Oneof | Property::Reserved, _) => {
+                description.message.clone()
+            }
+            _ if change.values.old == change.values.new => description.message.clone(),
+            _ => describe_change(change),
         }
     }
 

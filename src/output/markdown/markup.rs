@@ -49,7 +49,7 @@ pub(super) fn prose_row(cells: &[String]) -> String {
 
 /// Converts a sentence that may quote the input to Markdown, and shortens it if it is very long.
 /// Only its backticks keep their meaning.
-pub fn prose(sentence: &str) -> String {
+pub(super) fn prose(sentence: &str) -> String {
     let sentence = wording::shorten(sentence.to_owned());
 
     let mut markdown = String::new();
@@ -63,8 +63,28 @@ pub fn prose(sentence: &str) -> String {
     markdown
 }
 
+/// Like [`prose`], but avoids HTML where possible, because people edit the result. Not for tables.
+#[cfg(feature = "cli")]
+pub fn plain_prose(sentence: &str) -> String {
+    let sentence = wording::shorten(sentence.to_owned());
+    let mut markdown = String::new();
+    let spans = words::split_at_backticks(&sentence).filter(|span| !span.text.is_empty());
+    for span in spans {
+        // After a space, a URL cannot swallow the opening backtick.
+        let part = if !span.is_code {
+            escape_markup(span.text)
+        } else if markdown.is_empty() || markdown.ends_with(' ') {
+            format!("`{}`", escape(span.text))
+        } else {
+            format!("<code>{}</code>", escape_markup(span.text))
+        };
+        markdown += &part;
+    }
+    markdown
+}
+
 /// Converts any text to inline code, and shortens it if it is very long.
-pub fn code(text: &str) -> String {
+pub(super) fn code(text: &str) -> String {
     let text = wording::shorten(text.to_owned());
 
     // Markdown has no escapes between backticks. Also, a URL just before the opening backtick can

@@ -226,7 +226,9 @@ fn every_option_and_setting_is_in_the_reference() {
         .filter(|text| !text.contains(GENERATED))
         .collect();
     let mut names = BTreeSet::new();
-    for command in ["check", "accept", "audit", "inspect", "init", "explain"] {
+    for command in [
+        "check", "accept", "diff", "audit", "inspect", "init", "explain",
+    ] {
         let help = protoward(&[command, "--help"]);
         let words = help.split(|it: char| !it.is_ascii_lowercase() && it != '-');
         names.extend(
