@@ -42,5 +42,7 @@ pub use read::accept_file::text as accept_file_text;
 pub use read::are_versions_of_one_schema;
 #[cfg(feature = "registries")]
 pub use registry::expand;
-pub use request::{Extent, InputType, Inputs, LoadOptions, Locator, Source, Topic, is_input_name};
+pub use request::{
+    Extent, InputType, Inputs, LoadOptions, Locator, NameResolver, Source, Topic, is_input_name,
+};
 pub use roots::{ResolvedHistory, RootOptions};

@@ -1,5 +1,6 @@
 //! The report of a check, which compares proposed schemas with their baselines.
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::baseline::GitBaseline;
@@ -8,7 +9,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Level};
+use crate::model::{Finding, InputError, Level, OldNew};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -104,6 +105,8 @@ pub struct CheckResult {
     pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
+    /// The names in the baseline and in the proposed version. Only set for a changelog.
+    pub(crate) declared: OldNew<DeclaredNames>,
 }
 
 impl CheckResult {
@@ -111,4 +114,11 @@ impl CheckResult {
     pub fn verdict(&self) -> Verdict {
         self.subject.verdict()
     }
+}
+
+/// The packages and top-level types of a version. Unchanged packages may be missing.
+#[derive(Debug, Default)]
+pub struct DeclaredNames {
+    pub packages: HashSet<String>,
+    pub types: HashSet<String>,
 }

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use crate::source::read::HistoryDirectory;
 use crate::model::GitBaseline;
 use super::followed::FollowedPath;
 use crate::model::{Diagnostics, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
-use crate::source::read::HistoryDirectory;
-use crate::source::request::Source;
+use crate::source::request::{NameResolver, Source};
 use crate::vfs::{
     CheckedRevision, GitPath, LocatedPath, Repositories, Revision, Snapshot, repository_top,
 };
@@ -209,6 +209,7 @@ fn is_never_staged(path: &Path, repositories: &Repositories) -> Result<bool> {
 fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     for source in &context.inputs.against {
         if source.bare_revision().is_none() {
+            NameResolver::new(context.inputs, &[]).ensure_known(source)?;
             let help =
                 "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
             return Err(usage(source, "no schema to check").help(help));

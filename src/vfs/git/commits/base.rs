@@ -317,10 +317,10 @@ impl CheckedBranch<'_> {
         match (&self.repository.merged_commits()?[..], fork_point) {
             // The merged branch may have breaks that the target branch lacks.
             ([merged], _) if fork_point != Some(merged) => {
-                self.base_at(merged, "the merged commit").map(Some)
+                self.base_at(merged, "the merged branch", "the merged commit").map(Some)
             }
             // An orphan branch never left the target branch.
-            (_, None) => self.base_at(&self.head, "the last commit").map(Some),
+            (_, None) => self.base_at(&self.head, "HEAD", "the last commit").map(Some),
             _ => Ok(None),
         }
     }
