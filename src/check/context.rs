@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::subject::Subject;
 use crate::lang::{AnyViolation, EngineOptions, Mode, Pair};
-use crate::model::{Fingerprint, LevelPolicy, OldNew, SchemaSize, Version};
+use crate::model::{Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy, Version};
 use crate::registry::{CheckRequest, Registry, Scope, select_registry};
 use crate::source::{AcceptFiles, History, Loaded, ResolvedHistory, RootOptions};
 
@@ -37,13 +37,21 @@ impl<'a> CheckContext<'a> {
         let profile = roots.profile(history);
         let strategy = subject.strategy.or(history.live.strategy);
 
+        let levels = LevelPolicy {
+            gates_deployment: mode == Mode::Check && subject.is_deployment(),
+            ..subject.level_policy(profile)
+        };
+        let live = roots
+            .live
+            .filter(|_| levels.gates_deployment)
+            .map(|locator| history.live.registry(locator));
         let options = Arc::new(EngineOptions {
             versions: history
                 .versions
                 .iter()
                 .map(|input| Arc::clone(&input.version))
                 .collect(),
-            levels: subject.level_policy(profile),
+            levels,
             strategy: strategy.unwrap_or(profile.default_strategy()),
             mode,
             exclusions: Arc::clone(&loaded.exclusions),
@@ -59,11 +67,7 @@ impl<'a> CheckContext<'a> {
             accept_files: &loaded.accept_files,
             roots,
             resolved: roots.resolve(history, &options),
-            registry: select_registry(
-                profile,
-                subject.broker.unwrap_or_default(),
-                history.live.verdict.as_ref(),
-            ),
+            registry: select_registry(profile, subject.broker.unwrap_or_default(), live),
             options,
         }
     }
@@ -99,11 +103,17 @@ impl<'a> CheckContext<'a> {
 
     /// Returns the request to check a version against all earlier ones.
     pub fn request(&self, proposed: usize) -> CheckRequest {
-        CheckRequest::new(
-            self.options.strategy,
-            self.subject.broker.unwrap_or_default(),
-            proposed,
-        )
+        let mut broker = self.subject.broker.unwrap_or_default();
+        broker.no_auto_update |= self.history.live.no_auto_update;
+        CheckRequest::new(self.options.strategy, broker, proposed)
+    }
+
+    /// Returns the strategy of the live registry, unless the user has chosen one.
+    pub fn inherited_strategy(&self) -> Option<Strategy> {
+        self.history
+            .live
+            .strategy
+            .filter(|_| self.subject.strategy.is_none())
     }
 
     /// Returns the size of a version in all languages. `None` if a single root is compared.

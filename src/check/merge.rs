@@ -27,6 +27,7 @@ pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<
                     pair,
                     violation,
                     level,
+                    blocks_deployment: levels.blocks_deployment(violation, pair.directions()),
                 });
             }
         }
@@ -82,6 +83,7 @@ pub struct LeveledViolation<'a> {
     pub violation: &'a AnyViolation,
     /// Its level, with the settings.
     pub level: Level,
+    blocks_deployment: bool,
 }
 
 impl LeveledViolation<'_> {
@@ -171,6 +173,11 @@ impl<'a> ViolationGroup<'a> {
     /// Returns the level of the finding.
     pub fn level(&self) -> Level {
         self.shown[0].leveled.level
+    }
+
+    /// Whether the finding fails the check regardless of suppressions.
+    pub fn blocks_deployment(&self) -> bool {
+        self.violations().any(|leveled| leveled.blocks_deployment)
     }
 
     /// Returns the violations that become occurrences.

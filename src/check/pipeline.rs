@@ -11,7 +11,7 @@ use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
 use super::context::CheckContext;
 use super::describe::{Describer, Suppressor, run_level_finding};
-use super::merge::merge;
+use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
@@ -34,7 +34,7 @@ const MAX_FINDINGS: usize = 20_000;
 /// This does not fail: an input that cannot be read is an error in the report, and part of its
 /// verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    let mut loaded = source::load(&subject.inputs, subject.load_options());
+    let mut loaded = source::load(&subject.checked_inputs(), subject.load_options());
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
             .diagnostics
@@ -150,6 +150,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
         .evaluate(context.scope(), &request, &compared);
     let Comparisons { mut pairs, reused } = compared;
     pairs.append(&mut registry.rejections);
+    pairs.append(&mut registry.warnings);
     pairs.extend(coverage::validate(context, &request, &mut diagnostics));
     let findings = findings(
         context,
@@ -297,6 +298,12 @@ fn findings(
     diagnostics.extend(pairs.iter().flat_map(|pair| pair.diagnostics.clone()));
 
     let groups = merge(context.levels(), pairs);
+    if groups.iter().any(ViolationGroup::blocks_deployment) {
+        diagnostics.note(
+            "accepted breaks and rule levels do not apply to changes that the registry rejects",
+        );
+    }
+
     let (listed, omitted) = groups.split_at(groups.len().min(MAX_FINDINGS));
     if let Some(worst) = omitted.first() {
         let message = format!("there are {} more findings", omitted.len());
@@ -330,7 +337,7 @@ fn subject_result(
         proposed,
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,
-        is_strategy_of_registry: context.history.live.strategy.is_some(),
+        is_strategy_of_registry: context.inherited_strategy().is_some(),
         profile: context.levels().profile,
         broker: context.subject.broker,
         size: context.size(context.last()),

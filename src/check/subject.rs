@@ -63,6 +63,22 @@ impl Subject {
         !self.roots.is_empty() || self.broker.is_some()
     }
 
+    /// Whether the subject names a live registry, or an operation of a broker.
+    pub(super) fn is_deployment(&self) -> bool {
+        self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
+    }
+
+    /// Returns the inputs of a check. Exclusions must not hide a schema from the registry, so a
+    /// deployment only keeps them for a topic with a named root, which is found in any file.
+    pub(super) fn checked_inputs(&self) -> Inputs {
+        let mut inputs = self.inputs.clone();
+        let names_root_of_topic = self.broker.is_some() && !self.roots.is_empty();
+        if self.is_deployment() && !names_root_of_topic {
+            inputs.exclude.clear();
+        }
+        inputs
+    }
+
     /// Returns the settings that affect loading.
     pub(super) fn load_options(&self) -> LoadOptions<'_> {
         LoadOptions {
@@ -91,6 +107,7 @@ impl Subject {
             profile,
             overrides: self.levels.clone(),
             denies_warnings: self.denies_warnings,
+            gates_deployment: false,
         }
     }
 }

@@ -78,7 +78,7 @@ fn for_clean_check(
 
 /// Returns a summary if the user has set no strategy, and that of the registry compares nothing.
 pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
-    match context.history.live.strategy {
+    match context.inherited_strategy() {
         Some(Strategy::AlwaysCompatible) => Some(Summary::RegistryAcceptsAll),
         _ => None,
     }

@@ -47,7 +47,7 @@ fn run_command(command: Command) -> anyhow::Result<Verdict> {
         Command::Init { print: false } => succeed_with(&init::run()?),
         Command::Explain { rule, color } => {
             let style = Stream::Stdout.style(color, Verbosity::Normal);
-            succeed_with(&explain::run(rule, style))
+            succeed_with(&explain::run(&rule.join(" "), style)?)
         }
         Command::Man { page } => succeed_with(&man::page(page.as_deref())?),
         Command::Completions { shell } => succeed_with(&completion_script(shell)?),

@@ -51,6 +51,7 @@ pub struct InvalidFile {
 }
 
 /// Settings for all comparisons of one history.
+#[derive(Clone)]
 pub struct EngineOptions {
     /// Oldest first.
     pub versions: Vec<Arc<Version>>,

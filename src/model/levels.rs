@@ -9,6 +9,8 @@ pub struct LevelPolicy {
     /// Levels for single rules. The last entry for a rule applies.
     pub overrides: Vec<(&'static Rule, Level)>,
     pub denies_warnings: bool,
+    /// Whether the check gates a deployment, so that no setting can pass a registry's rejection.
+    pub gates_deployment: bool,
 }
 
 impl LevelPolicy {
@@ -33,10 +35,15 @@ impl LevelPolicy {
     /// Returns the level of a violation that counts for the directions that are asked about.
     pub fn level_for<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
         // An unfinished comparison is never lowered to a pass.
-        if violation.is_undecided {
+        if violation.is_undecided || self.blocks_deployment(violation, asked) {
             return Level::Error;
         }
         self.apply_settings(violation.rule, self.level_in_profile(violation, asked))
+    }
+
+    /// Whether a violation fails the check regardless of rule levels and suppressions.
+    pub fn blocks_deployment<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> bool {
+        self.gates_deployment && is_rejected(violation, asked)
     }
 
     /// Whether the profile makes a violation an error, whatever the settings say about its rule.

@@ -117,13 +117,14 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
 }
 
 fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
-    subject.profile == Profile::Standard && subject.findings.iter().any(entry::is_policy)
+    subject.profile == Profile::Standard
+        && !subject.blocks_deployment()
+        && subject.findings.iter().any(entry::is_policy)
 }
 
-/// Whether `protoward accept` is a way out. It is none for a Pulsar topic, whose broker still
-/// rejects the change.
+/// Whether `protoward accept` is a way out.
 fn has_acceptable_error(subject: &SubjectResult) -> bool {
-    subject.broker.is_none() && has_open_error(&subject.findings)
+    !subject.blocks_deployment() && has_open_error(&subject.findings)
 }
 
 fn has_open_error(findings: &[Finding]) -> bool {

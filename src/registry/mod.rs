@@ -16,7 +16,7 @@ pub use request::{CheckRequest, Comparisons};
 pub use verdict::{Evaluation, RegistryVerdict};
 
 use crate::lang::{ComparisonJob, EngineOptions, Engines, Language, Pair};
-use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients};
+use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients, Strategy};
 
 /// The compatibility rules of a registry. The defaults are those of a check without one.
 pub trait Registry: Sync {
@@ -52,14 +52,25 @@ struct NoRegistry;
 
 impl Registry for NoRegistry {}
 
-/// Returns the registry that a live response or the profile selects.
+/// The live registry to which a schema is to be deployed.
+#[derive(Clone, Copy)]
+pub enum LiveRegistry<'a> {
+    /// With the strategy of the topic, if it could be read.
+    Pulsar(Option<Strategy>),
+    /// With the response to the proposed schema, if the registry could be asked.
+    Confluent(Option<&'a LiveResponse>),
+}
+
+/// Returns the live registry, or else that of the profile.
 pub fn select_registry<'a>(
     profile: Profile,
     broker: Broker,
-    live: Option<&'a LiveResponse>,
+    live: Option<LiveRegistry<'a>>,
 ) -> Box<dyn Registry + 'a> {
     match (live, profile) {
-        (Some(_), _) | (None, Profile::Confluent) => Box::new(Confluent::new(live)),
+        (Some(LiveRegistry::Pulsar(strategy)), _) => Box::new(pulsar::LiveTopic { strategy }),
+        (Some(LiveRegistry::Confluent(response)), _) => Box::new(Confluent::new(response)),
+        (None, Profile::Confluent) => Box::new(Confluent::new(None)),
         (None, Profile::Pulsar) => Box::new(Pulsar { broker }),
         (None, _) => Box::new(NoRegistry),
     }

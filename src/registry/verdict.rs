@@ -43,6 +43,8 @@ pub struct Evaluation {
     pub verdict: RegistryVerdict,
     /// The rejections that are not already part of the comparisons.
     pub rejections: Vec<Pair>,
+    /// Breaks that the registry overlooks because it reuses an old version.
+    pub warnings: Vec<Pair>,
     pub diagnostics: Diagnostics,
     /// Set if a producer with the schema is accepted, but a consumer is not.
     pub rejected_consumer: Option<Rejection>,
@@ -53,6 +55,7 @@ impl From<RegistryVerdict> for Evaluation {
         Self {
             verdict,
             rejections: Vec::new(),
+            warnings: Vec::new(),
             diagnostics: Diagnostics::default(),
             rejected_consumer: None,
         }

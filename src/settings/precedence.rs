@@ -71,12 +71,13 @@ impl SubjectLayers<'_> {
     ///
     /// A layer has a preference if it names a profile, or if it asks what Pulsar's broker would do.
     /// The first such layer decides. Asking the broker implies the profile `pulsar`, so it is an
-    /// error together with any other profile.
+    /// error together with any other profile, except for a live topic, whose broker always counts.
     fn profile(&self) -> Result<Option<Profile>, &'static str> {
         for request in self.profile_requests() {
             if request.asks_broker {
                 return match request.profile {
                     None | Some(Profile::Pulsar) => Ok(Some(Profile::Pulsar)),
+                    Some(profile) if self.is_against_topic() => Ok(Some(profile)),
                     Some(_) => Err(NEEDS_PULSAR),
                 };
             }
@@ -117,14 +118,11 @@ impl SubjectLayers<'_> {
 
     /// Returns how Pulsar's broker is imitated, or `None` if it is not.
     ///
-    /// Imitating it takes the profile `pulsar`, and either a layer that asks what the broker would
-    /// do, or a live topic to check against.
+    /// Imitating it takes a live topic, or the profile `pulsar` and a layer that asks the broker.
     fn broker(&self, profile: Option<Profile>) -> Option<Broker> {
-        if profile != Some(Profile::Pulsar) {
-            return None;
-        }
         let requests = self.profile_requests();
-        let is_requested = requests.iter().any(|request| request.asks_broker);
+        let is_requested =
+            profile == Some(Profile::Pulsar) && requests.iter().any(|request| request.asks_broker);
         if !is_requested && !self.is_against_topic() {
             return None;
         }

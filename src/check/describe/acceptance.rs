@@ -137,6 +137,9 @@ impl<'a> Suppressor<'a> {
         if main.violation.is_undecided {
             suppression.status = Status::Undecided;
         }
+        if group.blocks_deployment() {
+            return suppression;
+        }
 
         // All violations must be accepted, and each existing version may need an accept file of its
         // own. The finding shows the reason of the accept file about the newest version.

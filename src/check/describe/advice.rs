@@ -53,7 +53,7 @@ impl<'a> Advice<'a> {
 
         // No strategy passes a broken response, because each asks for those in both directions.
         if harmful(violations).any(|violation| violation.is_in_response) {
-            if is_in_request {
+            if is_in_request || group.blocks_deployment() {
                 return None;
             }
             let first = match safe {
@@ -106,8 +106,13 @@ impl<'a> Advice<'a> {
             };
         }
 
-        if context.history.live.strategy.is_some() {
+        if context.inherited_strategy().is_some() {
             return Some(format!("set the strategy in the registry to {strategy}"));
+        }
+        if context.levels().gates_deployment && context.roots.live.is_some() {
+            return Some(format!(
+                "set the strategy to {strategy}, both here and in the registry"
+            ));
         }
         Some(format!("use `--strategy {strategy}`"))
     }

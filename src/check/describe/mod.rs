@@ -129,6 +129,7 @@ impl<'a> Describer<'a> {
             rule: main.violation.rule,
             level: main.level,
             status,
+            blocks_deployment: group.blocks_deployment(),
             element: main.violation.element.clone(),
             package: main.violation.node.element().namespace,
             component: main.pair.component,
@@ -172,7 +173,9 @@ impl<'a> Describer<'a> {
             .violations()
             .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
-            let help = if affects_latest {
+            let help = if affects_latest && group.blocks_deployment() {
+                "an existing version cannot be corrected: use a new topic"
+            } else if affects_latest {
                 "an existing version cannot be corrected: accept this, or use a new topic"
             } else {
                 "only older versions are affected: use a strategy without `_TRANSITIVE`"
@@ -295,6 +298,7 @@ pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup
         level,
         status: suppressor.status(group, &suppression_key).status,
         element: violation.element.clone(),
+        blocks_deployment: false,
         package: None,
         component: None,
         description: violation.node.describe(violation),

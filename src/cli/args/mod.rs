@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs};
-pub use values::{Denial, InspectFormat, ReportFile, RuleToExplain};
+pub use values::{Denial, InspectFormat, ReportFile};
 use values::{one_of, parse_reason};
 
 use super::examples;
@@ -75,12 +75,11 @@ pub enum Command {
     /// Explain a rule, with examples.
     #[command(after_long_help = examples::help("explain"))]
     Explain {
-        /// The name of a rule, or of one of `buf breaking`. Without it, all are listed.
+        /// A rule, a rule of `buf breaking`, or a broker's error. Without it, all rules are listed.
         ///
         /// Findings show the name in brackets, for example `error[TYPE_CHANGED]`. Case-insensitive;
         /// `-` and `_` are interchangeable.
-        #[arg(value_parser = RuleToExplain::parse)]
-        rule: Option<RuleToExplain>,
+        rule: Vec<String>,
         /// When to use colors.
         ///
         /// `auto` uses colors in a terminal, unless NO_COLOR is set. Without colors, files and

@@ -6,7 +6,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use strum::EnumMessage;
 
 use crate::model::{Choice, Rule, UnknownName};
-use crate::settings::{BufRule, NonBlank};
+use crate::settings::NonBlank;
 
 pub(super) fn parse_reason(text: &str) -> Result<NonBlank, String> {
     NonBlank::try_from(text.to_owned()).map_err(String::from)
@@ -72,23 +72,6 @@ impl<F: Choice> ReportFile<F> {
                 path: PathBuf::from(path),
             }),
             _ => Err("write FORMAT=FILE, for example json=protoward.json".to_owned()),
-        }
-    }
-}
-
-/// A rule of ours, or one of buf.
-#[derive(Clone, Copy, Debug)]
-pub enum RuleToExplain {
-    Ours(&'static Rule),
-    Buf(BufRule),
-}
-
-impl RuleToExplain {
-    /// The rule with this name. The error suggests one of ours.
-    pub(super) fn parse(name: &str) -> Result<Self, UnknownName> {
-        match BufRule::named(name) {
-            Some(rule) => Ok(Self::Buf(rule)),
-            None => Rule::named(name).map(Self::Ours),
         }
     }
 }

@@ -59,6 +59,12 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 fn why_nothing_is_accepted(report: &CheckReport) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
+    if report.findings().any(|finding| finding.blocks_deployment) {
+        return "cannot accept a change that the registry rejects; change the schema, or the \
+                settings of the registry"
+            .to_owned();
+    }
+
     let is_left =
         |finding: &&Finding| finding.level >= Level::Warning && finding.accepted().is_none();
     let Some(Finding { element, .. }) = report.findings().find(is_left) else {
@@ -177,7 +183,7 @@ fn chosen_breaks(
 ) -> Vec<AcceptedBreak> {
     let mut breaks = Vec::new();
     for finding in report.findings() {
-        if is_chosen(finding, elements) {
+        if is_chosen(finding, elements) && !finding.blocks_deployment {
             breaks.extend(breaks_of(finding, directory));
         }
     }

@@ -1,18 +1,83 @@
 //! `protoward explain`: the list of rules, or a page. A rule of buf leads to the page of its
-//! counterpart.
+//! counterpart, and a pasted error to the page of its cause.
 
-use crate::cli::args::RuleToExplain;
+use anyhow::bail;
+
+use crate::model::Rule;
 use crate::output::{Style, explain};
 use crate::settings::BufRule;
 use crate::wording;
 
-/// Returns the text to print: the page of a rule, or else the list of all rules.
-pub fn run(rule: Option<RuleToExplain>, style: Style) -> String {
-    match rule {
-        None => explain::list(style),
-        Some(RuleToExplain::Ours(rule)) => explain::page(rule, style),
-        Some(RuleToExplain::Buf(rule)) => explain_buf_rule(rule, style),
+/// Phrases in registry errors that name none of our rules, and the rule for each. The first match
+/// counts.
+const ERROR_PHRASES: [(&str, &str); 15] = [
+    // Pulsar
+    ("root message isn't allow change", "ROOT_MESSAGE_CHANGED"),
+    (
+        "Invalid schema definition data",
+        "SCHEMA_RECONSTRUCTION_FAILED",
+    ),
+    ("Avro schema typed", "SCHEMA_RECONSTRUCTION_FAILED"),
+    ("exists schema type", "REGISTRY_REJECTS"),
+    ("are different schema type", "REGISTRY_REJECTS"),
+    ("does not have schema to check", "REGISTRY_REJECTS"),
+    ("auto updating is disabled", "REGISTRY_REJECTS"),
+    // Confluent
+    ("READER_FIELD_MISSING_DEFAULT_VALUE", "AVRO_DEFAULT_MISSING"),
+    ("MISSING_UNION_BRANCH", "AVRO_UNION_NOT_READABLE"),
+    ("MISSING_ENUM_SYMBOLS", "AVRO_VALUE_NOT_READABLE"),
+    ("TYPE_MISMATCH", "AVRO_TYPE_NOT_READABLE"),
+    ("FIELD_KIND_CHANGED", "TYPE_CHANGED"),
+    ("FIELD_SCALAR_KIND_CHANGED", "TYPE_CHANGED"),
+    ("errorType", "REGISTRY_REJECTS"),
+    ("incompatible with an earlier schema", "REGISTRY_REJECTS"),
+];
+
+/// Phrases in Pulsar's error for Avro schemas, which gives no reason.
+const AVRO_PHRASES: [&str; 2] = ["Unable to read schema", "SchemaValidationException"];
+
+const AVRO_CAUSES: &str = "\
+For Avro schemas, the broker does not say which field it rejects. The usual causes are
+AVRO_DEFAULT_MISSING, AVRO_TYPE_NOT_READABLE and AVRO_UNION_NOT_READABLE. To find the field, run:
+
+    protoward check SCHEMA.avsc --against pulsar:TENANT/NAMESPACE/TOPIC
+";
+
+/// Returns the page for a rule name or a pasted error, or the list of rules if `query` is empty.
+pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
+    if query.is_empty() {
+        return Ok(explain::list(style));
     }
+    if let Some(rule) = BufRule::named(query) {
+        return Ok(explain_buf_rule(rule, style));
+    }
+
+    // This error quotes both schemas, which may have a symbol such as `ADDED`.
+    if AVRO_PHRASES.iter().any(|phrase| query.contains(phrase)) {
+        return Ok(AVRO_CAUSES.to_owned());
+    }
+
+    let rule = match rule_in_error(query) {
+        Some(rule) => rule,
+        None if query.contains(' ') || query.contains("IncompatibleSchema") => bail!(
+            "this text names no rule; to find out why a broker rejects a schema, run \
+             `protoward check SCHEMA --against pulsar:TENANT/NAMESPACE/TOPIC`"
+        ),
+        None => Rule::named(query)?,
+    };
+    Ok(explain::page(rule, style))
+}
+
+/// Finds the rule for an error of a registry, or for a line of our own output.
+fn rule_in_error(text: &str) -> Option<&'static Rule> {
+    if let Some((_, id)) = ERROR_PHRASES
+        .iter()
+        .find(|(phrase, _)| text.contains(phrase))
+    {
+        return Rule::named(id).ok();
+    }
+    text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_')
+        .find_map(|word| Rule::all().find(|rule| rule.id == word))
 }
 
 /// Names our counterparts of one of buf's rules, and shows the page of the closest one.

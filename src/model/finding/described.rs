@@ -22,6 +22,8 @@ pub struct Finding {
     pub level: Level,
     /// Whether it counts, or is accepted.
     pub status: Status,
+    /// Whether the registry rejects it in a check of a deployment, so that it cannot be accepted.
+    pub blocks_deployment: bool,
     /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is
     /// rejected as a whole.
     pub element: String,

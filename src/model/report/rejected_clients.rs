@@ -23,7 +23,7 @@ pub struct RejectedClients {
 }
 
 /// The first reason for which the broker rejects a version.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Rejection {
     /// The version that is rejected.

@@ -45,6 +45,13 @@ pub struct SubjectResult {
 }
 
 impl SubjectResult {
+    /// Whether the registry rejects a deployment, so that no setting can make the check pass.
+    pub fn blocks_deployment(&self) -> bool {
+        self.findings
+            .iter()
+            .any(|finding| finding.blocks_deployment)
+    }
+
     /// Ignores the clients that a broker rejects, which an audit also counts.
     pub(super) fn verdict(&self) -> Verdict {
         Verdict::of(&self.findings, &self.diagnostics)

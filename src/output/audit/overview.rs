@@ -132,10 +132,10 @@ enum OverviewKind {
 
 impl OverviewKind {
     fn from_report(report: &AuditReport) -> Self {
-        let has_topics = report
-            .histories
-            .iter()
-            .any(|result| result.rejected_clients.is_some() || result.subject.broker.is_some());
+        let has_topics = report.histories.iter().any(|result| {
+            result.rejected_clients.is_some()
+                || (result.subject.broker.is_some() && result.subject.profile.mirrors_broker())
+        });
         if has_topics {
             Self::Topics
         } else {

@@ -15,7 +15,7 @@ use itertools::Itertools;
 use regex_lite::Regex;
 
 use super::words::{INVALID_SCHEMA, describe_live};
-use crate::model::{Change, FileViolation, Property};
+use crate::model::FileViolation;
 use crate::registry::pulsar::rules::registry_rejects;
 use crate::wording;
 
@@ -53,8 +53,6 @@ pub enum LiveResponse {
 pub struct LiveRejection {
     /// The name of the subject.
     pub subject: String,
-    /// The text that the registry was shown.
-    pub schema: String,
     /// Why. Some registries do not say.
     pub reasons: Vec<LiveReason>,
 }
@@ -62,9 +60,6 @@ pub struct LiveRejection {
 impl LiveRejection {
     /// Makes a violation about the whole subject, for those of the `reasons` that name no
     /// declaration.
-    ///
-    /// Nothing tells such a rejection from the next one, except the text of the schema. So whoever
-    /// accepts it does so for this text only.
     pub fn violation_about_subject(&self, reasons: &[&LiveReason]) -> FileViolation {
         let sentences = reasons.iter().map(|reason| match &reason.name {
             Some(name) => format!("{} ({name})", reason.sentence),
@@ -77,13 +72,8 @@ impl LiveRejection {
         };
 
         let description = describe_live(&format!("this schema for `{}`", self.subject), &why);
-        let mut violation =
-            FileViolation::file_level(&registry_rejects::RULE, &self.subject, description);
-        let hash = wording::short_hash(&self.schema);
-        violation
-            .changes
-            .push(Change::added(Property::Content, hash));
-        violation.rejected_as(None)
+        FileViolation::file_level(&registry_rejects::RULE, &self.subject, description)
+            .rejected_as(None)
     }
 }
 

@@ -11,17 +11,15 @@ use super::protobuf::violation_at_path;
 use super::subjects;
 use super::subjects::KnownSubjects;
 use crate::lang::{AnyViolation, Engines, Pair};
-use crate::model::{Level, OldNew};
+use crate::model::OldNew;
 use crate::registry::confluent::{LiveReason, LiveRejection};
 use crate::registry::request::CheckRequest;
 
-/// Returns the violations for a live registry's rejection, by the three steps above. `compared` are
-/// the results of our own comparisons.
+/// Returns the violations for a live registry's rejection, by the three steps above.
 pub(super) fn rejections(
     engines: &Engines,
     request: &CheckRequest,
     rejection: &LiveRejection,
-    compared: &[Pair],
 ) -> Vec<Pair> {
     let proposed = request.proposed;
     let latest = request.existing.clone().next_back();
@@ -37,10 +35,9 @@ pub(super) fn rejections(
         ..Pair::default()
     });
 
-    // A rejection must never go unreported. But if there is an error anyway, a reason without a
-    // name is probably about the same edit, and is left out.
-    let is_explained =
-        has_error(engines, compared) || pairs.iter().any(|pair| !pair.violations.is_empty());
+    // A rejection must never go unreported. But next to another one, a reason without a name is
+    // probably about the same edit.
+    let is_explained = pairs.iter().any(|pair| !pair.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
         let violation = rejection.violation_about_subject(&unplaced);
         pairs.push(Pair::file_level(None, proposed, violation));
@@ -124,14 +121,4 @@ impl PlacedReason<'_> {
             && name == self.reason.name.as_ref()
             && at_path.is_none_or(|named| named.element == violation.element)
     }
-}
-
-fn has_error(engines: &Engines, pairs: &[Pair]) -> bool {
-    pairs.iter().any(|pair| {
-        let mut decided = pair
-            .violations
-            .iter()
-            .filter(|violation| !violation.is_undecided);
-        decided.any(|violation| pair.level(&engines.options.levels, violation) == Level::Error)
-    })
 }

@@ -86,7 +86,7 @@ impl Registry for Confluent<'_> {
         &self,
         scope: &Scope,
         request: &CheckRequest,
-        compared: &Comparisons,
+        _compared: &Comparisons,
     ) -> Evaluation {
         match self.live {
             None if !is_registered(scope, request.proposed) => {
@@ -95,7 +95,7 @@ impl Registry for Confluent<'_> {
             None | Some(LiveResponse::Accepted) => RegistryVerdict::Accepted.into(),
             Some(LiveResponse::Registered(number)) => reused(&format!("v{number}")),
             Some(LiveResponse::Rejected(rejection)) => Evaluation {
-                rejections: live::rejections(scope.engines(), request, rejection, &compared.pairs),
+                rejections: live::rejections(scope.engines(), request, rejection),
                 ..RegistryVerdict::Rejected.into()
             },
         }

@@ -192,7 +192,7 @@ fn returning(
 }
 
 /// Returns why the broker rejects the proposed version of a request, if it does.
-fn rejection(
+pub(super) fn rejection(
     topic: &TopicHistory,
     request: &CheckRequest,
     matrix: Option<&Matrix>,

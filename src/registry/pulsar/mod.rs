@@ -18,10 +18,13 @@ pub mod native_checker;
 mod notes;
 mod topic;
 mod clients;
+mod rollback;
+mod live;
 
 use std::sync::Arc;
 
 pub use avro_checker::avro_rejection;
+pub use live::LiveTopic;
 pub use registry::{Action, PlannedStep, ReturningClient};
 pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
 pub use topic::TopicHistory;
@@ -69,6 +72,9 @@ impl Registry for Pulsar {
             let (notes, rejected_consumer) = clients::advice(scope.topic(), request, compared);
             evaluation.diagnostics.extend(notes);
             evaluation.rejected_consumer = rejected_consumer;
+        }
+        if let (Some(topic), Some(reused)) = (scope.topic(), compared.reused) {
+            evaluation.warnings = rollback::warnings(topic, request, reused);
         }
         evaluation
     }

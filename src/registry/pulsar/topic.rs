@@ -37,6 +37,16 @@ impl TopicHistory {
         }
     }
 
+    /// Returns the same versions, to be compared by the broker's rules.
+    pub(super) fn with_broker_profile(&self) -> Self {
+        let mut options = self.options().clone();
+        options.levels.profile = Profile::Pulsar;
+        Self {
+            may_lack_versions: self.may_lack_versions,
+            ..Self::new(&Arc::new(options), self.schemas.clone())
+        }
+    }
+
     pub fn engines(&self, component: Option<Component>) -> &Engines {
         match component {
             None => &self.whole,

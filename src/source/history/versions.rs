@@ -4,7 +4,9 @@ use std::path::PathBuf;
 
 use super::input::Input;
 use crate::model::{Diagnostics, ErrorKind, FileViolation, InputError, Origin, Strategy};
+use crate::registry::LiveRegistry;
 use crate::registry::confluent::LiveResponse;
+use crate::source::request::Locator;
 use crate::vfs::SnapshotId;
 
 /// The versions of one schema, in all of its languages.
@@ -64,6 +66,18 @@ pub struct LiveAnswers {
     pub strategy: Option<Strategy>,
     /// What a registry with Confluent's interface says about the proposed schema, if it was asked.
     pub verdict: Option<LiveResponse>,
+    /// Whether producers are known to be forbidden to register new schemas on the topic.
+    pub no_auto_update: bool,
+}
+
+impl LiveAnswers {
+    /// Returns the registry at `locator`, which gave these answers.
+    pub fn registry(&self, locator: &Locator) -> LiveRegistry<'_> {
+        match locator {
+            Locator::Topic(_) => LiveRegistry::Pulsar(self.strategy),
+            Locator::Subject(_) => LiveRegistry::Confluent(self.verdict.as_ref()),
+        }
+    }
 }
 
 impl History {
@@ -107,6 +121,7 @@ impl History {
         self.diagnostics.extend(newer.diagnostics);
         self.violations.extend(newer.violations);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
+        self.live.no_auto_update |= newer.live.no_auto_update;
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
         self.repository = newer.repository.or(self.repository.take());
         self.base = newer.base;

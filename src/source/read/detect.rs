@@ -11,18 +11,16 @@ use crate::source::registry::ALL_VERSIONS;
 use crate::source::request::InputType;
 
 /// Members that only registry responses have.
-const RESPONSE_KEYS: [&str; 8] = [
+const RESPONSE_KEYS: [&str; 6] = [
     ALL_VERSIONS,
     "schemaInfo",
     "data",
     "schema",
     "schemaType",
     "type",
-    "properties",
-    "version",
 ];
 
-/// Members that only JSON Schema has at its top level.
+/// Members of JSON Schema, which no registry response has. Other formats use them, too.
 const JSON_SCHEMA_KEYS: [&str; 12] = [
     "$schema",
     "$id",
@@ -40,6 +38,15 @@ const JSON_SCHEMA_KEYS: [&str; 12] = [
 
 /// The types of JSON Schema that Avro does not have.
 const JSON_SCHEMA_TYPES: [&str; 3] = ["object", "integer", "number"];
+
+/// The ways in which a `.proto` source can start. The last two are a merge conflict and a comment.
+const PROTO_STARTS: [&str; 12] = [
+    "syntax", "edition", "package", "import", "option", "message", "enum", "service", "extend",
+    ";", "<<", "/",
+];
+
+const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descriptor set or a saved \
+                                registry response; if this is one, set `--input-type`";
 
 impl InputType {
     /// Returns the type of a file. Fails if it is none that can be checked.
@@ -59,7 +66,7 @@ impl InputType {
         let start = first_characters(bytes);
         match start[..] {
             [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
-            [b'[', ..] if !is_named_source => return Ok(Self::Registry),
+            [b'['] | [b'[', b']'] if !is_named_source => return Ok(Self::Registry),
             [b'{', b'"'] => return detect_object(bytes, input),
             [b'{', ..] if !is_named_source => return detect_object(bytes, input),
             _ => {}
@@ -72,20 +79,37 @@ impl InputType {
         }
         // `<<` is no tag, but the start of a merge conflict.
         if !is_named_source && start.starts_with(b"<") && start != b"<<" {
-            return Err(unsupported(input, "this is an HTML page, not a schema"));
+            return Err(markup_error(bytes, input));
         }
 
-        // The content has not settled it, so the name does. Any other text is taken for a source.
+        // The content has not settled it, so the name does.
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
-            None if str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => Ok(Self::Proto),
-            None => {
-                let message = "cannot detect what this file contains: set `--input-type`";
-                Err(unsupported(input, message))
-            }
+            None if starts_like_proto(bytes) => Ok(Self::Proto),
+            None => Err(unrecognized(input)),
         }
     }
+}
+
+fn starts_like_proto(bytes: &[u8]) -> bool {
+    let Ok(text) = str::from_utf8(bytes) else {
+        return false;
+    };
+    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let has_known_start = PROTO_STARTS.iter().any(|start| text.starts_with(start));
+    text.is_empty() || (has_known_start && !text.contains('\0'))
+}
+
+/// Names HTML, because a download often yields a login page instead of the schema.
+fn markup_error(bytes: &[u8], input: &Origin) -> InputError {
+    if bytes
+        .windows(5)
+        .any(|tag| tag.eq_ignore_ascii_case(b"<html"))
+    {
+        return unsupported(input, "this is an HTML page, not a schema");
+    }
+    unrecognized(input)
 }
 
 /// Returns the first two bytes of a text, apart from white space, byte order marks and the zero
@@ -102,6 +126,7 @@ fn first_characters(bytes: &[u8]) -> Vec<u8> {
 enum JsonEvidence {
     Nothing,
     Response,
+    OtherFormat,
     JsonSchema,
     Unsupported,
     Avro,
@@ -116,7 +141,7 @@ impl JsonEvidence {
             "fields" | "symbols" | "protocol" => Self::Avro,
             "file" | "reason" | "error_code" => Self::Unsupported,
             "type" if is_type_of_json_schema(value) => Self::JsonSchema,
-            _ if JSON_SCHEMA_KEYS.contains(&key) => Self::JsonSchema,
+            _ if JSON_SCHEMA_KEYS.contains(&key) => Self::OtherFormat,
             _ if RESPONSE_KEYS.contains(&key) => Self::Response,
             _ => Self::Nothing,
         }
@@ -164,7 +189,8 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
         JsonEvidence::Avro => Ok(InputType::Avro),
         JsonEvidence::Response => Ok(InputType::Registry),
         JsonEvidence::Nothing => Err(no_schema(input)),
-        JsonEvidence::JsonSchema => {
+        JsonEvidence::OtherFormat if !is_json_schema(bytes) => Err(unrecognized(input)),
+        JsonEvidence::OtherFormat | JsonEvidence::JsonSchema => {
             let message = "this is JSON Schema, which is not supported";
             Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
         }
@@ -180,8 +206,13 @@ fn unsupported(input: &Origin, message: &str) -> InputError {
     InputError::new(ErrorKind::InvalidInput, input, message)
 }
 
+fn unrecognized(input: &Origin) -> InputError {
+    unsupported(input, "unrecognized file format").help(SUPPORTED_INPUTS)
+}
+
 fn no_schema(input: &Origin) -> InputError {
     InputError::new(ErrorKind::NoSchema, input, "this file contains no schema")
+        .help(SUPPORTED_INPUTS)
 }
 
 #[cfg(test)]

@@ -23,6 +23,9 @@ const NAMESPACE_POLICIES: [&str; 2] = [
     "schemaAutoUpdateCompatibilityStrategy",
 ];
 
+/// The HTTP statuses for a policy that the credentials or a proxy do not allow reading.
+const UNREADABLE_POLICY: &[u16] = &[401, 403, 404];
+
 /// The broker's answer with all versions of a topic.
 #[derive(Deserialize)]
 #[serde(
@@ -33,9 +36,9 @@ struct TopicSchemas {
     get_schema_responses: Vec<Box<RawValue>>,
 }
 
-/// Fetches all versions of a topic. Also fetches its strategy, unless the user has chosen one.
+/// Fetches all versions of a topic, and its strategy unless the user has chosen one.
 ///
-/// If a schema is `proposed` and producers are not allowed to register it, a note says so.
+/// For a `proposed` schema, it also fetches all policies that the credentials allow reading.
 pub(super) fn fetch_history(
     server: &Server,
     topic: &Topic,
@@ -78,12 +81,13 @@ pub(super) fn fetch_history(
                           set `--strategy` if it has another one";
             history.diagnostics.note(note);
         }
+    } else if proposed.is_some() {
+        history.live.strategy = fetch_strategy(server, topic)
+            .none_if_status(UNREADABLE_POLICY)?
+            .flatten();
     }
 
-    if proposed.is_some() && is_auto_update_off(server, topic)? {
-        let note = "auto-update is off: upload a new schema before producers use it";
-        history.diagnostics.note(note);
-    }
+    history.live.no_auto_update = proposed.is_some() && is_auto_update_off(server, topic)?;
     Ok(history)
 }
 
@@ -100,7 +104,7 @@ fn topic_exists(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> 
 fn is_auto_update_off(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
     let is_allowed: Option<bool> = server
         .get_shared(&topic.namespace_resource_path("isAllowAutoUpdateSchema"))
-        .none_if_status(&[401, 403, 404])?
+        .none_if_status(UNREADABLE_POLICY)?
         .flatten();
     Ok(is_allowed == Some(false))
 }

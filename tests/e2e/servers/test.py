@@ -49,6 +49,18 @@ def native(data):
     return {"type": "PROTOBUF_NATIVE", "schema": json.dumps(data)}
 
 
+def avro(kind):
+    return {"type": "AVRO", "schema": record(kind), "properties": {}}
+
+
+ACCEPTED = """reason = "agreed"
+[[break]]
+rule = "AVRO_TYPE_NOT_READABLE"
+element = "User.id"
+changes = [{ property = "type", from = "int", to = "string" }]
+"""
+
+
 def is_refused(connect, schema, padding=""):
     typed = pulsar.schema.BytesSchema()
     typed._schema_info = _pulsar.SchemaInfo(_pulsar.SchemaType.__members__[schema["type"]], "", schema["schema"] + padding)
@@ -68,6 +80,7 @@ class Case(unittest.TestCase):
         """The exit code and the report."""
         with tempfile.TemporaryDirectory() as folder:
             for name, text in files.items():
+                pathlib.Path(folder, name).parent.mkdir(exist_ok=True)
                 pathlib.Path(folder, name).write_text(text)
             done = subprocess.run([PROTOWARD, *arguments, "--format", "json"], cwd=folder, env=self.env | env, capture_output=True, text=True)
         return done.returncode, json.loads(done.stdout)
@@ -96,7 +109,7 @@ class Pulsar(Case):
             brokerClientAuthenticationParameters=f"token:{token('admin')}",
         ))
         cls.env = {"PULSAR_ADMIN_URL": broker.url, "PULSAR_TOKEN": broker.token}
-        for namespace in ["prod", "old"]:
+        for namespace in ["prod", "old", "manual"]:
             servers.create_namespace(broker, namespace)
         broker.call("POST", "/namespaces/shop/prod/permissions/consumer", ["consume"])
         types = {"key.schema.type": "STRING", "value.schema.type": "PROTOBUF_NATIVE", "kv.encoding.type": "INLINE"}
@@ -108,6 +121,11 @@ class Pulsar(Case):
         servers.create_topic(broker, "shop/prod/forward", [native(WITHOUT_ONEOF)], "FORWARD")
         servers.create_topic(broker, "shop/prod/lines", [], "FULL")
         servers.create_topic(broker, "shop/prod/empty", [], "FULL")
+        servers.create_topic(broker, "shop/prod/users", [avro("int")], "FULL")
+        servers.create_topic(broker, "shop/prod/retyped", [avro("int"), avro("string")], "FULL")
+        servers.create_topic(broker, "shop/manual/users", [avro("int")], "BACKWARD")
+        servers.create_topic(broker, "shop/manual/empty", [], "FULL")
+        broker.call("POST", "/namespaces/shop/manual/isAllowAutoUpdateSchema", False)
         broker.call("POST", "/schemas/shop/prod/unused/schema", {"type": "JSON", "schema": record("int"), "properties": {}})
         create = lambda it: servers.create_topic(broker, f"shop/old/{it['topic']}", it["schemas"], it["strategy"], it["partitions"])
         first, *others = servers.topics()
@@ -136,6 +154,29 @@ class Pulsar(Case):
         client = pulsar.Client(self.broker.service, pulsar.AuthenticationToken(self.broker.token), logger=quiet)
         self.addCleanup(client.close)
         return client
+
+    def deploy(self, kind, name, status, says, *options, files={}):
+        """Asserts the exit code, and that a producer connects exactly if it is 0."""
+        client, topic = self.connect(), f"persistent://shop/{name}"
+        self.check({"user.avsc": record(kind)} | files, topic, status, says, *options)
+        self.assertEqual(is_refused(lambda schema: client.create_producer(topic, schema=schema), avro(kind)), status != 0)
+
+    def test_settings_cannot_pass_a_rejection(self):
+        accepted = {"protoward.toml": "", ".protoward/agreed.toml": ACCEPTED}
+        self.check({"user.avsc": record("string"), "old.avsc": record("int")} | accepted, "old.avsc", 0, "agreed")
+        self.deploy("string", "prod/users", 1, "accepted breaks", files=accepted)
+        self.deploy("long", "prod/users", 1, "under FULL", "--strategy", "BACKWARD", "--profile", "wire")
+
+    def test_auto_update_is_off(self):
+        self.deploy("int", "manual/empty", 1, "auto-update is off")
+        self.deploy("int", "manual/users", 0, '"reused_version": 0')
+        self.deploy("long", "manual/users", 1, "auto-update is off")
+        self.check({"user.avsc": record("long")}, "pulsar:shop/manual/users", 0, '"registry_accepts": true', "--as", "test")
+        self.broker.call("POST", "/schemas/shop/manual/users/schema", avro("long"))
+        self.deploy("long", "manual/users", 0, '"reused_version": 1')
+
+    def test_a_rollback_connects_with_warnings(self):
+        self.deploy("int", "prod/retyped", 0, '"level": "warning"')
 
     def test_a_consumer_is_refused_although_its_producer_is_not(self):
         client, same = self.connect(), order("int32 id = 1;")
@@ -232,17 +273,9 @@ class Apicurio(Case):
         self.check({"note.proto": proto("message Note { string text = 1; }")}, "confluent:notes", 0, "equals v1")
         self.check({"note.proto": proto("message Note { string text = 1; bool new = 3; }")}, "confluent:notes", 1, "REGISTRY_REJECTS")
 
-    def test_accepting_one_refusal(self):
-        with tempfile.TemporaryDirectory() as folder:
-            def run(fields, *arguments):
-                for name, text in self.bill(fields).items():
-                    pathlib.Path(folder, name).write_text(text)
-                command = [PROTOWARD, *arguments, "bill.proto", "--against", "confluent:bills"]
-                return subprocess.run(command, cwd=folder, env=self.env, capture_output=True).returncode
-
-            self.assertEqual(run("string code = 2;", "accept", "--reason", "agreed"), 0)
-            self.assertEqual(run("string code = 2;", "check"), 0)
-            self.assertEqual(run("", "check"), 1)
+    def test_settings_cannot_pass_a_rejection(self):
+        settings = {"protoward.toml": 'exclude = ["shop"]\nrules = { REGISTRY_REJECTS = "off" }'}
+        self.check(self.bill("string code = 2;") | settings, "confluent:bills", 1, "REGISTRY_REJECTS")
 
     def test_audit(self):
         code, report = self.run_program("audit", "confluent:*")

@@ -100,7 +100,10 @@ fn describe_value(context: &mut Context<'_, '_>) -> Description {
     match context.node.declarations {
         OldNew { old: None, .. } => Description::new(
             format!("{subject} is a new value of a closed enum"),
-            format!("upgrade all readers before any writer uses `{name}`, and accept the change"),
+            format!(
+                "upgrade all readers before any writer uses `{name}`, and {}",
+                context.how_to_allow()
+            ),
         )
         .labels(context.without(), "new value"),
         OldNew { new: None, .. } => Description::new(

@@ -94,7 +94,8 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         _ => {
             let OldNew { old, new } = context.values();
             let keep_writing = format!(
-                "have writers set `{name}` until all readers are updated, and accept this change"
+                "have writers set `{name}` until all readers are updated, and {}",
+                context.how_to_allow()
             );
             let help = if is_required_now {
                 make_optional

@@ -26,8 +26,11 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("{} now has to be valid UTF-8", context.subject()),
-        "make sure that all stored text is valid UTF-8, and accept the change; \
-         or turn validation off (possible in editions)",
+        format!(
+            "make sure that all stored text is valid UTF-8, and {}; \
+             or turn validation off (possible in editions)",
+            context.how_to_allow()
+        ),
     )
     .labels("any bytes", "valid UTF-8 only now")
     .consequence(consequence_for_reader(&context.places.new))

@@ -36,6 +36,16 @@ impl Context<'_, '_> {
         }
     }
 
+    /// Says how to make an intended change pass if Pulsar's checker rejects it.
+    pub fn how_to_allow(&self) -> &'static str {
+        let levels = self.suggester.levels;
+        if levels.gates_deployment && levels.profile.mirrors_broker() {
+            "relax the topic's strategy"
+        } else {
+            "accept the change"
+        }
+    }
+
     /// Suggests keeping a removed declaration for a `duration`, such as `until no client calls it`.
     pub fn keep_removed(&self, duration: &str) -> String {
         let pool = self.pools.old;

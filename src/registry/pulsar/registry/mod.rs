@@ -15,3 +15,4 @@ mod client;
 pub use client::ReturningClient;
 pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use proposal::{ExistingVersion, SchemaProposal};
+pub use rejection::SchemaRejection;

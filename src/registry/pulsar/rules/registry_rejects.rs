@@ -5,7 +5,7 @@
 //! The reasons in this file are those of Pulsar.
 
 use crate::model::rules::always_incompatible;
-use crate::model::{Description, OldNew, Rule, rule};
+use crate::model::{Description, OldNew, Rejection, Rule, Strategy, rule};
 use crate::registry::pulsar::stored::{KeyValue, SchemaType};
 
 /// The rule.
@@ -33,6 +33,8 @@ pub enum RejectionReason {
     NoSchema,
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
+    /// The user chose another profile or strategy, but a live topic applies its own.
+    TopicSettings(Strategy, Box<Rejection>),
 }
 
 impl RejectionReason {
@@ -71,8 +73,15 @@ impl RejectionReason {
             ),
             Self::NoAutoUpdate => Description::new(
                 "the schema is not registered, and auto-update is off",
-                "check it without `--no-auto-update`; if it is compatible, upload it, or let \
-                 clients register new schemas",
+                "check it with `--as test`, and have an admin upload it before producers use it",
+            ),
+            Self::TopicSettings(strategy, rejection) => Description::new(
+                format!(
+                    "{} rejects the schema under {strategy}: {}",
+                    rejection.broker_name(),
+                    rejection.cause()
+                ),
+                format!("for details, check with `--profile pulsar --strategy {strategy}`"),
             ),
         }
     }
@@ -100,6 +109,7 @@ impl RejectionReason {
             Self::AlwaysIncompatible => {
                 "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned()
             }
+            Self::TopicSettings(_, rejection) => rejection.broker_line.clone(),
             Self::NoSchema => "Topic does not have schema to check".to_owned(),
             Self::NoAutoUpdate => {
                 "Schema not found and schema auto updating is disabled.".to_owned()

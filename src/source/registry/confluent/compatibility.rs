@@ -92,7 +92,6 @@ impl ConfluentSubject<'_> {
 
         Ok(LiveResponse::Rejected(LiveRejection {
             subject: self.name.to_owned(),
-            schema: upload.schema,
             reasons,
         }))
     }

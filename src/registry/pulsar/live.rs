@@ -1,0 +1,67 @@
+//! The verdict of a live broker, which ignores the profile and the strategy that the user chose.
+
+use super::registry::SchemaRejection;
+use super::rules::registry_rejects::RejectionReason;
+use super::{Pulsar, clients};
+use crate::lang::Pair;
+use crate::model::{Operation, Profile, Strategy};
+use crate::registry::request::{CheckRequest, Comparisons};
+use crate::registry::verdict::{Evaluation, RegistryVerdict};
+use crate::registry::{Registry, Scope};
+
+/// A topic on a live broker.
+pub struct LiveTopic {
+    /// `None` if it could not be read, in which case the user's strategy is trusted.
+    pub strategy: Option<Strategy>,
+}
+
+impl Registry for LiveTopic {
+    fn evaluate(
+        &self,
+        scope: &Scope,
+        request: &CheckRequest,
+        compared: &Comparisons,
+    ) -> Evaluation {
+        let is_reported = RegistryVerdict::from_pairs(&compared.pairs) == RegistryVerdict::Rejected;
+        if !is_reported && let Some(reason) = self.missed_rejection(scope, request) {
+            let proposed = &scope.options().versions[request.proposed];
+            let violation =
+                SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
+            return Evaluation {
+                rejections: vec![Pair::file_level(None, request.proposed, violation)],
+                ..RegistryVerdict::Rejected.into()
+            };
+        }
+
+        let broker = request.broker;
+        Pulsar { broker }.evaluate(scope, request, compared)
+    }
+}
+
+impl LiveTopic {
+    /// Returns a rejection that the comparisons for `request` cannot have found.
+    fn missed_rejection(&self, scope: &Scope, request: &CheckRequest) -> Option<RejectionReason> {
+        // A topic without versions names no root message, so whole files were checked.
+        let Some(topic) = scope.topic() else {
+            let is_producer = request.broker.operation == Some(Operation::Register);
+            return (is_producer && request.broker.no_auto_update)
+                .then_some(RejectionReason::NoAutoUpdate);
+        };
+
+        let strategy = self.strategy.unwrap_or(request.strategy);
+        if strategy == request.strategy && scope.options().levels.profile.mirrors_broker() {
+            return None;
+        }
+
+        let request = CheckRequest {
+            strategy,
+            is_about_edits: false,
+            ..request.clone()
+        };
+        let rejection = clients::rejection(&topic.with_broker_profile(), &request, None, &[])?;
+        Some(RejectionReason::TopicSettings(
+            strategy,
+            Box::new(rejection),
+        ))
+    }
+}

@@ -1,0 +1,51 @@
+//! Warns about a producer that returns to an old version.
+//!
+//! The broker reuses that version without a check, even if current consumers cannot read it.
+
+use super::topic::TopicHistory;
+use crate::lang::{AnyViolation, Pair};
+use crate::model::{Broker, Levels, Strategy};
+use crate::registry::request::CheckRequest;
+
+/// Returns the problems that consumers of later versions have with the `reused` one.
+pub(super) fn warnings(topic: &TopicHistory, request: &CheckRequest, reused: usize) -> Vec<Pair> {
+    let later = reused + 1..request.existing.end;
+    if later.is_empty() {
+        return Vec::new();
+    }
+
+    let strategy = if request.strategy.is_transitive() {
+        Strategy::ForwardTransitive
+    } else {
+        Strategy::Forward
+    };
+    let consumers = CheckRequest {
+        existing: later,
+        is_about_edits: false,
+        ..CheckRequest::new(strategy, Broker::default(), request.proposed)
+    };
+
+    // Without a strategy, the pairs are not listed among the broker's comparisons.
+    let mut warnings = Vec::new();
+    for pair in topic.compare(&consumers).pairs {
+        warnings.push(Pair {
+            existing: pair.existing,
+            proposed: pair.proposed,
+            component: pair.component,
+            violations: pair.violations.into_iter().filter_map(to_warning).collect(),
+            ..Pair::default()
+        });
+    }
+    warnings
+}
+
+fn to_warning(violation: AnyViolation) -> Option<AnyViolation> {
+    if violation.is_undecided || !violation.levels.is_about_reading() {
+        return None;
+    }
+    Some(AnyViolation {
+        levels: Levels::Warning,
+        broker_rejection: None,
+        ..violation
+    })
+}
