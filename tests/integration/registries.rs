@@ -32,6 +32,7 @@ fn registry(request: &Request, out: &mut dyn Write) -> io::Result<()> {
         "schemas" => {
             json!({ "getSchemaResponses": [{ "version": 0, "type": "AVRO", "data": OLD }] })
         }
+        "schemaCompatibilityStrategy?applied=true" => json!("FULL"),
         "versions" => json!([1]),
         "1" => json!({ "schema": OLD }),
         "versions?verbose=true" => json!({ "is_compatible": true }),
