@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::model::GitBaseline;
 use super::existing::ExistingReader;
 use super::history_directories::{HistoryLoader, Remainder};
 use super::loaded::Loaded;
 use super::{accept_files, json_files};
 use crate::lang::{DirectoryListing, LoadSelection};
-use crate::model::{ErrorKind, InputError, OldNew, Result};
+use crate::model::{ErrorKind, GitBaseline, InputError, OldNew, Result};
 use crate::parallel;
 use crate::source::context::LoadContext;
 use crate::source::history::{Baseline, History, Input, NewSchema, ProposedSchema};

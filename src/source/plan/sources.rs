@@ -4,11 +4,10 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
-use crate::source::read::HistoryDirectory;
-use crate::model::GitBaseline;
 use super::followed::FollowedPath;
-use crate::model::{Diagnostics, ErrorKind, InputError, Result};
+use crate::model::{Diagnostics, ErrorKind, GitBaseline, InputError, Result};
 use crate::source::context::LoadContext;
+use crate::source::read::HistoryDirectory;
 use crate::source::request::{NameResolver, Source};
 use crate::vfs::{
     CheckedRevision, GitPath, LocatedPath, Repositories, Revision, Snapshot, repository_top,

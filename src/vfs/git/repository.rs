@@ -163,7 +163,7 @@ impl Repository {
             .collect()
     }
 
-/// Whether any tag matches a glob.
+    /// Whether any tag matches a glob.
     pub fn has_tag_matching(&self, pattern: &str) -> Result<bool> {
         Ok(!self.output(&["tag", "--list", "--", pattern])?.is_empty())
     }

@@ -10,11 +10,10 @@
 
 use itertools::Itertools;
 
-use crate::model::GitBaseline;
 use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
-use crate::model::{Incomplete, IncompleteCause, InputError, MissingData, Result};
+use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::vfs::git::objects::short_id;
@@ -316,11 +315,13 @@ impl CheckedBranch<'_> {
         }
         match (&self.repository.merged_commits()?[..], fork_point) {
             // The merged branch may have breaks that the target branch lacks.
-            ([merged], _) if fork_point != Some(merged) => {
-                self.base_at(merged, "the merged branch", "the merged commit").map(Some)
-            }
+            ([merged], _) if fork_point != Some(merged) => self
+                .base_at(merged, "the merged branch", "the merged commit")
+                .map(Some),
             // An orphan branch never left the target branch.
-            (_, None) => self.base_at(&self.head, "HEAD", "the last commit").map(Some),
+            (_, None) => self
+                .base_at(&self.head, "HEAD", "the last commit")
+                .map(Some),
             _ => Ok(None),
         }
     }
