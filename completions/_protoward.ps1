@@ -27,6 +27,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--version', '--version', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('check', 'check', [CompletionResultType]::ParameterValue, 'Check schemas against earlier versions')
             [CompletionResult]::new('accept', 'accept', [CompletionResultType]::ParameterValue, 'Record that breaks are intended')
+            [CompletionResult]::new('diff', 'diff', [CompletionResultType]::ParameterValue, 'Print a changelog of two versions')
             [CompletionResult]::new('audit', 'audit', [CompletionResultType]::ParameterValue, 'Show how a schema evolved, and who can read whom')
             [CompletionResult]::new('inspect', 'inspect', [CompletionResultType]::ParameterValue, 'Show a Protobuf schema as protoward reads it')
             [CompletionResult]::new('init', 'init', [CompletionResultType]::ParameterValue, 'Create a protoward.toml, from buf.yaml if there is one')
@@ -99,6 +100,32 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--verbose', '--verbose', [CompletionResultType]::ParameterName, 'List all changes, and the inputs that were read')
             [CompletionResult]::new('--no-auto-update', '--no-auto-update', [CompletionResultType]::ParameterName, 'With --as register: reject new schemas')
             [CompletionResult]::new('--no-config', '--no-config', [CompletionResultType]::ParameterName, 'Ignore protoward.toml')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'protoward;diff' {
+            [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar or confluent')
+            [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'BACKWARD, FORWARD or FULL (default)')
+            [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message and the types it uses')
+            [CompletionResult]::new('--exclude', '--exclude', [CompletionResultType]::ParameterName, 'Leave out packages or paths: ''acme.*.v1alpha1'', drafts/, @unstable')
+            [CompletionResult]::new('-I', '-I ', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
+            [CompletionResult]::new('--proto-path', '--proto-path', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
+            [CompletionResult]::new('--input-type', '--input-type', [CompletionResultType]::ParameterName, 'Skip detection: proto, descriptor-set, native, registry or avro')
+            [CompletionResult]::new('--max-input-size', '--max-input-size', [CompletionResultType]::ParameterName, 'The maximum size of an input, including imports')
+            [CompletionResult]::new('--registry', '--registry', [CompletionResultType]::ParameterName, 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]')
+            [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate, its key, or both')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'The time limit for each request [default: 30]')
+            [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
+            [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
+            [CompletionResult]::new('--color', '--color', [CompletionResultType]::ParameterName, 'When to use colors: auto (default), always or never')
+            [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
+            [CompletionResult]::new('--no-config', '--no-config', [CompletionResultType]::ParameterName, 'Ignore protoward.toml')
+            [CompletionResult]::new('-q', '-q', [CompletionResultType]::ParameterName, 'Print no notes')
+            [CompletionResult]::new('--quiet', '--quiet', [CompletionResultType]::ParameterName, 'Print no notes')
+            [CompletionResult]::new('-v', '-v', [CompletionResultType]::ParameterName, 'List every declaration, without grouping')
+            [CompletionResult]::new('--verbose', '--verbose', [CompletionResultType]::ParameterName, 'List every declaration, without grouping')
             [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
@@ -176,6 +203,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         'protoward;help' {
             [CompletionResult]::new('check', 'check', [CompletionResultType]::ParameterValue, 'Check schemas against earlier versions')
             [CompletionResult]::new('accept', 'accept', [CompletionResultType]::ParameterValue, 'Record that breaks are intended')
+            [CompletionResult]::new('diff', 'diff', [CompletionResultType]::ParameterValue, 'Print a changelog of two versions')
             [CompletionResult]::new('audit', 'audit', [CompletionResultType]::ParameterValue, 'Show how a schema evolved, and who can read whom')
             [CompletionResult]::new('inspect', 'inspect', [CompletionResultType]::ParameterValue, 'Show a Protobuf schema as protoward reads it')
             [CompletionResult]::new('init', 'init', [CompletionResultType]::ParameterValue, 'Create a protoward.toml, from buf.yaml if there is one')
@@ -189,6 +217,9 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             break
         }
         'protoward;help;accept' {
+            break
+        }
+        'protoward;help;diff' {
             break
         }
         'protoward;help;audit' {

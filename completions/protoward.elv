@@ -24,6 +24,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand --version 'Print version'
             cand check 'Check schemas against earlier versions'
             cand accept 'Record that breaks are intended'
+            cand diff 'Print a changelog of two versions'
             cand audit 'Show how a schema evolved, and who can read whom'
             cand inspect 'Show a Protobuf schema as protoward reads it'
             cand init 'Create a protoward.toml, from buf.yaml if there is one'
@@ -97,6 +98,31 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand -h 'Print help (see more with ''--help'')'
             cand --help 'Print help (see more with ''--help'')'
         }
+        &'protoward;diff'= {
+            cand --format 'Output format'
+            cand --profile 'wire, standard, json, api, pulsar or confluent'
+            cand --strategy 'BACKWARD, FORWARD or FULL (default)'
+            cand --root 'Check only this message and the types it uses'
+            cand --exclude 'Leave out packages or paths: ''acme.*.v1alpha1'', drafts/, @unstable'
+            cand -I 'Search this directory for imports first'
+            cand --proto-path 'Search this directory for imports first'
+            cand --input-type 'Skip detection: proto, descriptor-set, native, registry or avro'
+            cand --max-input-size 'The maximum size of an input, including imports'
+            cand --registry 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]'
+            cand --client-cert 'A PEM file with a client certificate, its key, or both'
+            cand --timeout 'The time limit for each request [default: 30]'
+            cand --config 'Read settings from this file instead of protoward.toml'
+            cand --output 'Write to this file instead of standard output'
+            cand --color 'When to use colors: auto (default), always or never'
+            cand --deny 'Fail on a rule, `warnings` or `accepted`'
+            cand --no-config 'Ignore protoward.toml'
+            cand -q 'Print no notes'
+            cand --quiet 'Print no notes'
+            cand -v 'List every declaration, without grouping'
+            cand --verbose 'List every declaration, without grouping'
+            cand -h 'Print help (see more with ''--help'')'
+            cand --help 'Print help (see more with ''--help'')'
+        }
         &'protoward;audit'= {
             cand --profile 'wire, standard, json, api, pulsar or confluent'
             cand --strategy 'BACKWARD, FORWARD or FULL (default)'
@@ -164,6 +190,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         &'protoward;help'= {
             cand check 'Check schemas against earlier versions'
             cand accept 'Record that breaks are intended'
+            cand diff 'Print a changelog of two versions'
             cand audit 'Show how a schema evolved, and who can read whom'
             cand inspect 'Show a Protobuf schema as protoward reads it'
             cand init 'Create a protoward.toml, from buf.yaml if there is one'
@@ -175,6 +202,8 @@ set edit:completion:arg-completer[protoward] = {|@words|
         &'protoward;help;check'= {
         }
         &'protoward;help;accept'= {
+        }
+        &'protoward;help;diff'= {
         }
         &'protoward;help;audit'= {
         }

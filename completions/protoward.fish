@@ -28,6 +28,7 @@ complete -c protoward -n "__fish_protoward_needs_command" -s h -l help -d 'Print
 complete -c protoward -n "__fish_protoward_needs_command" -s V -l version -d 'Print version'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "check" -d 'Check schemas against earlier versions'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "accept" -d 'Record that breaks are intended'
+complete -c protoward -n "__fish_protoward_needs_command" -f -a "diff" -d 'Print a changelog of two versions'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "init" -d 'Create a protoward.toml, from buf.yaml if there is one'
@@ -132,6 +133,38 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verb
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l format -d 'Output format' -r -f -a "text\t''
+markdown\t''
+json\t''"
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
+json\t'Also a changed name or form in JSON'
+api\t'Also what may change generated code, or the meaning of a number'
+pulsar\t'Exactly what Pulsar\'s broker rejects'
+confluent\t'Like standard, and also whatever Confluent\'s Schema Registry refuses'"
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+descriptor-set\t'An encoded `FileDescriptorSet`'
+native\t'Native schema data, a JSON object that contains a descriptor set'
+registry\t'A registry response with one version or several'
+avro\t'An Avro schema, a protocol or IDL'"
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l max-input-size -d 'The maximum size of an input, including imports' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l registry -d 'The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l timeout -d 'The time limit for each request [default: 30]' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
+always\t''
+never\t''"
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l no-config -d 'Ignore protoward.toml'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -s q -l quiet -d 'Print no notes'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -s v -l verbose -d 'List every declaration, without grouping'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
@@ -194,12 +227,13 @@ never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand explain" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand man" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand completions" -s h -l help -d 'Print help'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "check" -d 'Check schemas against earlier versions'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "accept" -d 'Record that breaks are intended'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "init" -d 'Create a protoward.toml, from buf.yaml if there is one'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "explain" -d 'Explain a rule, with examples'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "man" -d 'Print a man page'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "completions" -d 'Print a completion script for a shell'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "check" -d 'Check schemas against earlier versions'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "accept" -d 'Record that breaks are intended'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "diff" -d 'Print a changelog of two versions'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "init" -d 'Create a protoward.toml, from buf.yaml if there is one'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "explain" -d 'Explain a rule, with examples'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "man" -d 'Print a man page'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "completions" -d 'Print a completion script for a shell'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept diff audit inspect init explain man completions help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'

@@ -78,6 +78,17 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
                  with `--against`"
             ));
         }
+        Baseline::Versions([_, .., latest])
+            if context.subject.strategy.is_none()
+                && !context.subject.is_deployment()
+                && !context.subject.inputs.against.is_empty() =>
+        {
+            diagnostics.note(format!(
+                "only {} was compared; for the older versions, add `--strategy {}_TRANSITIVE`",
+                latest.version.name(),
+                request.strategy
+            ));
+        }
         _ => {}
     }
     diagnostics

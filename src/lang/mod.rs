@@ -13,7 +13,8 @@ mod schemas;
 pub mod protobuf;
 pub mod avro;
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use engine::Engine;
@@ -166,6 +167,8 @@ impl Schemas {
 pub struct LoadSelection {
     /// The languages to load with [`SearchScope::Repository`].
     pub repository_wide: Vec<Language>,
+    /// Files that are checked separately, relative to the directory. They can still be imported.
+    pub omitted: BTreeSet<PathBuf>,
     /// The files that `affected` does not cover, if the directory has been listed already.
     pub listing: Option<DirectoryListing>,
     /// The Protobuf files that the change can affect. `None` loads all.
@@ -193,6 +196,7 @@ impl LoadSelection {
 
         let selections = affected.chosen.zip(listings).map(|(chosen, listing)| Self {
             repository_wide: Vec::new(),
+            omitted: BTreeSet::new(),
             listing: Some(listing),
             affected: Some(chosen),
             incomplete: affected.incomplete.clone(),

@@ -94,11 +94,24 @@ pub struct Version {
     pub origin: Origin,
     /// Its number in a registry, or in the name of its file.
     pub number: Option<u64>,
+    /// Its path in a history directory, such as `7/1`, unless its number identifies it.
+    pub(crate) entry: Option<String>,
 }
 
 impl Version {
+    pub(crate) const fn new(origin: Origin, number: Option<u64>) -> Self {
+        Self {
+            origin,
+            number,
+            entry: None,
+        }
+    }
+
     /// Returns a short name for messages: `main`, `v3.proto`, `schemas.json (v3)`.
     pub fn name(&self) -> String {
+        if let Some(entry) = &self.entry {
+            return entry.clone();
+        }
         let Some(number) = self.number else {
             return match &self.origin {
                 Origin::Commit { revision, .. } => revision.clone(),
@@ -138,7 +151,7 @@ impl Version {
     pub fn place(&self) -> Option<String> {
         let name = self.name();
         match self.origin {
-            Origin::Commit { .. } => Some(format!("on {name}")),
+            Origin::Commit { .. } if self.entry.is_none() => Some(format!("on {name}")),
             _ if name.contains('/') => None,
             _ => Some(format!("in {name}")),
         }

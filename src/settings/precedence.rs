@@ -50,6 +50,7 @@ impl SubjectLayers<'_> {
         let inputs = Inputs {
             proposed: self.proposed(revision),
             against: self.against.to_vec(),
+            covers_branch: Source::are_bare_revisions(&self.command_line.proposed),
             exclude: self.exclude(),
             proto_paths: proto_paths.unwrap_or_default(),
             ..self.template.inputs.clone()

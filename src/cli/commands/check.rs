@@ -50,11 +50,13 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     finish(&args, run)
 }
 
-/// Returns the commit that is checked in a commit hook or with `--staged`.
+/// Returns the commit that is checked in a commit hook or with `--staged`. CI never skips a check.
 fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> {
     let environment = args.comparison.reading.inputs().environment;
     let checked: Option<Vec<_>> = args.proposed.iter().map(Source::path).collect();
-    let Some(checked) = checked.filter(|_| args.staged || environment.is_commit_hook()) else {
+    let Some(checked) =
+        checked.filter(|_| (args.staged && !environment.is_ci()) || environment.is_commit_hook())
+    else {
         return Ok(None);
     };
     let others: Vec<_> = args

@@ -6,7 +6,7 @@ use super::projects::is_subject;
 use crate::cli::args::{CheckArgs, Command};
 use crate::model::InputError;
 use crate::source::NameResolver;
-use crate::vfs::shell_quote;
+use crate::vfs::{Revision, name_or_head, shell_quote};
 
 /// Replaces each path that names a revision. Fails if a name is ambiguous.
 pub fn resolve_revisions(command: &mut Command) -> anyhow::Result<()> {
@@ -54,6 +54,12 @@ fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
         // `check main` would compare main with itself, and pass.
         if args.against.is_empty() {
             let name = shell_quote(&source.to_string());
+            if let Some(Revision::Range(old, new)) = in_git.bare_revision() {
+                let [old, new] = [old, new].map(|end| shell_quote(name_or_head(end)));
+                bail!(
+                    "`{source}` is a range: run `protoward check {new} --against {old}`, or `protoward diff {name}`"
+                );
+            }
             bail!(
                 "`{source}` is a revision: compare with it using `protoward check --against {name}`, \
                  or check it using `protoward check git:{name}`"

@@ -86,8 +86,12 @@ impl Change {
 
     pub(super) fn kind(&self) -> ChangeKind {
         match (&self.property, &self.values.old, &self.values.new) {
-            (Property::Name | Property::Number, None, Some(_)) => ChangeKind::Addition,
-            (Property::Name | Property::Number, Some(_), None) => ChangeKind::Removal,
+            (Property::Name | Property::Number | Property::Type, None, Some(_)) => {
+                ChangeKind::Addition
+            }
+            (Property::Name | Property::Number | Property::Type, Some(_), None) => {
+                ChangeKind::Removal
+            }
             _ => ChangeKind::Other,
         }
     }

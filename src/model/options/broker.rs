@@ -29,7 +29,7 @@ pub struct Broker {
 pub enum Operation {
     /// Answer a compatibility request.
     Test,
-    /// A producer connects, or a schema is uploaded. One that is already registered is reused.
+    /// A producer connects. A schema that is already registered is reused.
     Register,
     /// A consumer connects, and must be able to read the topic's data.
     Consume,

@@ -127,7 +127,7 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
     let renamed = changed_values(&items, &Property::Name);
     items.retain(|item| {
         let finding = item.finding;
-        let repeats_rename = finding.changes.is_empty()
+        let repeats_rename = finding.signature.is_none()
             && item.kind() != ChangeKind::Other
             && finding.level < Level::Error
             && renamed.contains(&*finding.element);

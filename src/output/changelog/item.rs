@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use crate::model::rules::{added, file_skipped, message_removed};
+use crate::model::rules::file_skipped;
 use crate::model::{
     Change, ChangeKind, DeclaredNames, Finding, Level, Levels, OldNew, Property, Status,
 };
@@ -32,27 +32,7 @@ pub struct Item<'a> {
 
 impl<'a> Item<'a> {
     pub fn kind(self) -> ChangeKind {
-        // A finding about a whole schema lists no changes, and one about an unreadable Avro field
-        // starts with its type.
-        match &self.finding.changes[..] {
-            [] if *self.finding.rule == added::RULE => ChangeKind::Addition,
-            [] if *self.finding.rule == message_removed::RULE => ChangeKind::Removal,
-            [
-                Change {
-                    property: Property::Type,
-                    values,
-                },
-                ..,
-            ] if values.old.is_none() => ChangeKind::Addition,
-            [
-                Change {
-                    property: Property::Type,
-                    values,
-                },
-                ..,
-            ] if values.new.is_none() => ChangeKind::Removal,
-            _ => self.finding.kind(),
-        }
+        self.finding.kind()
     }
 
     pub fn noun(self) -> &'static str {

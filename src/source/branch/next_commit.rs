@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::model::{AcceptFile, Origin, Result};
+use crate::lang::is_schema;
+use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::read::is_json_schema;
 use crate::source::request::{InputType, is_input_name};
-use crate::vfs::{ChangedPath, Environment, Repositories, Repository, has_suffix};
+use crate::vfs::{ChangedPath, Environment, Repositories, Repository};
 
 /// The commit that is being prepared in the current repository.
 pub struct NextCommit<'a> {
@@ -57,7 +58,7 @@ impl<'a> NextCommit<'a> {
         Ok(changes.iter().any(|change| {
             self.is_input(change.path.as_ref())
                 || change.involves_symlink_or_submodule()
-                || self.is_schema_in_json(change)
+                || self.has_schema_contents(change)
         }))
     }
 
@@ -74,7 +75,7 @@ impl<'a> NextCommit<'a> {
     }
 
     fn is_input(&self, path: &Path) -> bool {
-        (is_input_name(path) && !has_suffix(path, ".json"))
+        is_schema(path)
             || path.ends_with(self.settings_name)
             || path
                 .parent()
@@ -82,23 +83,27 @@ impl<'a> NextCommit<'a> {
             || self.named.iter().any(|named| named == path)
     }
 
-    /// Most `.json` files are not schemas, so their contents decide.
-    fn is_schema_in_json(&self, change: &ChangedPath) -> bool {
-        let path = Path::new(&change.path);
-        if !has_suffix(path, ".json") {
-            return false;
-        }
-        let id = if change.kinds.new.is_some() {
-            &change.ids.new
-        } else {
-            &change.ids.old
-        };
-        self.repository.content(id).is_ok_and(|text| {
-            is_json_schema(&text)
-                || matches!(
-                    InputType::detect(&text, &path.into()),
-                    Ok(InputType::Avro | InputType::Native)
-                )
-        })
+    /// Most `.json`, `.pb` and `.bin` files are not schemas, so their contents decide.
+    fn has_schema_contents(&self, change: &ChangedPath) -> bool {
+        let OldNew { old, new } = change
+            .kinds
+            .zip(change.ids.as_ref())
+            .map(|(kind, id)| kind.and(Some(id)));
+        // The check reports an unreadable file if it needs that file.
+        is_input_name(change.path.as_ref())
+            && old.into_iter().chain(new).any(|id| {
+                self.repository
+                    .content(id)
+                    .ok()
+                    .is_none_or(|bytes| is_schema_data(&bytes))
+            })
     }
+}
+
+fn is_schema_data(bytes: &[u8]) -> bool {
+    is_json_schema(bytes)
+        || matches!(
+            InputType::detect(bytes, &Origin::Stdin),
+            Ok(InputType::Avro | InputType::Native | InputType::DescriptorSet)
+        )
 }

@@ -76,7 +76,7 @@ impl Input {
 
     fn unnumbered(origin: Origin, content: Result<Content, Vec<InputError>>) -> Self {
         let number = None;
-        Self::new(Arc::new(Version { origin, number }), content)
+        Self::new(Arc::new(Version::new(origin, number)), content)
     }
 
     /// Returns the same version, as if all of its files were deleted.

@@ -1,5 +1,7 @@
 //! Loads the proposed schemas of a check, each after its existing versions.
 
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::existing::ExistingReader;
@@ -105,7 +107,10 @@ impl CheckLoader<'_> {
         }
 
         match remainder {
-            Remainder::All => self.add_with_baseline(source, followed.as_ref(), directories),
+            Remainder::AllExcept(omitted) => {
+                let selection = self.select_files(followed.as_ref(), directories, omitted)?;
+                self.add_with_baseline(source, followed.as_ref(), selection)
+            }
             Remainder::Entries(paths) => paths
                 .into_iter()
                 .try_for_each(|path| self.add_entry(&source.with_path(path))),
@@ -115,7 +120,7 @@ impl CheckLoader<'_> {
 
     fn add_entry(&mut self, source: &Source) -> Result<()> {
         let followed = self.plan.follow(self.context, source)?;
-        self.add_with_baseline(source, followed.as_ref(), None)
+        self.add_with_baseline(source, followed.as_ref(), OldNew::default())
     }
 
     /// Adds the history that consists of the baseline and a proposed source.
@@ -123,12 +128,12 @@ impl CheckLoader<'_> {
         &mut self,
         source: &Source,
         followed: Option<&FollowedPath>,
-        directories: Option<ListedDirectories>,
+        selection: OldNew<LoadSelection>,
     ) -> Result<()> {
         let BothSides {
             existing: mut history,
             proposed,
-        } = self.read_both_sides(source, followed, directories)?;
+        } = self.read_both_sides(source, selection);
         self.loaded.files.extend(proposed.paths());
         self.base.clone_from(&history.base);
 
@@ -253,36 +258,10 @@ impl CheckLoader<'_> {
 
     /// Reads a proposed schema and its existing versions. If all proposed schemas have the same
     /// existing versions, those are read once.
-    fn read_both_sides(
-        &mut self,
-        source: &Source,
-        followed: Option<&FollowedPath>,
-        directories: Option<ListedDirectories>,
-    ) -> Result<BothSides> {
+    fn read_both_sides(&mut self, source: &Source, selection: OldNew<LoadSelection>) -> BothSides {
         if let Some(existing) = self.shared_existing.clone() {
             let proposed = proposed::read_one(self.context, source, None);
-            return Ok(BothSides { existing, proposed });
-        }
-
-        // A directory is read in part only if no other schema needs the same existing versions.
-        let is_shared = self.plan.shares_existing_versions();
-        let mut selection = OldNew::<LoadSelection>::default();
-
-        if self.load_options.extent == Extent::Files && !is_shared {
-            // After an error, all files are read, which reports the error for the right version.
-            if let Some(ListedDirectories { paths, listings }) = directories
-                && let Ok(Some(affected)) =
-                    LoadSelection::affected(&self.context.loader, paths, listings)
-            {
-                selection = affected;
-            }
-            if let Some(followed) = followed {
-                selection.new.repository_wide = followed.languages_to_search()?;
-                selection
-                    .old
-                    .repository_wide
-                    .clone_from(&selection.new.repository_wide);
-            }
+            return BothSides { existing, proposed };
         }
 
         // A second thread needs its own context, which several schemas could not share. And a live
@@ -298,10 +277,49 @@ impl CheckLoader<'_> {
         existing.diagnostics.extend(selection.new.incomplete);
         self.loaded.log.append(&mut existing.log);
         self.loaded.record_files(&existing.versions);
-        if is_shared {
+        if self.plan.shares_existing_versions() {
             self.shared_existing = Some(existing.clone());
         }
-        Ok(sides)
+        sides
+    }
+
+    /// Selects the files that the change can affect, except the `omitted` ones.
+    fn select_files(
+        &self,
+        followed: Option<&FollowedPath>,
+        directories: Option<ListedDirectories>,
+        omitted: BTreeSet<PathBuf>,
+    ) -> Result<OldNew<LoadSelection>> {
+        let mut selection = OldNew::<LoadSelection>::default();
+        if self.load_options.extent == Extent::Roots || self.plan.shares_existing_versions() {
+            return Ok(selection);
+        }
+
+        if let Some(ListedDirectories {
+            paths,
+            mut listings,
+        }) = directories
+        {
+            listings
+                .new
+                .files
+                .retain(|file| !omitted.contains(Path::new(&file.name)));
+            // After an error, all files are read, which reports the error for the right version.
+            if let Ok(Some(affected)) =
+                LoadSelection::affected(&self.context.loader, paths, listings)
+            {
+                selection = affected;
+            }
+        }
+        if let Some(followed) = followed {
+            selection.new.repository_wide = followed.languages_to_search()?;
+            selection
+                .old
+                .repository_wide
+                .clone_from(&selection.new.repository_wide);
+        }
+        selection.new.omitted = omitted;
+        Ok(selection)
     }
 
     /// Lists the files of both sides, if each is one readable directory.

@@ -1,6 +1,7 @@
 //! Loads the versions in history directories that a check compares with their predecessors: the
 //! latest ones of a named directory, and those that a branch adds.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use foldhash::HashSet;
@@ -11,7 +12,7 @@ use crate::model::{Result, Strategy};
 use crate::source::context::LoadContext;
 use crate::source::history::History;
 use crate::source::plan::ChangedFiles;
-use crate::source::read::{HistoryDirectory, HistoryEntry, directory};
+use crate::source::read::{HistoryDirectory, HistoryEntry};
 use crate::source::request::{Extent, LoadOptions, is_input_name};
 use crate::vfs::{absolute_path, shell_quote};
 use crate::wording;
@@ -28,7 +29,8 @@ pub(super) struct HistoryLoader<'a> {
 
 /// The parts of a source that still have to be compared with the baseline.
 pub(super) enum Remainder {
-    All,
+    /// Everything but these added files, whose paths are relative to the source.
+    AllExcept(BTreeSet<PathBuf>),
     /// The edited entries of a history that cannot be loaded as one schema, such as descriptor sets.
     Entries(Vec<PathBuf>),
     Nothing,
@@ -45,7 +47,7 @@ impl HistoryLoader<'_> {
         let mut histories: Vec<_> = versions
             .iter()
             .map(|(directory, entry)| self.history(directory, entry))
-            .try_collect()?;
+            .collect();
 
         let remainder = self.remainder(&versions)?;
         if let Some(named) = &self.named
@@ -66,24 +68,48 @@ impl HistoryLoader<'_> {
         // A named history that is new as a whole is checked as it would be outside git.
         if let Some(changes) = self.changes_to_existing_path()? {
             for directory in extended {
-                for entry in directory
-                    .entries
-                    .iter()
-                    .filter(|entry| self.has_root(entry))
-                {
-                    if changes.adds_version(self.context, directory, entry)? {
-                        versions.push((directory, entry));
-                    }
-                }
+                versions.extend(
+                    self.added_versions(changes, directory)?
+                        .into_iter()
+                        .map(|entry| (directory, entry)),
+                );
             }
         }
-        if let Some(named) = &self.named {
+        if let Some(named) = &self.named
+            && self.checks_latest(named)?
+        {
+            named.ensure_clear_order()?;
             versions.extend(named.latest_versions().map(|entry| (named, entry)));
         }
         Ok(versions
             .into_iter()
             .unique_by(|(_, entry)| absolute_path(entry.path()))
             .collect())
+    }
+
+    fn added_versions<'h>(
+        &self,
+        changes: &ChangedFiles,
+        directory: &'h HistoryDirectory,
+    ) -> Result<Vec<&'h HistoryEntry>> {
+        let mut added = Vec::new();
+        for entry in &directory.entries {
+            if self.has_root(entry) && changes.adds_version(self.context, directory, entry)? {
+                added.push(entry);
+            }
+        }
+        if !added.is_empty() {
+            directory.ensure_clear_order()?;
+        }
+        added.retain(|entry| directory.predecessors(entry).next().is_some());
+        Ok(added)
+    }
+
+    /// In a check of a whole branch, a subject's old break must not fail again.
+    fn checks_latest(&self, named: &HistoryDirectory) -> Result<bool> {
+        Ok(!self.context.inputs.covers_branch
+            || self.changes_to_existing_path()?.is_none()
+            || !self.loads_as_one_schema(named)?)
     }
 
     fn changes_to_existing_path(&self) -> Result<Option<&ChangedFiles>> {
@@ -101,25 +127,19 @@ impl HistoryLoader<'_> {
     }
 
     /// Loads an entry after those of its predecessors that the check can select.
-    fn history(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> Result<History> {
-        let mut entries = vec![entry];
-        entries.extend(directory.predecessors(entry));
-        let names = entries
-            .iter()
-            .rev()
-            .map(|entry| &entry.numbered.child)
-            .collect_vec();
-        directory::ensure_clear_order(&names, &directory.origin())?;
-
+    fn history(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> History {
         // A registry can reuse any earlier version, whatever the strategy.
-        if self.options.extent == Extent::Files && !self.is_transitive() {
-            entries.truncate(2);
-        }
+        let needs_all = self.options.extent == Extent::Roots || self.is_transitive();
+        let earlier = directory
+            .predecessors(entry)
+            .take(if needs_all { usize::MAX } else { 1 })
+            .collect_vec();
+
         let mut history = History::default();
-        for entry in entries.into_iter().rev() {
+        for entry in earlier.into_iter().rev().chain([entry]) {
             history.append(directory.load(self.context, entry));
         }
-        Ok(history)
+        history
     }
 
     fn is_transitive(&self) -> bool {
@@ -128,35 +148,41 @@ impl HistoryLoader<'_> {
 
     fn remainder(&self, versions: &[(&HistoryDirectory, &HistoryEntry)]) -> Result<Remainder> {
         if versions.is_empty() {
-            return Ok(Remainder::All);
+            return Ok(Remainder::AllExcept(BTreeSet::new()));
         }
         let Some(changes) = self.changes_to_existing_path()? else {
             return Ok(Remainder::Nothing);
         };
-        if !changes.has_changes_besides(versions) {
+        let mut omitted = BTreeSet::new();
+        for (directory, entry) in versions {
+            omitted.extend(changes.files_to_omit(directory, entry)?);
+        }
+        if !changes.has_changes_besides(&omitted) {
             return Ok(Remainder::Nothing);
         }
 
         if let Some(named) = &self.named
-            && (self.options.extent == Extent::Roots || !self.has_sources(named)?)
+            && !self.loads_as_one_schema(named)?
         {
             let edited = named.entries.iter().filter(|entry| changes.edits(entry));
             return Ok(Remainder::Entries(
                 edited.map(|entry| entry.path().clone()).collect(),
             ));
         }
-        Ok(Remainder::All)
+        Ok(Remainder::AllExcept(omitted))
     }
 
-    fn has_sources(&self, directory: &HistoryDirectory) -> Result<bool> {
+    /// Descriptor sets do not, and a root would be declared several times.
+    fn loads_as_one_schema(&self, directory: &HistoryDirectory) -> Result<bool> {
         let listing = self
             .context
             .loader
             .list(&directory.tree, &directory.path, is_input_name)?;
-        Ok(listing
-            .files
-            .iter()
-            .any(|file| is_schema(file.name.as_ref())))
+        Ok(self.options.extent == Extent::Files
+            && listing
+                .files
+                .iter()
+                .any(|file| is_schema(file.name.as_ref())))
     }
 
     /// Describes the parts of a named directory that are not checked.

@@ -7,7 +7,7 @@ use super::followed::FollowedPath;
 use crate::lang::{DirectoryListing, is_schema};
 use crate::model::{OldNew, Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
-use crate::source::read::{HistoryDirectory, HistoryEntry, directory, version_name};
+use crate::source::read::{DeclaredTypes, HistoryDirectory, HistoryEntry, directory, version_name};
 use crate::source::request::is_input_name;
 use crate::vfs::{
     ChangedPath, FileTree, TreePath, absolute_path, disk, path_below, relative_to_here,
@@ -145,32 +145,38 @@ impl ChangedFiles {
         history: &HistoryDirectory,
         entry: &HistoryEntry,
     ) -> Result<bool> {
-        Ok(history.predecessors(entry).next().is_some()
-            && self.is_added(entry.path())?
-            && !self.is_moved(history, entry)
-            && !self.is_exempt(context, entry))
+        Ok(self.is_added(entry.path())?
+            && !self.is_exempt(context, entry)
+            && !self.is_moved(context, history, entry)?)
     }
 
-    /// Whether anything changed, apart from adding these versions and deleting older ones than
-    /// their predecessors.
-    pub fn has_changes_besides(&self, versions: &[(&HistoryDirectory, &HistoryEntry)]) -> bool {
-        let mut added = self.added.clone();
-        let mut deleted = self.deleted.clone();
-        for (history, entry) in versions {
-            for file in self.added_below(&self.relative(entry.path())) {
-                added.remove(file);
-            }
-            if let Some(previous) = history.predecessors(entry).next() {
-                let directory = self.relative(&history.path);
-                deleted.retain(|file| {
-                    version_in(&directory, file)
-                        .is_none_or(|version| version >= previous.numbered.version)
-                });
-            }
+    /// Returns the files of an added version that the comparison with the baseline must not take for
+    /// additions or moves, relative to the checked path. A version that replaces the latest one has none.
+    pub fn files_to_omit(
+        &self,
+        history: &HistoryDirectory,
+        entry: &HistoryEntry,
+    ) -> Result<Vec<PathBuf>> {
+        let directory = self.relative(&history.path);
+        let previous = history
+            .predecessors(entry)
+            .next()
+            .map(|previous| previous.numbered.version.clone());
+        if !self.is_added(entry.path())?
+            || below(&self.deleted, &directory).any(|file| version_in(&directory, file) > previous)
+        {
+            return Ok(Vec::new());
         }
-        !(added.is_empty()
-            && deleted.is_empty()
-            && self.edited.as_ref().is_some_and(BTreeSet::is_empty))
+        let path = self.relative(entry.path());
+        let files =
+            below(&self.added, &path).filter_map(|file| file.strip_prefix(&self.checked).ok());
+        Ok(files.map(Path::to_owned).collect())
+    }
+
+    /// Whether anything changed, apart from adding the `omitted` files.
+    pub fn has_changes_besides(&self, omitted: &BTreeSet<PathBuf>) -> bool {
+        let has_edits = self.edited.as_ref().is_none_or(|edited| !edited.is_empty());
+        has_edits || !self.deleted.is_empty() || self.added.len() > omitted.len()
     }
 
     /// Whether the baseline may have other contents for an entry.
@@ -183,43 +189,51 @@ impl ChangedFiles {
 
     fn is_added(&self, entry: &Path) -> Result<bool> {
         let path = self.relative(entry);
-        let has_added_file = self
-            .added_below(&path)
-            .any(|file| file.starts_with(&self.checked));
+        let has_added_file = below(&self.added, &path).any(|file| file.starts_with(&self.checked));
         Ok(has_added_file && !exists(&self.roots.old, &path)?)
     }
 
     /// Whether an entry was only renamed (`v2` to `002`), or moved with its directory.
-    fn is_moved(&self, history: &HistoryDirectory, entry: &HistoryEntry) -> bool {
+    fn is_moved(
+        &self,
+        context: &LoadContext<'_>,
+        history: &HistoryDirectory,
+        entry: &HistoryEntry,
+    ) -> Result<bool> {
+        let old = &self.roots.old;
         let directory = self.relative(&history.path);
-        let path = self.relative(entry.path());
-        let suffixes: Vec<_> = self
-            .added_below(&path)
-            .filter_map(|file| file.strip_prefix(&directory).ok())
-            .collect();
-        let is_new_directory = matches!(exists(&self.roots.old, &directory), Ok(false));
-        self.deleted.iter().any(|file| {
-            version_in(&directory, file).as_ref() == Some(&entry.numbered.version)
-                || (is_new_directory && suffixes.iter().any(|suffix| file.ends_with(suffix)))
-        })
+        let is_new_directory = !exists(old, &directory)?;
+        let name = entry
+            .path()
+            .strip_prefix(&history.path)
+            .unwrap_or(entry.path());
+
+        for file in &self.deleted {
+            let has_same_version = if is_new_directory {
+                file.ancestors().any(|path| path.ends_with(name))
+            } else {
+                version_in(&directory, file).as_ref() == Some(&entry.numbered.version)
+            };
+            if has_same_version
+                && DeclaredTypes::scan(context, &old.tree, &old.path.join(file))?
+                    .is_continued_by(&entry.types)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Whether an entry is excluded, or in a test or vendor directory.
     fn is_exempt(&self, context: &LoadContext<'_>, entry: &HistoryEntry) -> bool {
         let exclusions = context.exclusions();
         let namespace = entry.types.namespaces().next().unwrap_or_default();
-        self.added_below(&self.relative(entry.path())).all(|file| {
+        below(&self.added, &self.relative(entry.path())).all(|file| {
             let inside = with_slashes(file.strip_prefix(&self.checked).unwrap_or(file));
             exclusions.has_path(&with_slashes(file))
                 || exclusions.has_path(&inside)
                 || is_test_or_third_party(&inside, namespace)
         })
-    }
-
-    fn added_below<'c>(&'c self, path: &'c Path) -> impl Iterator<Item = &'c PathBuf> {
-        self.added
-            .range(path.to_owned()..)
-            .take_while(move |file| file.starts_with(path))
     }
 
     /// Converts a relative path to one in the proposed tree.
@@ -246,6 +260,12 @@ impl ChangedFiles {
         };
         relative.unwrap_or_else(|| path.to_owned())
     }
+}
+
+fn below<'f>(files: &'f BTreeSet<PathBuf>, path: &'f Path) -> impl Iterator<Item = &'f PathBuf> {
+    files
+        .range(path.to_owned()..)
+        .take_while(move |file| file.starts_with(path))
 }
 
 fn exists(root: &TreePath, relative: &Path) -> Result<bool> {

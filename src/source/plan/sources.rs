@@ -177,7 +177,7 @@ impl Plan {
         }
         match error.kind {
             ErrorKind::NoRepository => {}
-            ErrorKind::NoRevision => self
+            ErrorKind::NoRevision if !context.inputs.environment.is_ci() => self
                 .diagnostics
                 .note(format!("not compared with git: {}", error.message)),
             _ => return Err(error),

@@ -32,7 +32,7 @@ pub struct DeclaredTypes {
 
 impl DeclaredTypes {
     /// Scans a file or directory. An unreadable file declares nothing; loading it reports the error.
-    pub(super) fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
+    pub fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
         let mut types = Self::default();
         if tree.reject_escaping_symlinks(path).is_err() {
             return Ok(types);
@@ -65,9 +65,9 @@ impl DeclaredTypes {
         self.names.insert(declared);
     }
 
-    /// Whether `later` is a version of the same schema: it shares at least half of the types of
-    /// the smaller one.
-    pub(super) fn is_continued_by(&self, later: &Self) -> bool {
+    /// Whether `later` is a version of the same schema. In the same packages, one shared type is
+    /// enough. Otherwise, it takes half of the types of the smaller version.
+    pub fn is_continued_by(&self, later: &Self) -> bool {
         // The packages `shop.v1` and `shop.v2` may both have copies of the same dependencies.
         let earlier = if self.in_own_package.is_empty() {
             &self.names
@@ -75,7 +75,9 @@ impl DeclaredTypes {
             &self.in_own_package
         };
         let shared = earlier.intersection(&later.names).count();
-        shared > 0 && 2 * shared >= earlier.len().min(later.names.len())
+        let [old, new] = [self, later].map(|types| types.namespaces().collect::<BTreeSet<_>>());
+        let has_same_packages = old == new && !old.contains("");
+        shared > 0 && (has_same_packages || 2 * shared >= earlier.len().min(later.names.len()))
     }
 
     /// Whether a type has this full or simple name.

@@ -115,6 +115,17 @@ pub struct NumberedEntry {
 }
 
 impl NumberedEntry {
+    /// Returns the name without the extension.
+    pub fn stem(&self) -> &str {
+        stem(&self.child)
+    }
+
+    /// Whether the name is like `1.0.0-rc1` or `v1beta1`.
+    fn is_prerelease(&self) -> bool {
+        let mut words = self.stem().split(|c: char| !c.is_ascii_alphabetic());
+        words.any(|word| ["alpha", "beta", "rc"].contains(&word))
+    }
+
     /// Returns the version if it is a single number.
     pub fn number(&self) -> Option<u64> {
         self.version.iter().copied().exactly_one().ok()
@@ -129,7 +140,7 @@ pub fn numbered_entries(tree: &FileTree, directory: &Path) -> Result<Vec<Numbere
             entries.extend(with_minor_versions(tree, child, version)?);
         }
     }
-    entries.sort_by(|one, other| one.version.cmp(&other.version));
+    entries.sort_by_cached_key(|entry| (entry.version.clone(), !entry.is_prerelease()));
     Ok(entries)
 }
 

@@ -10,7 +10,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::declared_types::{DeclaredTypes, TypeName};
-use super::directory::{self, NumberedEntry, PathKind};
+use super::directory::{self, NumberedEntry};
 use super::proposed;
 use super::reader::Reader;
 use crate::model::{Origin, Result};
@@ -66,7 +66,11 @@ impl HistoryDirectory {
         let TreePath { tree, path } = directory;
         let mut entries = Vec::new();
         let mut latest_by_type = HashMap::default();
-        for (_, same_version) in &numbered.into_iter().chunk_by(|entry| entry.version.clone()) {
+        // `v2.proto` and `v2.binpb` are the same version.
+        for (_, same_version) in &numbered
+            .into_iter()
+            .chunk_by(|entry| (entry.version.clone(), entry.stem().to_owned()))
+        {
             let earlier = entries.len();
             for numbered in same_version {
                 let types = DeclaredTypes::scan(context, &tree, &numbered.child.path)?;
@@ -119,10 +123,22 @@ impl HistoryDirectory {
             .map(|(_, entry)| entry)
     }
 
+    /// Fails if the names in a history do not determine its order.
+    pub fn ensure_clear_order(&self) -> Result<()> {
+        for latest in self.latest_versions() {
+            let versions = self
+                .predecessors(latest)
+                .chain([latest])
+                .map(|entry| &entry.numbered.child);
+            directory::ensure_clear_order(&versions.sorted().collect_vec(), &self.origin())?;
+        }
+        Ok(())
+    }
+
     /// Loads an entry, at most once. Only a saved registry response has several versions.
     pub fn load(&self, context: &LoadContext<'_>, entry: &HistoryEntry) -> History {
         let reader = Reader::new(context, self.tree.clone(), None);
-        let read = || reader.numbered_schema(entry.path(), PathKind::Any, entry.numbered.number());
+        let read = || reader.entry(&self.path, &entry.numbered);
         entry.loaded.get_or_init(read).clone()
     }
 }

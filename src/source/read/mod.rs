@@ -12,7 +12,7 @@ pub mod proposed;
 mod declared_types;
 mod history_directory;
 
-pub use declared_types::are_versions_of_one_schema;
+pub use declared_types::{DeclaredTypes, are_versions_of_one_schema};
 pub use detect::is_json_schema;
 pub use history_directory::{HistoryDirectory, HistoryEntry};
 pub use reader::{Reader, searches_repository};

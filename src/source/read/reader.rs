@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::directory::{self, PathKind};
+use super::directory::{self, NumberedEntry, PathKind};
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
 use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
     SearchScope, is_schema,
 };
-use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, InputError, Origin, Result, Version, with_slashes};
 use crate::registry::pulsar::StoredSchema;
 use crate::source::context::LoadContext;
 use crate::source::history::{Content, History, Input, no_sources};
@@ -64,10 +64,7 @@ impl<'a> Reader<'a> {
 
     /// Reads the text from standard input. It imports files from this tree.
     pub fn piped(&self, bytes: Vec<u8>) -> History {
-        let version = Arc::new(Version {
-            origin: Origin::Stdin,
-            number: None,
-        });
+        let version = Arc::new(Version::new(Origin::Stdin, None));
         let read = match self.input_type(&bytes, &version.origin) {
             Ok(input_type) => self.file(bytes, input_type, None, &version),
             Err(error) => Err(error.into()),
@@ -75,10 +72,23 @@ impl<'a> Reader<'a> {
         read.unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
-    /// Does the same as [`Self::schema`], for a path with this version number in its name.
-    pub fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
-        let origin = self.tree.origin(path);
-        let version = Arc::new(Version { origin, number });
+    /// Like [`Self::schema`], for a path with this version number in its name.
+    fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
+        self.read_as(Version::new(self.tree.origin(path), number), path, kind)
+    }
+
+    /// Reads one entry of a history `directory`.
+    pub fn entry(&self, directory: &Path, entry: &NumberedEntry) -> History {
+        let path = &entry.child.path;
+        let mut version = Version::new(self.tree.origin(path), entry.number());
+        if version.number.is_none() {
+            version.entry = path.strip_prefix(directory).ok().map(with_slashes);
+        }
+        self.read_as(version, path, PathKind::Any)
+    }
+
+    fn read_as(&self, version: Version, path: &Path, kind: PathKind) -> History {
+        let version = Arc::new(version);
         self.file_or_directory(path, kind, &version)
             .unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }

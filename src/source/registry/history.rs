@@ -111,10 +111,7 @@ pub(super) fn of_subject(
         total_size += files.size();
         resolver.loader.options.max_size.check(total_size, origin)?;
 
-        let version = Arc::new(Version {
-            origin: origin.clone(),
-            number: response.version,
-        });
+        let version = Arc::new(Version::new(origin.clone(), response.version));
         let missing = index.missing_references(&files);
         let content = files.read(built_in, &version, resolver);
 

@@ -59,10 +59,7 @@ pub(super) fn fetch_history(
         ));
     }
 
-    let unnumbered = Version {
-        origin: origin.clone(),
-        number: None,
-    };
+    let unnumbered = Version::new(origin.clone(), None);
     let mut history =
         history::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
     history.evidence_of_new = Some(NewSchema::NotRegistered);

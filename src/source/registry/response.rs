@@ -130,7 +130,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         }
         _ => file.origin.clone(),
     };
-    let version = Arc::new(Version { origin, number });
+    let version = Arc::new(Version::new(origin, number));
 
     // `pulsar-admin` puts the type and the schema into an inner object.
     let object = match outer.member("schemaInfo") {
@@ -333,10 +333,7 @@ mod tests {
     use super::*;
     use crate::model::Origin;
 
-    const FILE: Version = Version {
-        origin: Origin::Stdin,
-        number: None,
-    };
+    const FILE: Version = Version::new(Origin::Stdin, None);
 
     #[track_caller]
     fn stored_schemas(json: &str) -> Vec<StoredSchema> {

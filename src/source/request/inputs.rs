@@ -21,6 +21,8 @@ pub struct Inputs {
     pub against: Vec<Source>,
     /// Whether paths are read from the git index instead of the work tree.
     pub staged: bool,
+    /// Whether all subjects of a branch are checked, as opposed to ones that the user named.
+    pub(crate) covers_branch: bool,
     /// Patterns for packages and paths that count as if they were only imported.
     pub exclude: Vec<String>,
     /// The `-I` directories, in order.

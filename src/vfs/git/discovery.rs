@@ -212,7 +212,7 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
         let top = shell_quote(&with_slashes(&top));
         format!("if you trust it, run `git config --global --add safe.directory {top}`")
     } else {
-        "run protoward inside the repository, or name the older version: `--against OLD.proto`"
+        "outside git, name the older version with `--against OLD`, or check a directory of numbered versions"
             .to_owned()
     };
     InputError::new(kind, &origin, format!("git failed: {reason}")).help(help)

@@ -3,6 +3,7 @@
 //! Clones in CI often have a single branch, no tags and little history. The commands in this file
 //! are only shown to the user, never run.
 
+use std::path::Path;
 use std::rc::Rc;
 
 use super::command::shell_quote;
@@ -61,7 +62,7 @@ impl Repository {
         }
     }
 
-    /// Whether a revision starts from a known commit, or from a branch that only the remote has.
+    /// Whether a revision starts from a known commit, or from a name that the remote is likely to have.
     pub fn recognizes(&self, revision: &str) -> Result<bool> {
         let name = starting_name(revision);
         // A short number, such as `2024`, can match the id of a commit by chance.
@@ -72,7 +73,13 @@ impl Repository {
         };
 
         if !is_known && let Some(remote) = self.main_remote()? {
-            return Ok(self.object_id(&format!("{remote}/{name}"))?.is_some());
+            // A clone in CI often lacks the target branch and the tags.
+            let is_usual_branch = ["main", "master", "develop", "trunk"].contains(&name)
+                || Path::new(name).starts_with(&remote);
+            let is_usual_tag = name.starts_with('v') && name.contains('.') && self.is_shallow()?;
+            return Ok(is_usual_branch
+                || is_usual_tag
+                || self.object_id(&format!("{remote}/{name}"))?.is_some());
         }
         Ok(is_known)
     }

@@ -150,10 +150,9 @@ fn commands_have_the_documented_output() {
 
 #[test]
 fn each_guide_uses_its_example() {
-    for page in pages()
-        .iter()
-        .filter(|page| page.path.starts_with("docs/guides"))
-    {
+    for page in pages().iter().filter(|page| {
+        page.path.starts_with("docs/guides") && !page.path.ends_with("release-notes.md")
+    }) {
         let example = format!(
             "examples/{}",
             page.path.file_stem().expect("a name").display()

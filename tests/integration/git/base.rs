@@ -170,9 +170,9 @@ CircleCI: push to main                  | m5    | fail | all | ci CIRCLECI=true
   cannot tell which commits are new
 
 pre-commit: staged change on main       | edit  | m5   | clone; edit; git add . | hook
-pre-commit: staged change on a branch   | edit  | m3   | topic; edit; git add . | hook
+pre-commit: staged change on a branch   | edit  | m3   | topic; edit; echo >> proto/order.proto; git add . | hook
 pre-commit: a schema deleted            | edit  | m5   | clone; edit; git add .; git rm -q proto/item.proto | hook
-pre-commit: staged in a linked worktree | edit  | m3   | worktree; edit; git add . | cd ../tree; worktree_hook
+pre-commit: staged in a linked worktree | edit  | m3   | worktree; edit; echo >> proto/order.proto; git add . | cd ../tree; worktree_hook
 pre-commit: no schemas                  | x2    | pass | main_at $x1; all | hook
 pre-commit: --all-files, pull request   | merge | m4   | all | pull; export PRE_COMMIT=1
 pre-commit: a range                     | t3    | t1   | topic | from_to $t1 HEAD

@@ -95,12 +95,7 @@ fn report(random: &mut Random) -> CheckReport {
     ));
     let [label, root, text, other] = [text(random), text(random), text(random), text(random)];
     let location = location(random);
-    let version = |name: &str| {
-        Arc::new(Version {
-            origin: Origin::Path(name.to_owned()),
-            number: None,
-        })
-    };
+    let version = |name: &str| Arc::new(Version::new(Origin::Path(name.to_owned()), None));
     let result = &mut report.subjects[0];
     for (at, finding) in result.subject.findings.iter_mut().enumerate() {
         finding.element = format!("{other}{at}");

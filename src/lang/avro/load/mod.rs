@@ -100,12 +100,11 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         }
     };
     let importer = AvroImporter::new(loader, index)?;
-    Ok(AvroSet::Directory(AvroFiles::new(
-        importer,
-        version,
-        checked,
-        Some(scope),
-    )))
+    let mut set = AvroFiles::new(importer, version, checked, Some(scope));
+    if let Some(selection) = directory.selection {
+        set.omitted.clone_from(&selection.omitted);
+    }
+    Ok(AvroSet::Directory(set))
 }
 
 fn load_collection(

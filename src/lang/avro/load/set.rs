@@ -1,5 +1,6 @@
 //! The Avro schemas of one version.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
@@ -45,6 +46,8 @@ pub struct AvroFiles {
     version: Arc<Version>,
     /// The path in the index of the checked directory or file.
     pub checked: PathBuf,
+    /// Files that are not part of this version, relative to `checked`.
+    pub omitted: BTreeSet<PathBuf>,
     /// Where other versions of the checked types are looked for. `None` for a collection, whose
     /// index has only the file and its imports.
     pub scope: Option<SearchScope>,
@@ -139,6 +142,7 @@ impl AvroFiles {
             importer,
             version: Arc::clone(version),
             checked,
+            omitted: BTreeSet::new(),
             scope,
             documents: Mutex::default(),
             extracted_size: AtomicUsize::new(0),
@@ -156,7 +160,16 @@ impl AvroFiles {
             .files
             .iter()
             .map(|(file, entry)| (file.as_path(), entry));
-        files.filter(|(file, _)| file.starts_with(&self.checked) && !is_outside(file))
+        files.filter(|(file, _)| {
+            file.starts_with(&self.checked) && !is_outside(file) && !self.omits(file)
+        })
+    }
+
+    pub fn omits(&self, file: &Path) -> bool {
+        !self.omitted.is_empty()
+            && file
+                .strip_prefix(&self.checked)
+                .is_ok_and(|path| self.omitted.contains(path))
     }
 
     /// Parses a whole file or, with a `name`, returns one of its types as a schema.
@@ -168,10 +181,8 @@ impl AvroFiles {
             if let Some(name) = name {
                 return self.extract(file, name);
             }
-            let version = Version {
-                origin: self.index().files[file].origin.clone(),
-                number: self.version.number,
-            };
+            let version =
+                Version::new(self.index().files[file].origin.clone(), self.version.number);
             self.importer.parse(file, &version).map(Arc::new)
         });
         document.clone()

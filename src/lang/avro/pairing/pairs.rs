@@ -73,11 +73,17 @@ impl<'a> AvroPairing<'a> {
             self.add(pair);
         }
 
-        // A file has moved with its namespace, or has no name but its own.
+        // A file has moved with its namespace, which may also be in its name: `shop.v2.Order.avsc`.
         self.pair_anywhere(|avro_type| {
+            let file = avro_type.path.file_name()?.to_str()?;
+            let in_namespace = file
+                .strip_prefix(avro_type.namespace())
+                .and_then(|rest| rest.strip_prefix('.'));
             Some((
                 top_level(avro_type)?.simple_name(),
-                avro_type.path.file_name()?,
+                in_namespace
+                    .filter(|rest| rest.contains('.'))
+                    .unwrap_or(file),
             ))
         });
         self.drop_paired();

@@ -210,7 +210,7 @@ fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
     match set.scope {
         // The versions of a collection can have any names, such as `v1.avdl` and `v2.avdl`.
         None if file == set.checked => Some(Path::new("")),
-        Some(_) if is_outside(file) || is_alias => None,
+        Some(_) if is_outside(file) || is_alias || set.omits(file) => None,
         None | Some(SearchScope::Repository) => Some(file),
         Some(SearchScope::Directory) => file.strip_prefix(&set.checked).ok(),
     }

@@ -262,10 +262,7 @@ impl ConfluentSubject<'_> {
     ) -> Result<Response, FileViolation> {
         let SubjectVersion { subject, number } = version;
         let text = answer.text.into_bytes();
-        let version = Arc::new(Version {
-            origin: self.origin.clone(),
-            number,
-        });
+        let version = Arc::new(Version::new(self.origin.clone(), number));
 
         let language = answer.language.as_deref();
         let schema = match parse_confluent_text(language, text.clone(), &subject, version) {
