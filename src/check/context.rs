@@ -5,7 +5,8 @@ use std::sync::Arc;
 use super::subject::Subject;
 use crate::lang::{AnyViolation, EngineOptions, Mode, Pair, Schemas};
 use crate::model::{
-    DeclaredNames, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
+    ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy,
+    Version,
 };
 use crate::registry::{CheckRequest, Registry, Scope, select_registry};
 use crate::source::{AcceptFiles, History, Loaded, ResolvedHistory, RootOptions};
@@ -138,15 +139,20 @@ impl<'a> CheckContext<'a> {
         })
     }
 
-    /// Returns the names in the last two versions, if a changelog needs them.
-    pub fn declared_names(&self) -> OldNew<DeclaredNames> {
+    /// Returns the names in the last two versions, if the report needs them to group findings by package.
+    pub fn declared_names(&self, findings: &[Finding]) -> OldNew<DeclaredNames> {
+        let has_removal = findings
+            .iter()
+            .any(|finding| finding.kind() == ChangeKind::Removal);
         match &self.history.versions[..] {
-            [.., old, new] if self.subject.is_changelog => OldNew { old, new }.map(|input| {
-                input
-                    .schemas()
-                    .map(Schemas::declared_names)
-                    .unwrap_or_default()
-            }),
+            [.., old, new] if self.subject.is_changelog || has_removal => {
+                OldNew { old, new }.map(|input| {
+                    input
+                        .schemas()
+                        .map(Schemas::declared_names)
+                        .unwrap_or_default()
+                })
+            }
             _ => OldNew::default(),
         }
     }

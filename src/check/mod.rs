@@ -7,6 +7,7 @@
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | validate | `coverage` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
+//! | look back | `unreleased` | finds unreleased breaks that the change undoes |
 //! | describe | `describe` | applies suppressions, and builds the findings |
 //!
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
@@ -15,6 +16,7 @@ mod subject;
 mod context;
 mod compare;
 mod merge;
+mod unreleased;
 mod describe;
 mod audit;
 mod coverage;

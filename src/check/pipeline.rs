@@ -13,6 +13,7 @@ use super::context::CheckContext;
 use super::describe::{Describer, Suppressor, run_level_finding};
 use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
+use super::unreleased::UnreleasedBreaks;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
@@ -191,6 +192,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
         _ => None,
     };
 
+    let declared = context.declared_names(&result.findings);
     CheckResult {
         subject: SubjectResult { summary, ..result },
         compared_with: context.history.compared_with.clone(),
@@ -198,7 +200,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         broker_line: summary::broker_line(context, &pairs),
         rejected_consumer: registry.rejected_consumer,
-        declared: context.declared_names(),
+        declared,
         reused_version: reused.and_then(|version| version.number),
     }
 }
@@ -319,7 +321,8 @@ fn findings(
             diagnostics.note(message);
         }
     }
-    describer.findings(request.proposed, pairs, listed)
+    let unreleased = UnreleasedBreaks::find(context, listed);
+    describer.findings(request.proposed, pairs, listed, unreleased.as_ref())
 }
 
 /// Builds the part of a result that checks and audits share, without a summary.

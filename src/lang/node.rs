@@ -47,6 +47,11 @@ pub trait Node: Any + Send + Sync {
         false
     }
 
+    /// For a removed method or service, returns the full names of the first types that it used.
+    fn types_of_removed_call(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Returns the types and methods that use the element, if they are known.
     fn usage(&self) -> Option<Usage> {
         None

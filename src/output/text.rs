@@ -2,6 +2,8 @@
 //!
 //! Input errors are not part of it. They go to standard error instead.
 
+use super::parts::entry::EditGroup;
+use super::parts::words::Detail;
 use super::short;
 use crate::model::{CheckReport, Comparison, Finding, Origin, Profile, SubjectResult};
 use crate::output::parts::entry::{self, Entry, Severity};
@@ -51,7 +53,13 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         .filter(|entry| entry.severity.is_shown(out.style.verbosity))
         .partition(|entry| entry.severity == Severity::Info);
 
-    let mut sections = listing::sections(serious, listing::ROOM_FOR_FINDINGS, out.style);
+    let groups = entry::group_by_edit(&serious);
+    let shown = if out.style.is_verbose() {
+        serious
+    } else {
+        groups.iter().map(EditGroup::entry).collect()
+    };
+    let mut sections = listing::sections(shown, listing::ROOM_FOR_FINDINGS, out.style);
     // What needs no action comes first, so that it is what scrolls out of sight.
     sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
     for section in &sections {
@@ -79,6 +87,9 @@ pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
     }
     for entry in section.in_short() {
         short::print_line(out, entry);
+        for Detail { keyword, text } in entry.related_details() {
+            out.line(format!("  {keyword}: {text}"));
+        }
     }
     if let Some(rest) = rest {
         let first = section.first();

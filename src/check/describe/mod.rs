@@ -15,11 +15,13 @@ use advice::Advice;
 
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
+use super::unreleased::UnreleasedBreaks;
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
     Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
 };
 use crate::parallel;
+use crate::vfs::shell_quote;
 
 /// With this many messages, it pays to parse both versions for locations in parallel.
 const MANY_MESSAGES: usize = 1_000;
@@ -36,6 +38,15 @@ pub struct Describer<'a> {
 enum Examples {
     Shown,
     Withheld,
+}
+
+/// The action that the help of a finding suggests.
+enum Remedy<'r> {
+    FromRule {
+        alternative: Option<String>,
+    },
+    /// The change restores the release with this tag.
+    AcceptUndo(&'r str),
 }
 
 impl<'a> Describer<'a> {
@@ -58,6 +69,7 @@ impl<'a> Describer<'a> {
         proposed: usize,
         pairs: &[Pair],
         groups: &[ViolationGroup<'_>],
+        unreleased: Option<&UnreleasedBreaks>,
     ) -> Vec<Finding> {
         let context = self.context;
         let Some(first) = groups.first() else {
@@ -80,12 +92,18 @@ impl<'a> Describer<'a> {
             } else {
                 main.node.usage()
             };
-            // Only an error is worth another way out than the rule's help.
-            let alternative = match group.level() {
-                Level::Error => advice.for_error(group, usage.as_ref()),
-                _ => None,
+            let undone =
+                unreleased.filter(|breaks| !group.blocks_deployment() && breaks.is_undone_by(main));
+            let remedy = match (group.level(), undone) {
+                (Level::Error | Level::Warning, Some(breaks)) => {
+                    Remedy::AcceptUndo(&breaks.release)
+                }
+                (Level::Error, None) => Remedy::FromRule {
+                    alternative: advice.for_error(group, usage.as_ref()),
+                },
+                _ => Remedy::FromRule { alternative: None },
             };
-            findings.push(self.finding(group, usage.as_ref(), alternative));
+            findings.push(self.finding(group, usage.as_ref(), remedy));
         }
 
         if size.is_some() || context.history.versions[proposed].is_empty() {
@@ -94,12 +112,11 @@ impl<'a> Describer<'a> {
         findings
     }
 
-    /// Makes one finding. `alternative` is another way out than the one that the rule suggests.
     fn finding(
         &mut self,
         group: &ViolationGroup<'_>,
         usage: Option<&Usage>,
-        alternative: Option<String>,
+        remedy: Remedy<'_>,
     ) -> Finding {
         let main = group.main();
         let suppression_key = self.suppressor.suppression_key(group);
@@ -110,7 +127,7 @@ impl<'a> Describer<'a> {
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
-        let description = self.description(group, unaccepted.unwrap_or(main), alternative);
+        let description = self.description(group, unaccepted.unwrap_or(main), remedy);
 
         // An example could contradict the words, if they are about another violation or already say
         // what happens.
@@ -133,6 +150,7 @@ impl<'a> Describer<'a> {
             element: main.violation.element.clone(),
             package: main.violation.node.element().namespace,
             signature: self.signature(main),
+            used_types: main.violation.node.types_of_removed_call(),
             component: main.pair.component,
             description,
             changes: group.changes(),
@@ -158,13 +176,19 @@ impl<'a> Describer<'a> {
         &self,
         group: &ViolationGroup<'_>,
         shown: LeveledViolation<'_>,
-        alternative: Option<String>,
+        remedy: Remedy<'_>,
     ) -> Description {
         let words = shown.violation.node.describe(shown.violation);
         let help = self.help(group, &words.help);
-        let help = match alternative {
-            Some(alternative) => format!("{help}; or {alternative}"),
-            None => help,
+        let help = match remedy {
+            Remedy::FromRule {
+                alternative: Some(alternative),
+            } => format!("{help}; or {alternative}"),
+            Remedy::FromRule { alternative: None } => help,
+            Remedy::AcceptUndo(release) => format!(
+                "this restores what the latest release, {release}, has: run `protoward accept {} --reason TEXT`",
+                shell_quote(&shown.violation.element)
+            ),
         };
         Description { help, ..words }
     }
@@ -309,6 +333,7 @@ pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup
         blocks_deployment: false,
         package: None,
         signature: None,
+        used_types: Vec::new(),
         component: None,
         description: violation.node.describe(violation),
         changes: group.changes(),

@@ -32,6 +32,8 @@ pub struct Finding {
     pub package: Option<Arc<str>>,
     /// The kind and type of the element. Only set for a changelog.
     pub(crate) signature: Option<Box<Signature>>,
+    /// For a removed method or service, the full names of the first types that it used.
+    pub(crate) used_types: Vec<String>,
     /// The part of a `KEY_VALUE` schema that it is in.
     pub component: Option<Component>,
     /// What happened and what to do, for people.

@@ -105,7 +105,7 @@ pub struct CheckResult {
     pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
-    /// The names in the baseline and in the proposed version. Only set for a changelog.
+    /// The names in the baseline and in the proposed version. Only set for changelogs and removals.
     pub(crate) declared: OldNew<DeclaredNames>,
 }
 

@@ -200,7 +200,12 @@ impl<'a> ReportSection<'a> {
     fn height(&self) -> usize {
         let in_full: usize = self.full_heights.iter().take(self.quota.in_full).sum();
         let has_rest = self.shown_count() < self.entries.len();
-        let single_lines = self.in_short().len() + usize::from(has_rest);
+        let related: usize = self
+            .in_short()
+            .iter()
+            .map(|entry| entry.related_details().len())
+            .sum();
+        let single_lines = self.in_short().len() + related + usize::from(has_rest);
 
         // An entry in full ends with an empty line of its own.
         let empty_lines = usize::from(single_lines > 0);

@@ -327,7 +327,10 @@ fn check_invalid_data(many: usize) {
             output.text
         );
     }
-    scratch.write("a.json", &format!("[{}1]", r#"{"schema":"","version":1},"#.repeat(200_000)));
+    scratch.write(
+        "a.json",
+        &format!("[{}1]", r#"{"schema":"","version":1},"#.repeat(200_000)),
+    );
     scratch
         .inspect("a.json")
         .rejects("more than 100000 versions");

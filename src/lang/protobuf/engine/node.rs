@@ -156,6 +156,40 @@ impl Node for EngineNode {
             .is_some_and(ElementId::is_about_calls)
     }
 
+    fn types_of_removed_call(&self) -> Vec<String> {
+        const MAX_TYPES: usize = 200;
+
+        let (
+            OldNew {
+                old: Some(id),
+                new: None,
+            },
+            Some(pool),
+        ) = (
+            self.node.location.declarations,
+            self.engine.pool(self.indices.old),
+        )
+        else {
+            return Vec::new();
+        };
+        let methods = match id {
+            ElementId::Service(service) => pool[service].methods.iter().collect(),
+            ElementId::Method(..) => Vec::from_iter(pool.method(id)),
+            _ => return Vec::new(),
+        };
+        let types = pool.reachable_types(
+            methods
+                .iter()
+                .flat_map(|method| [method.request, method.response]),
+        );
+        types
+            .into_iter()
+            .filter_map(|target| pool.target_name(target))
+            .take(MAX_TYPES)
+            .map(str::to_owned)
+            .collect()
+    }
+
     fn usage(&self) -> Option<Usage> {
         let declaration = self.declarations().new?;
         self.engine

@@ -4,10 +4,12 @@ mod severity;
 mod impact;
 mod details;
 mod distinct;
+mod related;
 
 use details::{finding_details, registry_reasons};
 pub use distinct::distinct_findings;
 pub use impact::is_policy;
+pub use related::{EditGroup, group_by_edit};
 pub use severity::Severity;
 
 use super::printer::escape;
@@ -28,6 +30,8 @@ pub struct Entry<'a> {
     /// The position in the input or, if a file was deleted, in its old version.
     pub location: Option<&'a Location>,
     pub source: EntrySource<'a>,
+    /// Other findings about the same edit, which are shown as part of this entry.
+    related: &'a [Entry<'a>],
 }
 
 /// What an entry was made from.
@@ -72,6 +76,7 @@ impl<'a> Entry<'a> {
             help: shows_help.then_some(help),
             input,
             location,
+            related: &[],
             source: EntrySource::Finding(result, finding),
         }
     }
@@ -84,6 +89,7 @@ impl<'a> Entry<'a> {
             help: error.help.as_deref(),
             input: Some(&error.input),
             location: error.location.as_ref(),
+            related: &[],
             source: EntrySource::Error(error),
         }
     }
@@ -96,6 +102,7 @@ impl<'a> Entry<'a> {
             help: None,
             input: None,
             location: None,
+            related: &[],
             source: EntrySource::Note,
         }
     }
@@ -207,10 +214,18 @@ impl<'a> Entry<'a> {
             }
             EntrySource::Error(_) | EntrySource::Note => Vec::new(),
         };
+        details.extend(self.related_details());
         if let Some(help) = self.help {
             details.push(Detail::new("help", help));
         }
         details
+    }
+
+    /// Describes the other findings about the same edit.
+    pub fn related_details(&self) -> Vec<Detail> {
+        self.finding()
+            .map(|main| related::details(main, self.related))
+            .unwrap_or_default()
     }
 
     /// Returns the message, followed by those of these details that the finding has:

@@ -347,3 +347,39 @@ fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
     // A tag whose tree is unknown may have other files, so it stays.
     tags.retain(|tag| tag.tree.is_empty() || !shorter_names.contains(&(tag.name, tag.tree)));
 }
+
+impl Repository {
+    /// Returns the tag of the highest final release in the most recently tagged series, unless that
+    /// release already contains `commit`.
+    pub fn latest_release_without(&self, commit: &str) -> Result<Option<String>> {
+        let tags = self.output(&[
+            "for-each-ref",
+            "--sort=-creatordate",
+            NAME_FORMAT,
+            "refs/tags",
+        ])?;
+        let releases = tags
+            .lines()
+            .filter_map(Release::parse)
+            .filter(|release| !release.is_prerelease());
+        let Some(latest) = releases.reduce(|best, other| {
+            if other.is_at_least(&best) {
+                other
+            } else {
+                best
+            }
+        }) else {
+            return Ok(None);
+        };
+
+        let unreleased = self.output(&[
+            "rev-list",
+            "-1",
+            "--end-of-options",
+            commit,
+            &format!("^refs/tags/{}", latest.tag),
+            "--",
+        ])?;
+        Ok((!unreleased.is_empty()).then(|| latest.tag.to_owned()))
+    }
+}
