@@ -118,7 +118,7 @@ impl ProjectChecker<'_> {
         match project.accept_files(&self.args.comparison, &inputs) {
             Ok(directory) => {
                 template.inputs.accept_files =
-                    directory.map(|directory| self.as_committed(directory))
+                    directory.map(|directory| self.as_committed(directory));
             }
             Err(error) => return Ok(CheckReport::failed(error)),
         }

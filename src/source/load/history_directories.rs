@@ -223,8 +223,8 @@ impl HistoryLoader<'_> {
                     .any(|path| versions.contains(path))
             });
             if !others.is_empty() {
-                let names = wording::list(others.iter().map(|file| &file.name));
-                notes.push(format!("not part of a history, and not checked: {names}"));
+                let list = wording::list(others.iter().map(|file| &file.name));
+                notes.push(format!("not part of a history, and not checked: {list}"));
             }
         }
         Ok(notes)

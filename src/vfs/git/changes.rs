@@ -166,7 +166,7 @@ impl Repository {
 
     /// Compares the index with a commit. The default is `HEAD`, which may be unborn.
     fn staged_since(&self, commit: Option<&str>) -> Result<Vec<ChangedPath>> {
-        self.raw_diff(&Vec::from_iter(std::iter::once("--cached").chain(commit)))
+        self.raw_diff(&std::iter::once("--cached").chain(commit).collect_vec())
     }
 
     /// Returns the files that are untracked or have unstaged changes, except ignored ones.
