@@ -94,14 +94,14 @@ pub use check::{Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Calls, Cell, Change,
+    Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Cell, Change,
     ChangeKind, CheckReport, CheckResult, Checker, Comparison, Component, Description, Diagnostic,
     Diagnostics, Direction, ElementKind, ErrorKind, Example, Finding, Fingerprint, Fix,
     GitBaseline, Impact, Incompatibility, Incomplete, IncompleteCause, InnerProperty, InputError,
     InputLog, InvalidValue, Level, Levels, Location, Matrix, MissingData, Occurrence, OldNew,
     Operation, Origin, Profile, Property, RejectedClients, Rejection, Role, Rule, SchemaSize, Side,
-    Status, Strategy, SubjectResult, Summary, UnknownName, UsedBy, Verdict, Version, Work,
-    WriterReader,
+    Status, Strategy, SubjectResult, Summary, UnknownName, UpgradeOrder, UsedBy, Verdict, Version,
+    Work, WriterReader,
 };
 pub use output::{Format, Style, Verbosity};
 #[cfg(feature = "registries")]

@@ -198,6 +198,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
         compared_with: context.history.compared_with.clone(),
         is_new: context.history.is_new(),
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
+        has_removals: pairs.iter().any(|pair| pair.rollout.has_removals),
         broker_line: summary::broker_line(context, &pairs),
         rejected_consumer: registry.rejected_consumer,
         declared,

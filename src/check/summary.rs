@@ -1,11 +1,13 @@
 //! Chooses the summary of a compatible result.
 //!
 //! People act on the last line of a report. So it promises an upgrade order only if everything was
-//! compared, and nothing needs attention.
+//! compared, nothing was removed, and nothing needs attention.
 
 use super::context::CheckContext;
-use crate::lang::Pair;
-use crate::model::{Calls, Diagnostics, Finding, Level, Operation, Strategy, Summary};
+use crate::lang::{Pair, Rollout};
+use crate::model::{
+    Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder,
+};
 use crate::registry::{Evaluation, RegistryVerdict};
 
 /// Returns the summary for a check whose verdict is compatible, or `None` if nothing can be
@@ -64,16 +66,33 @@ fn for_clean_check(
         return None;
     }
 
-    let only_direction = match context.options.strategy.directions() {
-        [only] => Some(*only),
-        _ => None,
-    };
-    let calls = match context.size(context.last()) {
-        Some(size) if size.services > 0 && pairs.iter().any(|pair| pair.adds_methods) => Calls::New,
-        Some(size) if size.services > 0 => Calls::Known,
-        _ => Calls::None,
-    };
-    Some(Summary::Order(only_direction, calls))
+    let rollout = Rollout::from_pairs(pairs);
+    let order = upgrade_order(context, rollout)?;
+    if rollout.adds_json_names {
+        return Some(Summary::OrderWithLenientJson(order));
+    }
+    Some(Summary::Order(order))
+}
+
+/// Returns the order that both the strategy and the changes allow, if there is one.
+fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<UpgradeOrder> {
+    if rollout.has_removals {
+        return None;
+    }
+
+    let has_services = context
+        .size(context.last())
+        .is_some_and(|size| size.services > 0);
+    match context.options.strategy.directions() {
+        [Direction::Backward] if has_services => Some(UpgradeOrder::ServersAndReadersFirst),
+        [Direction::Backward] => Some(UpgradeOrder::ReadersFirst),
+        // The strategy needs clients first, but the new endpoints need servers first.
+        [Direction::Forward] if rollout.adds_endpoints => None,
+        [Direction::Forward] if has_services => Some(UpgradeOrder::ClientsAndWritersFirst),
+        [Direction::Forward] => Some(UpgradeOrder::WritersFirst),
+        _ if rollout.adds_endpoints => Some(UpgradeOrder::ServersFirst),
+        _ => Some(UpgradeOrder::Any),
+    }
 }
 
 /// Returns a summary if the user has set no strategy, and that of the registry compares nothing.

@@ -22,7 +22,7 @@ pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use job::ComparisonJob;
 pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
-pub use pair::Pair;
+pub use pair::{Pair, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 

@@ -8,9 +8,37 @@ use crate::model::{
     Strategy, Verdict, Work,
 };
 
+/// The changes that restrict the upgrade order even if they pass, or their rules are turned off.
+#[derive(Clone, Copy, Default)]
+pub struct Rollout {
+    /// Whether a declaration was removed. Old programs may rely on it, so no order is safe.
+    pub has_removals: bool,
+    /// Whether there are methods or HTTP routes that old servers lack.
+    pub adds_endpoints: bool,
+    /// Whether old JSON readers may get a field or an enum value that they do not know.
+    pub adds_json_names: bool,
+}
+
+impl Rollout {
+    /// Combines the restrictions of several comparisons.
+    pub fn from_pairs(pairs: &[Pair]) -> Self {
+        pairs
+            .iter()
+            .map(|pair| pair.rollout)
+            .fold(Self::default(), Self::join)
+    }
+
+    fn join(self, other: Self) -> Self {
+        Self {
+            has_removals: self.has_removals || other.has_removals,
+            adds_endpoints: self.adds_endpoints || other.adds_endpoints,
+            adds_json_names: self.adds_json_names || other.adds_json_names,
+        }
+    }
+}
+
 /// Two versions, and the violations about them.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Pair {
     /// The index of the existing version. `None` if the proposed one is rejected whatever exists.
     pub existing: Option<usize>,
@@ -34,8 +62,7 @@ pub struct Pair {
     pub opposite: Vec<AnyViolation>,
     /// How many additions were only counted.
     pub unlisted: usize,
-    /// Whether the proposed version has methods that the existing one lacks.
-    pub adds_methods: bool,
+    pub rollout: Rollout,
     /// Whether rules or options were skipped, so that a change may have no violation.
     pub skips_changes: bool,
 }
@@ -57,7 +84,7 @@ impl Pair {
         self.is_identical &= other.is_identical;
         self.is_incomplete |= other.is_incomplete;
         self.skips_changes |= other.skips_changes;
-        self.adds_methods |= other.adds_methods;
+        self.rollout = self.rollout.join(other.rollout);
         self.unlisted += other.unlisted;
         self.diagnostics.extend(other.diagnostics);
         self.work.extend(other.work);

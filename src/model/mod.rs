@@ -52,6 +52,6 @@ pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};
 pub use report::input_log::InputLog;
 pub use report::matrix::{Cell, Incompatibility, Matrix};
 pub use report::rejected_clients::{ASSUMES_PIP_246, RejectedClients, Rejection};
-pub use report::subject::{Calls, Comparison, SchemaSize, SubjectResult, Summary};
+pub use report::subject::{Comparison, SchemaSize, SubjectResult, Summary, UpgradeOrder};
 pub use report::verdict::Verdict;
 pub use writer_reader::WriterReader;

@@ -13,6 +13,14 @@ pub struct OldNew<T> {
 }
 
 impl<T> OldNew<T> {
+    /// Exchanges the old and the new value.
+    pub(crate) fn swapped(self) -> Self {
+        Self {
+            old: self.new,
+            new: self.old,
+        }
+    }
+
     /// Applies a function to the old value, and then to the new one.
     pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> OldNew<U> {
         OldNew {

@@ -46,7 +46,7 @@ const SECTIONS: [RuleSection; 5] = [
         is_undecided: false,
     },
     RuleSection {
-        title: "harmless changes: counted, and listed with --verbose",
+        title: "info: counted, and listed with --verbose",
         level: Level::Info,
         is_undecided: false,
     },
@@ -111,7 +111,11 @@ fn describe_level(levels: Levels, profile: Profile) -> String {
         (Levels::Json, Profile::Wire | Profile::Standard | Profile::Confluent) => {
             ", but an error behind an HTTP route"
         }
-        (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
+        (Levels::Json, Profile::Pulsar)
+        | (
+            Levels::Removal,
+            Profile::Wire | Profile::Standard | Profile::Confluent | Profile::Pulsar,
+        ) => ", but a warning behind an HTTP route",
         _ => "",
     };
     format!("{}{allow_entry}", levels.in_profile(profile))

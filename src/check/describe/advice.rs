@@ -1,18 +1,24 @@
-//! If a change breaks in one direction only, there is an order of upgrades in which it hurts
-//! nobody. This says whom to upgrade first, and how the check passes then.
+//! Suggests an upgrade order for a change that breaks in one direction only.
+//!
+//! All changes of a version are deployed together, so an order is suggested only if no other error
+//! breaks it.
 
 use foldhash::HashMap;
 
 use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
-use crate::lang::{AnyViolation, Pair, Usage};
-use crate::model::{Direction, Impact, Level, Operation, Profile};
+use crate::lang::{AnyViolation, Pair, Rollout, Usage};
+use crate::model::{Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
 /// The violations of each finding in both directions, whether the strategy selects them or not.
 pub struct Advice<'a> {
     context: &'a CheckContext<'a>,
     /// The violations about reading, and the other errors.
     violations_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyViolation>>,
+    /// For each direction in which all data can be read, the step that makes the check pass.
+    steps: HashMap<Direction, String>,
+    /// The directions in which responses can be read, while requests go the opposite way.
+    safe_for_responses: Vec<Direction>,
 }
 
 impl<'a> Advice<'a> {
@@ -29,9 +35,27 @@ impl<'a> Advice<'a> {
                 }
             }
         }
+
+        let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
+        let needs_servers_first = Rollout::from_pairs(pairs).adds_endpoints;
+        let mut steps = HashMap::default();
+        let mut safe_for_responses = Vec::new();
+        for direction in Direction::BOTH {
+            if direction == Direction::Forward && needs_servers_first {
+                continue;
+            }
+            if let Some(step) = how_to_pass(context, &all, direction) {
+                steps.insert(direction, step);
+            }
+            if !breaks_calls(context.levels(), &all, direction) {
+                safe_for_responses.push(direction.opposite());
+            }
+        }
         Self {
             context,
             violations_by_key,
+            steps,
+            safe_for_responses,
         }
     }
 
@@ -53,7 +77,7 @@ impl<'a> Advice<'a> {
 
         // No strategy passes a broken response, because each asks for those in both directions.
         if harmful(violations).any(|violation| violation.is_in_response) {
-            if is_in_request || group.blocks_deployment() {
+            if group.blocks_deployment() || !self.safe_for_responses.contains(&safe) {
                 return None;
             }
             let first = match safe {
@@ -71,51 +95,85 @@ impl<'a> Advice<'a> {
             }
             Direction::Forward => "all writers first, if no old data is stored",
         };
-        let how = self.how_to_pass(violations, safe)?;
+        let how = self.steps.get(&safe)?;
         Some(format!("upgrade {who}, and {how}"))
     }
+}
 
-    /// Says what makes the check pass for those who upgrade in the safe order.
-    fn how_to_pass(&self, violations: &[&AnyViolation], safe: Direction) -> Option<String> {
-        let context = self.context;
-        let strategy = if context.options.strategy.is_transitive() {
-            format!("{safe}_TRANSITIVE")
-        } else {
-            safe.to_string()
-        };
+/// Returns the step that makes the check pass if data is only read in the `safe` direction.
+fn how_to_pass(
+    context: &CheckContext<'_>,
+    violations: &[&AnyViolation],
+    safe: Direction,
+) -> Option<String> {
+    let strategy = if context.options.strategy.is_transitive() {
+        format!("{safe}_TRANSITIVE")
+    } else {
+        safe.to_string()
+    };
 
-        // A conservative rule may object even where no value is affected.
-        let errors: Vec<_> = violations
-            .iter()
-            .filter(|violation| violation.counts_for(safe))
-            .filter(|violation| context.levels().level_for(violation, &[safe]) == Level::Error)
-            .collect();
-        // The registry would reject the schema whatever is accepted here.
-        if errors
-            .iter()
-            .any(|violation| violation.registry_rejection.is_some())
-        {
-            return None;
-        }
-        if !errors.is_empty() {
-            return match context.levels().profile {
-                Profile::Standard => Some(format!("use `--profile wire --strategy {strategy}`")),
-                // So would the broker.
-                profile if profile.mirrors_broker() => None,
-                _ => Some("accept the change".to_owned()),
-            };
-        }
-
-        if context.inherited_strategy().is_some() {
-            return Some(format!("set the strategy in the registry to {strategy}"));
-        }
-        if context.levels().gates_deployment && context.roots.live.is_some() {
-            return Some(format!(
-                "set the strategy to {strategy}, both here and in the registry"
-            ));
-        }
-        Some(format!("use `--strategy {strategy}`"))
+    let levels = context.levels();
+    let errors = errors_in(levels, violations, safe);
+    if errors.is_empty() {
+        return Some(how_to_set_strategy(context, &strategy));
     }
+
+    // A registry or a broker rejects the schema whatever is accepted here.
+    let is_rejected = levels.profile.mirrors_broker()
+        || errors
+            .iter()
+            .any(|error| error.registry_rejection.is_some());
+    if is_rejected || harmful(&errors).next().is_some() {
+        return None;
+    }
+
+    // Only conservative rules object.
+    let wire = LevelPolicy {
+        profile: Profile::Wire,
+        ..levels.clone()
+    };
+    if levels.profile == Profile::Standard && errors_in(&wire, &errors, safe).is_empty() {
+        return Some(format!("use `--profile wire --strategy {strategy}`"));
+    }
+    Some("accept the change".to_owned())
+}
+
+fn how_to_set_strategy(context: &CheckContext<'_>, strategy: &str) -> String {
+    if context.inherited_strategy().is_some() {
+        return format!("set the strategy in the registry to {strategy}");
+    }
+    if context.levels().gates_deployment && context.roots.live.is_some() {
+        return format!("set the strategy to {strategy}, both here and in the registry");
+    }
+    format!("use `--strategy {strategy}`")
+}
+
+/// Returns the violations that fail a check in one direction.
+fn errors_in<'v>(
+    levels: &LevelPolicy,
+    violations: &[&'v AnyViolation],
+    direction: Direction,
+) -> Vec<&'v AnyViolation> {
+    violations
+        .iter()
+        .copied()
+        .filter(|violation| violation.counts_for(direction))
+        .filter(|violation| levels.level_for(violation, &[direction]) == Level::Error)
+        .collect()
+}
+
+/// Whether an error remains if requests are read in one direction, and responses in the other.
+fn breaks_calls(levels: &LevelPolicy, violations: &[&AnyViolation], requests: Direction) -> bool {
+    let errors = errors_in(levels, violations, requests);
+    harmful(&errors).any(|error| error.direction != Some(requests) || !is_only_in_responses(error))
+}
+
+fn is_only_in_responses(violation: &AnyViolation) -> bool {
+    violation.is_in_response
+        && violation
+            .node
+            .usage()
+            .is_none_or(|usage| !usage.is_in_request)
 }
 
 /// Returns the direction in which no value is affected, if values are known to be affected in the

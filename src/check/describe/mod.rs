@@ -303,10 +303,13 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// A fix removes a finding only if no other error or warning takes its place: in `api`, a removed
+/// A fix removes a finding only if no other one at its level takes its place: in `api`, a removed
 /// field fails even if it is reserved.
 fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
-    let mut violations = group.errors_and_warnings().chain([group.main()]);
+    let mut violations = group
+        .errors_and_warnings()
+        .filter(|leveled| leveled.level == group.level())
+        .chain([group.main()]);
     if violations.all(|leveled| fixable.also_fixes(&*leveled.violation.node)) {
         FixEffect::RemovesFinding
     } else {

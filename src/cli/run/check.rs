@@ -67,7 +67,7 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
 /// Returns what every subject starts from: the arguments that have no key in the settings file.
 fn template(args: &CheckArgs) -> Subject {
     let mut template = args.comparison.template();
-    template.is_brief = !lists_harmless_changes(args);
+    template.is_brief = !lists_compatible_changes(args);
     template.inputs.staged = args.staged;
     if args.format == Format::Broker {
         template.broker = Some(Broker::default());
@@ -76,7 +76,7 @@ fn template(args: &CheckArgs) -> Subject {
 }
 
 /// Whether any of the reports shows additions one by one, instead of only counting them.
-fn lists_harmless_changes(args: &CheckArgs) -> bool {
+fn lists_compatible_changes(args: &CheckArgs) -> bool {
     args.output.verbosity() == Verbosity::Verbose
         || args.writes(Format::Json)
         || args.writes(Format::Markdown)

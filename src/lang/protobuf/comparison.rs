@@ -3,9 +3,11 @@
 use super::diff::Diff;
 use super::matching::IncompleteMatching;
 use super::options::has_uncompared_options;
-use super::read;
+use super::read::{self, Audience};
+use super::rollout;
 use super::rules::{self, added};
 use super::violation::{Collector, ComparisonRequest, ProtobufViolation, Renames};
+use crate::lang::pair::Rollout;
 use crate::model::{Direction, Work};
 
 /// The result of a comparison.
@@ -15,8 +17,8 @@ pub struct Compared {
     pub violations: Vec<ProtobufViolation>,
     /// How many declarations were added that no violation is about, because `ADDED` is not wanted.
     pub unlisted_additions: usize,
-    /// Whether there are methods that the old version lacks.
-    pub adds_methods: bool,
+    /// The restrictions on the upgrade order.
+    pub rollout: Rollout,
     /// Whether some options were not compared, because a source and a descriptor name them in
     /// different ways.
     pub skips_options: bool,
@@ -38,7 +40,9 @@ impl Compared {
 
     /// Completes a comparison whose `violations` about reading are already made.
     pub fn with_reading_violations(diff: &Diff<'_>, mut violations: Collector<'_>) -> Self {
-        rules::handle_edits(diff, &mut violations);
+        let request = violations.request();
+        let audience = Audience::new(diff.matching, &request);
+        rules::handle_edits(diff, &|old| audience.reads_as_json(old), &mut violations);
 
         let additions = diff
             .edits()
@@ -46,7 +50,7 @@ impl Compared {
         let matching = diff.matching;
         Self {
             unlisted_additions: additions.count(),
-            adds_methods: matching.added.iter().any(|id| id.is_about_calls()),
+            rollout: rollout::from_diff(diff, &audience, request.directions),
             skips_options: has_uncompared_options(matching.pools),
             incomplete: matching.incomplete(),
             work: Vec::new(),

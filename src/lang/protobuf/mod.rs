@@ -29,6 +29,7 @@ mod example;
 mod violation;
 pub mod rules;
 pub mod read;
+mod rollout;
 mod comparison;
 mod users;
 mod fix;

@@ -3,7 +3,7 @@
 //! Violations have no level and no prose. `check` judges them, merges those about the same
 //! deduplication key, and only then puts them into words as findings.
 
-use super::change::{Change, Property};
+use super::change::{Change, ChangeKind, Property};
 use super::impact::Impact;
 use crate::model::{BrokerFacts, Direction, Levels, Rule};
 
@@ -102,6 +102,11 @@ impl<S> Violation<S> {
             registry_rejection: self.registry_rejection,
             node: convert(self.node),
         }
+    }
+
+    /// Whether the violation is about a removed declaration.
+    pub fn is_removal(&self) -> bool {
+        self.changes.first().map(Change::kind) == Some(ChangeKind::Removal)
     }
 
     /// Whether the rules of Pulsar's broker or of Confluent's registry object to the change.

@@ -11,7 +11,7 @@ use super::strategy::Strategy;
 pub enum Level {
     /// Not reported.
     Off,
-    /// A harmless change: counted in the summary, and listed on request.
+    /// Counted in the summary, and listed on request.
     Info,
     /// Shown, but does not fail the check.
     Warning,

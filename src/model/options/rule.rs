@@ -49,6 +49,9 @@ pub enum Levels {
     Json,
     /// A warning, and an error in `api`.
     Risk,
+    /// An info, a warning in `json`, and an error in `api`. [`Self::Risk`] applies instead to a
+    /// type that is known to be read as JSON.
+    Removal,
     /// An info, and an error in `api`.
     Api,
     /// A warning in all profiles.
@@ -78,6 +81,11 @@ impl Levels {
             Self::Risk => match profile {
                 Profile::Api => Level::Error,
                 _ => Level::Warning,
+            },
+            Self::Removal => match profile {
+                Profile::Api => Level::Error,
+                Profile::Json => Level::Warning,
+                _ => Level::Info,
             },
             Self::Api => match profile {
                 Profile::Api => Level::Error,

@@ -54,7 +54,7 @@ impl CheckReport {
         self.diagnostics.errors().chain(subject_errors).unique()
     }
 
-    /// Whether there is an error or a warning anywhere, accepted or not, or the check is
+    /// Whether there is an error, a warning or a removal anywhere, accepted or not, or the check is
     /// incomplete.
     ///
     /// A program may use several of the schemas. So if one of them needs attention, a compatible
@@ -63,7 +63,8 @@ impl CheckReport {
         let mut results = self.subjects.iter();
         let is_incomplete = self.diagnostics.is_incomplete()
             || results.any(|result| result.subject.diagnostics.is_incomplete());
-        if is_incomplete || self.verdict() != Verdict::Compatible {
+        let has_removals = self.subjects.iter().any(|result| result.has_removals);
+        if is_incomplete || has_removals || self.verdict() != Verdict::Compatible {
             return true;
         }
         self.findings()
@@ -105,6 +106,8 @@ pub struct CheckResult {
     pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
+    /// Whether a declaration was removed, even if no finding reports it.
+    pub(crate) has_removals: bool,
     /// The names in the baseline and in the proposed version. Only set for changelogs and removals.
     pub(crate) declared: OldNew<DeclaredNames>,
 }

@@ -95,21 +95,29 @@ pub enum Summary {
     /// There is no change, not even a harmless one. Comments, the layout and the order of
     /// declarations may differ.
     Unchanged,
-    /// In which order programs can be upgraded: in any if the direction is `None`, and otherwise
-    /// in the one that this direction needs.
-    Order(Option<Direction>, Calls),
+    /// Programs can be upgraded in this order.
+    Order(UpgradeOrder),
+    /// Programs can be upgraded in this order if JSON parsers ignore unknown names. By default,
+    /// they reject them.
+    OrderWithLenientJson(UpgradeOrder),
 }
 
-/// How the services of a schema affect the order of upgrades.
+/// An order in which programs can be upgraded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Calls {
-    /// There are no services.
-    None,
-    /// Servers have all methods already.
-    Known,
-    /// There are new methods, which servers need first.
-    New,
+pub enum UpgradeOrder {
+    /// The versions are compatible in both directions.
+    Any,
+    /// Data is compatible in both directions, but old servers lack a method or an HTTP route.
+    ServersFirst,
+    /// New readers understand old data.
+    ReadersFirst,
+    /// Like [`Self::ReadersFirst`], for a schema with services.
+    ServersAndReadersFirst,
+    /// Old readers understand new data.
+    WritersFirst,
+    /// Like [`Self::WritersFirst`], for a schema with services.
+    ClientsAndWritersFirst,
 }
 
 /// An existing version compared with the proposed one, in one direction.

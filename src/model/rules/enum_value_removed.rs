@@ -3,4 +3,4 @@
 use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Api, "an enum value was removed");
+pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Removal, "an enum value was removed");

@@ -4,7 +4,7 @@ use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(FIELD_REMOVED, Api, "a field was removed");
+pub static RULE: Rule = rule!(FIELD_REMOVED, Removal, "a field was removed");
 
 /// For how long a declaration has to stay.
 pub const WHILE_USED: &str = "as long as other programs use it";

@@ -13,7 +13,7 @@ use crate::wording::cut_utf16;
 /// The longest message that GitHub takes, in UTF-16 units.
 const MAX_MESSAGE_LENGTH: usize = 4_096;
 
-/// Prints an annotation for each entry except harmless changes, and then the summaries.
+/// Prints an annotation for each entry except compatible changes, and then the summaries.
 pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     // The most serious entries come first, since GitHub shows only some of them.
     for error in entry::errors(report) {

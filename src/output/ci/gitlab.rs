@@ -9,7 +9,7 @@ use crate::output::parts::printer::escape;
 use crate::output::parts::view::ReportView;
 use crate::vfs::RepoPaths;
 
-/// Renders a report as JSON, with an issue for each entry except harmless changes.
+/// Renders a report as JSON, with an issue for each entry except compatible changes.
 pub fn render(report: ReportView<'_>, paths: &RepoPaths) -> String {
     let notes = report.all_notes();
     let entries = tracking::tracked_entries(report, &notes);

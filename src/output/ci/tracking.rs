@@ -15,7 +15,7 @@ pub struct TrackedEntry<'a> {
     pub fingerprint: String,
 }
 
-/// Returns all entries except harmless changes, each with its fingerprint: first the findings,
+/// Returns all entries except compatible changes, each with its fingerprint: first the findings,
 /// then the input errors, then the `notes`.
 pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<TrackedEntry<'a>> {
     let entries = entry::all_findings(report)

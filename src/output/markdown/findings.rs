@@ -1,4 +1,4 @@
-//! The tables of findings and input errors, and the list of harmless changes.
+//! The tables of findings and input errors, and the list of compatible changes.
 
 use super::comment::MarkdownComment;
 use super::markup::{code, prose, severity_prefix, table_head, table_row};
@@ -94,8 +94,11 @@ fn file_reference(entry: &Entry<'_>, paths: &RepoPaths) -> String {
     }
 }
 
-/// Adds a collapsed list of the harmless changes.
-pub(super) fn add_harmless_changes(comment: &mut MarkdownComment, sections: &[ReportSection<'_>]) {
+/// Adds a collapsed list of the compatible changes.
+pub(super) fn add_compatible_changes(
+    comment: &mut MarkdownComment,
+    sections: &[ReportSection<'_>],
+) {
     let mut total = 0;
     let mut items = Vec::new();
     for section in sections {
@@ -111,7 +114,7 @@ pub(super) fn add_harmless_changes(comment: &mut MarkdownComment, sections: &[Re
         }
     }
 
-    let count = words::count(total, "harmless change");
+    let count = words::count(total, "compatible change");
     let header = format!("<details><summary>{count}</summary>\n\n");
     comment.add_block_with_footer(&header, items, "\n</details>\n");
 }

@@ -45,7 +45,7 @@ pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) ->
     }
 
     add_notes_and_hints(&mut comment, report, style);
-    findings::add_harmless_changes(&mut comment, &sections);
+    findings::add_compatible_changes(&mut comment, &sections);
     comment.finish()
 }
 

@@ -54,7 +54,7 @@ pub enum Verbosity {
     /// Also warnings, accepted findings, notices and a summary.
     #[default]
     Normal,
-    /// Also harmless changes, and what was read and compared.
+    /// Also compatible changes, and what was read and compared.
     Verbose,
 }
 

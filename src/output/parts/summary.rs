@@ -10,8 +10,7 @@ use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    Calls, ChangeKind, Diagnostics, Direction, Finding, Level, Property, Rejection, Summary,
-    Verdict,
+    ChangeKind, Diagnostics, Finding, Level, Property, Rejection, Summary, UpgradeOrder, Verdict,
 };
 use crate::wording;
 
@@ -139,7 +138,7 @@ pub fn for_each_result(
     report: ReportView<'_>,
 ) -> impl Iterator<Item = (ResultView<'_>, VerdictSentence)> {
     // A program uses several schemas. So "upgrade in any order" for one schema would mislead if
-    // there is an error or a warning anywhere in the report.
+    // there is an error, a warning or a removal anywhere in the report.
     let advice = match report {
         ReportView::Check(check) if !check.needs_attention() => UpgradeAdvice::Shown,
         _ => UpgradeAdvice::Withheld,
@@ -244,7 +243,8 @@ fn next_steps(result: ResultView<'_>, advice: UpgradeAdvice) -> Vec<String> {
     }
     match result.subject().summary {
         None | Some(Summary::Unchanged | Summary::NothingCompared) => {}
-        Some(Summary::Order(..)) if advice == UpgradeAdvice::Withheld => {}
+        Some(Summary::Order(_) | Summary::OrderWithLenientJson(_))
+            if advice == UpgradeAdvice::Withheld => {}
         Some(summary) => steps.push(describe_summary(summary).to_owned()),
     }
     steps
@@ -260,7 +260,7 @@ pub fn headline(report: ReportView<'_>) -> String {
     let problems = words::list_counts(&count_problems(findings.clone(), rejections, errors));
     let result = problems.as_deref().unwrap_or("compatible");
 
-    // Harmless changes are not worth a place in the headline.
+    // Compatible changes are not worth a place in the headline.
     let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);
     let passing = PassingCounts::new(noteworthy).describe();
     format!("{result}{passing}")
@@ -382,26 +382,31 @@ pub fn describe_summary(summary: Summary) -> &'static str {
         Summary::RegistryAcceptsAll => "the registry accepts everything: set `--strategy`",
         Summary::NothingCompared => "nothing was compared",
         Summary::Unchanged => "no schema changes",
-        Summary::Order(direction, calls) => describe_upgrade_order(direction, calls),
+        Summary::Order(order) => describe_order(order),
+        Summary::OrderWithLenientJson(order) => describe_conditional_order(order),
     }
 }
 
-/// Says in which order programs can be upgraded. `direction` is the only direction in which the
-/// versions are known to be compatible, or `None` if they are in both.
-fn describe_upgrade_order(direction: Option<Direction>, calls: Calls) -> &'static str {
-    match direction {
-        None => match calls {
-            Calls::None | Calls::Known => "upgrade in any order",
-            Calls::New => "upgrade in any order, but servers first",
-        },
-        Some(Direction::Backward) => match calls {
-            Calls::None => "upgrade readers first",
-            Calls::Known | Calls::New => "upgrade servers and other readers first",
-        },
-        Some(Direction::Forward) => match calls {
-            Calls::None => "upgrade writers first",
-            Calls::Known => "upgrade clients and other writers first",
-            Calls::New => "upgrade writers first, but servers before callers",
-        },
+fn describe_order(order: UpgradeOrder) -> &'static str {
+    match order {
+        UpgradeOrder::Any => "upgrade in any order",
+        UpgradeOrder::ServersFirst => "upgrade servers first",
+        UpgradeOrder::ReadersFirst => "upgrade readers first",
+        UpgradeOrder::ServersAndReadersFirst => "upgrade servers and other readers first",
+        UpgradeOrder::WritersFirst => "upgrade writers first",
+        UpgradeOrder::ClientsAndWritersFirst => "upgrade clients and other writers first",
+    }
+}
+
+/// These are terse, so that the summary fits in 100 columns.
+fn describe_conditional_order(order: UpgradeOrder) -> &'static str {
+    match order {
+        UpgradeOrder::Any => "any order if unknown JSON is ignored",
+        UpgradeOrder::ServersFirst | UpgradeOrder::ServersAndReadersFirst => {
+            "servers first if unknown JSON is ignored"
+        }
+        UpgradeOrder::ReadersFirst => "readers first if unknown JSON is ignored",
+        UpgradeOrder::WritersFirst => "writers first if unknown JSON is ignored",
+        UpgradeOrder::ClientsAndWritersFirst => "clients first if unknown JSON is ignored",
     }
 }

@@ -130,7 +130,7 @@ impl Policy {
             let must_fail = match state_of(rules) {
                 RuleState::Named => true,
                 // A team that chose a category for data has no use for findings about code.
-                RuleState::InCategory => rule.levels != Levels::Api,
+                RuleState::InCategory => !matches!(rule.levels, Levels::Api | Levels::Removal),
                 RuleState::Excepted | RuleState::Unused => false,
             };
             if must_fail && self.level(rule) != Level::Error {

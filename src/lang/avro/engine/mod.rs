@@ -106,8 +106,11 @@ impl AvroEngine {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
         let mut violations = Vec::new();
+        let mut has_removals = plan.violations.iter().any(Violation::is_removal);
         for schemas in &plan.pairs {
-            violations.extend(compare_schemas(job, schemas, checker));
+            let found = compare_schemas(job, schemas);
+            has_removals |= found.iter().any(Violation::is_removal);
+            violations.extend(attach_wanted(job, schemas, found, checker));
         }
         for violation in &plan.violations {
             if violation.levels.is_about_reading() || job.is_wanted(violation.rule) {
@@ -116,6 +119,7 @@ impl AvroEngine {
         }
 
         let mut pair = job.pair(violations);
+        pair.rollout.has_removals = has_removals;
         pair.is_incomplete = !plan.is_complete();
         pair.is_identical =
             plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
@@ -236,11 +240,7 @@ impl Engine for AvroEngine {
     }
 }
 
-fn compare_schemas(
-    job: &ComparisonJob<'_>,
-    pair: &Arc<SchemaPair>,
-    checker: RejectionChecker,
-) -> Vec<AnyViolation> {
+fn compare_schemas(job: &ComparisonJob<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
     let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
         return Vec::new();
     };
@@ -248,10 +248,20 @@ fn compare_schemas(
         directions: job.directions(),
         encoding: old.encoding,
     };
+    compare(schemas, &request)
+}
+
+/// Drops the violations that the job does not ask for, and ties the others to their schemas.
+fn attach_wanted(
+    job: &ComparisonJob<'_>,
+    pair: &Arc<SchemaPair>,
+    found: Vec<Violation<AvroNode>>,
+    checker: RejectionChecker,
+) -> Vec<AnyViolation> {
     let is_avro_data = !pair.describes_other_format();
 
     let mut violations = Vec::new();
-    for mut violation in compare(schemas, &request) {
+    for mut violation in found {
         // Across several versions, too much has changed for a guess.
         let is_plausible = job.is_latest() || !violation.node.is_guess();
         if violation.levels.is_about_reading()

@@ -569,6 +569,7 @@ mod tests {
         assert_eq!(shown(Kind::Float, "0.1"), "0.1");
         assert_eq!(shown(Kind::Float, "123456789"), "1.2345679E8");
         assert_eq!(shown(Kind::Float, "0x1p-149"), "1.4E-45");
+        assert_eq!(shown(Kind::Float, "1.17549435e-38"), "1.1754944E-38");
         assert_ne!(
             DefaultValue::parse(Kind::Float, "0"),
             DefaultValue::parse(Kind::Float, "-0")

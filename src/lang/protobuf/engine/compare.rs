@@ -109,7 +109,7 @@ impl ProtobufEngine {
         }));
         pair.diagnostics = diagnostics;
         pair.work = compared.work;
-        pair.adds_methods = compared.adds_methods;
+        pair.rollout = compared.rollout;
 
         if counts_additions && job.is_latest() {
             pair.unlisted = compared.unlisted_additions;

@@ -68,6 +68,12 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     })
 }
 
+/// Whether the new version of a method serves a request that the old one does not, which is when
+/// undoing the edit would break a route.
+pub fn adds_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
+    broken_routes(pools.swapped(), methods.swapped()).is_some()
+}
+
 /// Whether only one version of a method has some binding that cannot be read. Nobody knows whom
 /// that affects.
 pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {

@@ -15,7 +15,7 @@ use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufViolation, Rea
 use crate::model::{Impact, Levels, OldNew, Property};
 
 /// Finds out who is affected by violations. Nothing is computed until there is one.
-pub(super) struct Audience<'a> {
+pub struct Audience<'a> {
     matching: &'a Matching<'a>,
     /// Whether the user wants a rule about JSON, and so says that any type may be read as JSON.
     protects_json: bool,
@@ -33,7 +33,7 @@ struct RoutedTypes {
 }
 
 impl<'a> Audience<'a> {
-    pub(super) fn new(matching: &'a Matching<'a>, request: &ComparisonRequest<'_>) -> Self {
+    pub fn new(matching: &'a Matching<'a>, request: &ComparisonRequest<'_>) -> Self {
         let json_rules = [
             &json_name_changed::RULE,
             &json_enum_value_renamed::RULE,
@@ -45,6 +45,31 @@ impl<'a> Audience<'a> {
             in_responses: OnceCell::new(),
             routed: OnceCell::new(),
         }
+    }
+
+    /// Whether JSON is checked for a type of the old version.
+    pub fn reads_as_json(&self, old: Target) -> bool {
+        if self.protects_json {
+            return true;
+        }
+        let routed = self.routed();
+        routed.whole.contains(&old)
+            || old
+                .message()
+                .is_some_and(|id| routed.requests.contains_key(&id))
+    }
+
+    /// Whether a type is part of the response of a method in both versions.
+    pub fn reads_in_response(&self, types: OldNew<Target>) -> bool {
+        let reached = self
+            .in_responses
+            .get_or_init(|| types_in_responses(self.matching));
+        reached.old.contains(&types.old) && reached.new.contains(&types.new)
+    }
+
+    fn routed(&self) -> &RoutedTypes {
+        self.routed
+            .get_or_init(|| RoutedTypes::new(self.matching.pools.old))
     }
 
     /// Returns a rule's violation as it holds for everyone who reads its declaration. The rule
@@ -94,10 +119,7 @@ impl<'a> Audience<'a> {
 
         let pools = self.matching.pools;
         let owners = pools.zip(positions).map(|(pool, id)| pool.owner(id));
-        let in_responses = self
-            .in_responses
-            .get_or_init(|| types_in_responses(self.matching));
-        in_responses.old.contains(&owners.old) && in_responses.new.contains(&owners.new)
+        self.reads_in_response(owners)
     }
 
     /// Whether clients of an old HTTP route see what a violation is about.
@@ -110,7 +132,7 @@ impl<'a> Audience<'a> {
             return http::has_route(method);
         }
 
-        let routed = self.routed.get_or_init(|| RoutedTypes::new(pool));
+        let routed = self.routed();
         let owner = pool.owner(declaration);
         if routed.whole.contains(&owner) {
             return true;

@@ -18,6 +18,7 @@ mod messages;
 mod replaced;
 mod reader;
 
+pub use audience::Audience;
 pub use fields::compare_fields;
 pub use reader::violations;
 pub use replaced::{InnerViolations, TypeUser};

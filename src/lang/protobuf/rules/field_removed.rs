@@ -3,16 +3,42 @@
 //! The rule is shared by all languages, and documented in `model/rules/FIELD_REMOVED.md`.
 
 use super::prelude::*;
+use crate::model::Levels;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
+/// Returns whether JSON is checked for a type of the old version.
+pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
+
 /// Reports each field that only the old version has.
-pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::Field(..)) = edit.removed() {
-            violations.add(diff.violation(&RULE, edit, change, describe));
+            violations.add(removal(&RULE, diff, edit, change, is_json));
         }
     }
+}
+
+/// Reports a removed field or enum value. In JSON, it is a risk even if it is reserved.
+pub(super) fn removal(
+    rule: &'static Rule,
+    diff: &Diff<'_>,
+    edit: &Edit,
+    change: &Change,
+    is_json: IsJson<'_>,
+) -> ProtobufViolation {
+    let owner = edit.removed().map(|id| diff.pools.old.owner(id));
+    if !owner.is_some_and(is_json) {
+        return diff.violation(rule, edit, change, describe);
+    }
+    Violation {
+        levels: Levels::Risk,
+        ..diff.violation(rule, edit, change, describe_in_json)
+    }
+}
+
+fn describe_in_json(context: &mut Context<'_, '_>) -> Description {
+    describe(context).consequence("by default, JSON parsers reject old documents that contain it")
 }
 
 /// Says that a field, an enum value or an enum was removed.

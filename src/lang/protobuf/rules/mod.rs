@@ -70,6 +70,8 @@ pub mod unsupported_feature;
 pub mod utf8_validation_added;
 pub mod validation_tightened;
 
+use field_removed::IsJson;
+
 use super::diff::{Diff, UsedMembers};
 use super::violation::Collector;
 use crate::model::Rule;
@@ -122,7 +124,7 @@ pub static RULES: &[&Rule] = &[
 /// Applies the rules about edits. `violations` must already have those about reading.
 ///
 /// Afterwards, every change of the diff is part of a violation, unless the user does not want it.
-pub fn handle_edits(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     // If several rules have the same deduplication key at the same level, the first one is
     // reported.
     not_compared::check_unknown_types(diff, violations);
@@ -143,8 +145,8 @@ pub fn handle_edits(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         name_reused::check(diff, &used_members, violations);
     }
     http_route_shadowed::check(diff, violations);
-    field_removed::check(diff, violations);
-    enum_value_removed::check(diff, violations);
+    field_removed::check(diff, is_json, violations);
+    enum_value_removed::check(diff, is_json, violations);
     enum_removed::check(diff, violations);
     generated_code_changed::check(diff, violations);
     deprecated::check(diff, violations);

@@ -16,7 +16,7 @@ pub enum Severity {
     Warning,
     /// A finding that the settings accept, whatever its level.
     Accepted,
-    /// A harmless change.
+    /// A compatible change.
     Info,
     /// A note about the run.
     Note,

@@ -1,0 +1,51 @@
+//! Finds the changes that restrict the upgrade order.
+//!
+//! This reads the diff instead of the violations, because turning a rule off does not make an order
+//! safe.
+
+use super::diff::{Diff, Edit};
+use super::http;
+use super::read::Audience;
+use super::schema::ElementId;
+use crate::lang::pair::Rollout;
+use crate::model::Direction;
+
+/// Returns the restrictions for a strategy with these directions.
+pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
+    Rollout {
+        has_removals: has_removals(diff),
+        adds_endpoints: adds_endpoints(diff),
+        adds_json_names: adds_json_names(diff, audience, directions),
+    }
+}
+
+fn has_removals(diff: &Diff<'_>) -> bool {
+    let in_types = diff.types_and_substitutes().flat_map(|types| &types.edits);
+    let mut removed = in_types.chain(&diff.other_edits).filter_map(Edit::removed);
+
+    // Files and oneofs only group declarations, which have their own edits.
+    removed.any(|id| !matches!(id, ElementId::File(_) | ElementId::Oneof(..)))
+}
+
+fn adds_endpoints(diff: &Diff<'_>) -> bool {
+    let mut edited = diff.other_edits.iter().filter_map(Edit::kept);
+    diff.matching.added.iter().any(|id| id.is_about_calls())
+        || edited.any(|ids| http::adds_route(diff.pools, ids))
+}
+
+fn adds_json_names(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> bool {
+    // Even if servers are upgraded first, old clients read their responses.
+    let has_old_readers = directions.contains(&Direction::Forward);
+    diff.types_and_substitutes().any(|types| {
+        types.edits.iter().any(adds_member)
+            && audience.reads_as_json(types.ids.old)
+            && (has_old_readers || audience.reads_in_response(types.ids))
+    })
+}
+
+fn adds_member(edit: &Edit) -> bool {
+    matches!(
+        edit.added(),
+        Some(ElementId::Field(..) | ElementId::EnumValue(..))
+    )
+}
