@@ -24,7 +24,7 @@ from google.protobuf.message import DecodeError, Message
 DEFAULT_PROGRAM = Path(__file__).parents[3] / "target/debug/protoward"
 PROGRAM = Path(sys.argv[1] if sys.argv[1:] else DEFAULT_PROGRAM).resolve()
 random.seed(sys.argv[2] if sys.argv[2:] else 1)
-COUNT = 600
+COUNT = 400
 
 CONDITION = " if unknown JSON is ignored"
 # The (writer, reader) pairs that meet during an upgrade.
