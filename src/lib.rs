@@ -95,8 +95,8 @@ pub use check::{Subject, audit, check};
 pub use cli::main;
 pub use model::{
     Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Cell, Change,
-    ChangeKind, CheckReport, CheckResult, Checker, Comparison, Component, Description, Diagnostic,
-    Diagnostics, Direction, ElementKind, ErrorKind, Example, Finding, Fingerprint, Fix,
+    ChangeClass, ChangeKind, CheckReport, CheckResult, Checker, Comparison, Component, Description,
+    Diagnostic, Diagnostics, Direction, ElementKind, ErrorKind, Example, Finding, Fingerprint, Fix,
     GitBaseline, Impact, Incompatibility, Incomplete, IncompleteCause, InnerProperty, InputError,
     InputLog, InvalidValue, Level, Levels, Location, Matrix, MissingData, Occurrence, OldNew,
     Operation, Origin, Profile, Property, RejectedClients, Rejection, Role, Rule, SchemaSize, Side,

@@ -11,7 +11,10 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use crate::lang::{AnyViolation, Language, Pair};
-use crate::model::{Change, Component, DedupKey, Level, LevelPolicy, Levels, Location};
+use crate::model::rules::not_compared;
+use crate::model::{
+    Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Levels, Location,
+};
 
 /// Groups the violations that are not turned off.
 ///
@@ -90,9 +93,9 @@ impl LeveledViolation<'_> {
     /// Returns a key that sorts the violations that matter most to the front.
     fn priority(&self) -> (Reverse<Level>, bool, Levels) {
         // The broker stops at a break or at what it cannot compare, whichever it meets first. So
-        // those two keep their order.
+        // those two keep their order. `NOT_COMPARED` is our own rule, and yields to definite errors.
         let rank = match self.violation.levels {
-            Levels::Undecided => Levels::Break,
+            Levels::Undecided if *self.violation.rule != not_compared::RULE => Levels::Break,
             levels => levels,
         };
         // Our own rules say more about an edit than that a registry rejects it.
@@ -178,6 +181,21 @@ impl<'a> ViolationGroup<'a> {
     /// Whether the finding fails the check regardless of suppressions.
     pub fn blocks_deployment(&self) -> bool {
         self.violations().any(|leveled| leveled.blocks_deployment)
+    }
+
+    /// Returns the class that all errors and warnings share. A registry's rejection has none, so
+    /// that allowing a class never changes the registry's verdict.
+    pub fn change_class(&self) -> Option<ChangeClass> {
+        if self
+            .violations()
+            .any(|leveled| leveled.violation.is_rejected_by_server())
+        {
+            return None;
+        }
+        self.errors_and_warnings()
+            .map(|leveled| leveled.violation.node.change_class(leveled.violation))
+            .all_equal_value()
+            .ok()?
     }
 
     /// Returns the violations that become occurrences.

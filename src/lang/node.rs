@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::Language;
 use crate::model::{
-    Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Signature, SourceFile,
-    UsedBy, Violation,
+    ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Signature,
+    SourceFile, UsedBy, Violation,
 };
 
 /// A violation in any language.
@@ -54,6 +54,11 @@ pub trait Node: Any + Send + Sync {
 
     /// Returns the types and methods that use the element, if they are known.
     fn usage(&self) -> Option<Usage> {
+        None
+    }
+
+    /// Classifies the violation that has this node, for `[[allow]]` entries.
+    fn change_class(&self, _violation: &AnyViolation) -> Option<ChangeClass> {
         None
     }
 

@@ -20,7 +20,8 @@ pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError, InvalidValue};
 pub use exclusions::{Exclusions, PathPatterns, UNSTABLE};
 pub use finding::acceptance::{
-    AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ElementKind, SuppressionKey,
+    AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ChangeClass, ElementKind,
+    SuppressionKey,
 };
 pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
 pub use finding::described::{

@@ -138,8 +138,12 @@ impl SettingsText<'_> {
                 return Err(self.error(Some(entry.span()), error.to_string()));
             }
             let patterns = [&allow.element, &allow.path, &allow.property];
-            if allow.kind.is_empty() && patterns.iter().all(|list| list.is_empty()) {
-                let message = "this entry needs an `element`, a `path`, a `property` or a `kind`";
+            if allow.kind.is_empty()
+                && allow.change.is_empty()
+                && patterns.iter().all(|list| list.is_empty())
+            {
+                let message =
+                    "this entry needs an `element`, a `path`, a `property`, a `kind` or a `change`";
                 let error = self.error(Some(entry.span()), message);
                 return Err(error.help("to lower a rule everywhere, use `[rules]`"));
             }

@@ -11,7 +11,8 @@ use toml::Spanned;
 
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AllowEntry, Checker, Choice, ElementKind, Level, Levels, Operation, Profile, Rule, Strategy,
+    AllowEntry, ChangeClass, Checker, Choice, ElementKind, Level, Levels, Operation, Profile, Rule,
+    Strategy,
 };
 use crate::source::Source;
 
@@ -91,8 +92,8 @@ impl Settings {
 /// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
-/// A standing exception. It needs at least one of `element`, `kind`, `path` and `property`, and all
-/// that it has must match.
+/// A standing exception. It needs at least one of `change`, `element`, `kind`, `path` and
+/// `property`, and all that it has must match.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
@@ -117,6 +118,11 @@ pub struct Allow {
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub property: Vec<String>,
+
+    /// A class of Protobuf changes: `enum-value-added` or `file-deleted`.
+    #[serde(default, deserialize_with = "enum_values")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub change: Vec<ChangeClass>,
     /// Why such breaks are fine.
     pub reason: NonBlank,
 }
@@ -130,6 +136,7 @@ impl Allow {
             kinds: self.kind.clone(),
             paths: self.path.clone(),
             properties: self.property.clone(),
+            changes: self.change.clone(),
             reason: self.reason.0.clone(),
         }
     }

@@ -32,7 +32,7 @@ mod branch;
 
 pub use branch::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
-    proto_files_here,
+    proto_files_in,
 };
 pub use history::{AcceptFiles, Baseline, History, Input};
 #[cfg(feature = "registries")]

@@ -11,8 +11,8 @@ use crate::check::subject::Subject;
 use crate::lang::AnyViolation;
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ElementKind, Level, Location, Origin,
-    PathPatterns, SourceFile, Status, SuppressionKey,
+    AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ChangeClass, ElementKind, Level, Location,
+    Origin, PathPatterns, Rule, SourceFile, Status, SuppressionKey,
 };
 use crate::source::{Input, Source};
 use crate::vfs::{path_from_directory, repository_top};
@@ -251,33 +251,47 @@ impl<'a> Suppressor<'a> {
 
         let mut allow_entries = self.subject.allow_entries.iter().zip(&self.allowed_paths);
         let (allow_entry, _) = allow_entries.find(|(allow_entry, paths)| {
-            allow_entry.rule.is_none_or(|rule| rule == main.rule)
+            allow_entry.rule.is_none_or(|rule| has_rule(group, rule))
+                && has_class(group, &allow_entry.changes)
                 && meets(&allow_entry.elements, |pattern| {
                     wording::matches(pattern, &main.element)
                 })
                 && has_kind(main, &allow_entry.kinds)
                 && has_only_properties(group, &allow_entry.properties)
                 && (allow_entry.paths.is_empty()
-                    || self.has_only_paths(group, suppression_key, paths))
+                    || self.has_only_paths(
+                        &self.files_to_match(allow_entry, group, suppression_key),
+                        paths,
+                    ))
         })?;
         Some(allow_entry)
     }
 
-    /// Whether a group has files, and a pattern matches each of them.
-    fn has_only_paths(
+    /// Returns the files of a group that the paths of an entry must match.
+    fn files_to_match(
         &self,
+        allow_entry: &AllowEntry,
         group: &ViolationGroup<'_>,
         suppression_key: &SuppressionKey,
-        patterns: &PathPatterns,
-    ) -> bool {
-        // A declaration in a descriptor has no source, but its position names a file.
-        let mut files = suppression_key.files.clone();
-        if files.is_empty() {
-            let location = group.location();
-            files.extend(location.map(|location| location.file));
+    ) -> Vec<Origin> {
+        if !allow_entry.changes.is_empty() && group.change_class() == Some(ChangeClass::FileDeleted)
+        {
+            let locations = group
+                .errors_and_warnings()
+                .filter_map(|leveled| leveled.violation.node.old_location());
+            return locations.map(|location| location.file).collect();
         }
 
-        for file in &files {
+        // A declaration in a descriptor has no source, but its position names a file.
+        if suppression_key.files.is_empty() {
+            return Vec::from_iter(group.location().map(|location| location.file));
+        }
+        suppression_key.files.clone()
+    }
+
+    /// Whether there are files, and a pattern matches each of them.
+    fn has_only_paths(&self, files: &[Origin], patterns: &PathPatterns) -> bool {
+        for file in files {
             if !self
                 .paths_of(file)
                 .iter()
@@ -319,6 +333,17 @@ impl SuppressionStatus<'_> {
     }
 }
 
+/// Appends the `[[allow]]` entry to a help, if teams make the change routinely.
+pub fn suggest_allow_entry(group: &ViolationGroup<'_>, help: String) -> String {
+    match group.change_class() {
+        Some(class @ ChangeClass::EnumValueAdded) => format!(
+            "{help}; to allow all new values, add `[[allow]]` with `change = \"{class}\"` and a \
+             `reason` to protoward.toml"
+        ),
+        _ => help,
+    }
+}
+
 fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
     let mut breaks = BreaksByElement::default();
     for accept_file in accept_files {
@@ -328,6 +353,23 @@ fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
         }
     }
     breaks
+}
+
+/// Whether a group is reported under a rule, and hides no unfinished comparison behind it.
+fn has_rule(group: &ViolationGroup<'_>, rule: &Rule) -> bool {
+    let main = group.main().violation;
+    main.rule == rule
+        && (main.is_undecided
+            || !group
+                .violations()
+                .any(|leveled| leveled.violation.is_undecided))
+}
+
+fn has_class(group: &ViolationGroup<'_>, classes: &[ChangeClass]) -> bool {
+    classes.is_empty()
+        || group
+            .change_class()
+            .is_some_and(|class| classes.contains(&class))
 }
 
 /// Whether there are no kinds, or the element of a violation has one of them.

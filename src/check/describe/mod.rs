@@ -190,6 +190,7 @@ impl<'a> Describer<'a> {
                 shell_quote(&shown.violation.element)
             ),
         };
+        let help = acceptance::suggest_allow_entry(group, help);
         Description { help, ..words }
     }
 

@@ -122,6 +122,8 @@ pub struct AllowEntry {
     pub paths: Vec<String>,
     /// Patterns for properties. Each change of the finding has to match one.
     pub properties: Vec<String>,
+    /// The classes of changes to accept. If there are none, any change matches.
+    pub changes: Vec<ChangeClass>,
     /// Why such breaks are fine.
     pub reason: String,
 }
@@ -153,3 +155,17 @@ pub enum ElementKind {
 
 impl Choice for ElementKind {}
 parse_by_name!(ElementKind);
+
+/// A class of Protobuf changes that rules and properties alone cannot select.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ChangeClass {
+    /// A closed enum has a new value, and no required field of an old reader uses the enum.
+    EnumValueAdded,
+    /// A file was deleted, and its declarations were removed or moved to other files.
+    FileDeleted,
+}
+
+impl Choice for ChangeClass {}
+parse_by_name!(ChangeClass);

@@ -7,9 +7,9 @@ use foldhash::HashSet;
 use itertools::Itertools;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
-use super::policy::{Policy, Waiver};
+use super::policy::{Policy, Waiver, WaiverTarget};
 use crate::model::rules::file_skipped;
-use crate::model::{Origin, UNSTABLE, with_slashes};
+use crate::model::{ChangeClass, Origin, UNSTABLE, with_slashes};
 use crate::source::Source;
 use crate::vfs::{Environment, RepoPaths};
 
@@ -41,6 +41,12 @@ pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String 
     if let Some(policy) = shared_policy {
         write_policy(&mut document, policy);
     }
+    let new_values = change_condition(ChangeClass::EnumValueAdded);
+    allow(
+        &mut document,
+        new_values,
+        "buf allows new values in closed enums",
+    );
     if !outside.is_empty() {
         let mut conditions = Table::from_iter([("rule", file_skipped::RULE.id)]);
         write_path_condition(&mut conditions, outside);
@@ -99,11 +105,18 @@ fn write_policy(table: &mut Table, policy: &Policy) {
 
 /// Returns the keys of the `[[allow]]` entry for a waiver, except its reason.
 fn conditions_of(waiver: &Waiver) -> Table {
-    let mut entry = Table::from_iter([("rule", waiver.rule.id)]);
+    let mut entry = match waiver.target {
+        WaiverTarget::Rule(rule) => Table::from_iter([("rule", rule.id)]),
+        WaiverTarget::Change(class) => change_condition(class),
+    };
     write_list(&mut entry, "kind", waiver.kinds.iter().copied());
     write_list(&mut entry, "property", waiver.properties.iter().copied());
     write_path_condition(&mut entry, &waiver.paths);
     entry
+}
+
+fn change_condition(class: ChangeClass) -> Table {
+    Table::from_iter([("change", class.to_string())])
 }
 
 /// Sets the key `path` of an `[[allow]]` entry, unless there are no paths.

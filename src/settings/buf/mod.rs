@@ -13,7 +13,7 @@ mod coverage;
 mod document;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use document::ModuleSubject;
 use notes::TranslationNotes;
@@ -44,17 +44,18 @@ impl Translation {
     ///
     /// If one cannot be read, or is not valid.
     pub fn find() -> Result<Option<Self>> {
-        let workspace = BufWorkspace::find()?;
+        let mut workspace = BufWorkspace::find()?;
         if workspace.files.is_empty() {
             return Ok(None);
         }
-        let schemas = source::proto_files_here()?;
+        workspace.drop_empty_directories()?;
+        let schemas = source::proto_files_in(Path::new("."))?;
         Ok(Some(Self::new(workspace, &schemas)))
     }
 
     /// Translates the text of one file, as if there were no schemas.
     #[cfg(any(test, fuzzing))]
-    pub(crate) fn of_text(path: &std::path::Path, bytes: &[u8]) -> Result<Self> {
+    pub(crate) fn of_text(path: &Path, bytes: &[u8]) -> Result<Self> {
         let mut workspace = BufWorkspace::default();
         workspace.add_file(path, bytes)?;
         Ok(Self::new(workspace, &[]))

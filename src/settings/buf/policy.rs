@@ -18,7 +18,7 @@ use crate::lang::protobuf::rules::{
     field_behavior_changed, http_route_changed, validation_tightened,
 };
 use crate::model::rules::{name_reused, number_reused};
-use crate::model::{Level, Levels, Profile, Rule};
+use crate::model::{ChangeClass, Level, Levels, Profile, Rule};
 use crate::wording;
 
 /// The category that buf uses if `use` is empty.
@@ -49,7 +49,7 @@ pub struct Policy {
 /// in which an empty list is no condition.
 #[derive(PartialEq, Eq)]
 pub struct Waiver {
-    pub rule: &'static Rule,
+    pub target: WaiverTarget,
     pub kinds: BTreeSet<&'static str>,
     pub properties: BTreeSet<&'static str>,
     pub paths: BTreeSet<PathBuf>,
@@ -57,6 +57,13 @@ pub struct Waiver {
     cause: WaiverCause,
     /// The names of these rules.
     buf_rules: BTreeSet<&'static str>,
+}
+
+/// The `rule` or the `change` of an `[[allow]]` entry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum WaiverTarget {
+    Rule(&'static Rule),
+    Change(ChangeClass),
 }
 
 /// Why buf lets a change pass.
@@ -120,6 +127,9 @@ impl Policy {
                 policy.add_waiver(waiver);
             }
         }
+        policy
+            .waivers
+            .extend(policy.waiver_for_deleted_files(&rules));
         policy.note_new_checks(&by_counterpart, notes);
         policy
     }
@@ -166,16 +176,43 @@ impl Policy {
         }
 
         let state = state_of(buf_rules);
+        // A warning fails nothing, and an error that hurts data stays as a new check.
+        if state == RuleState::Unused && (level != Level::Error || hurts_data(rule)) {
+            return None;
+        }
+
+        Some(Waiver {
+            kinds: counterpart.kinds().collect(),
+            properties: counterpart.properties().collect(),
+            ..self.waiver_where_off(WaiverTarget::Rule(rule), buf_rules)?
+        })
+    }
+
+    /// Extends an exception for `FILE_NO_DELETE` to the declarations of the deleted files. Only
+    /// buf's rules for packages would still report those.
+    fn waiver_for_deleted_files(&self, rules: &[ConfiguredRule<'_>]) -> Option<Waiver> {
+        let used = rules
+            .iter()
+            .filter(|other| other.state != RuleState::Unused);
+        let mut buf_rules = vec![
+            used.clone()
+                .find(|other| other.rule.id == "FILE_NO_DELETE")?,
+        ];
+        buf_rules.extend(used.filter(|other| other.rule.id.starts_with("PACKAGE_")));
+        self.waiver_where_off(WaiverTarget::Change(ChangeClass::FileDeleted), &buf_rules)
+    }
+
+    /// Returns a waiver for the paths in which none of the `buf_rules` applies, if there are any.
+    fn waiver_where_off(
+        &self,
+        target: WaiverTarget,
+        buf_rules: &[&ConfiguredRule<'_>],
+    ) -> Option<Waiver> {
+        let state = state_of(buf_rules);
         let everywhere = BTreeSet::new();
         let (cause, paths) = match state {
             RuleState::Excepted => (WaiverCause::Except, everywhere),
-            RuleState::Unused => {
-                // A warning fails nothing, and an error that hurts data stays as a new check.
-                if level != Level::Error || hurts_data(rule) {
-                    return None;
-                }
-                (WaiverCause::Unused, everywhere)
-            }
+            RuleState::Unused => (WaiverCause::Unused, everywhere),
             RuleState::InCategory | RuleState::Named => {
                 // The paths in which no rule at all is on are excluded from the check already.
                 let paths = &paths_ignored_by_all(buf_rules.iter().copied()) - &self.ignored;
@@ -188,9 +225,9 @@ impl Policy {
 
         let decisive = buf_rules.iter().filter(|other| other.state == state);
         Some(Waiver {
-            rule,
-            kinds: counterpart.kinds().collect(),
-            properties: counterpart.properties().collect(),
+            target,
+            kinds: BTreeSet::new(),
+            properties: BTreeSet::new(),
             paths,
             cause,
             buf_rules: decisive.map(|configured| configured.rule.id).collect(),
@@ -265,7 +302,7 @@ impl Waiver {
 
     /// Whether both only differ in their kinds, or only in their properties.
     fn can_absorb(&self, other: &Self) -> bool {
-        self.rule == other.rule
+        self.target == other.target
             && self.cause == other.cause
             && self.paths == other.paths
             && (self.kinds == other.kinds || self.properties == other.properties)

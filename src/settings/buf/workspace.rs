@@ -3,7 +3,7 @@
 //! Their versions list modules in different ways, and start their paths in different places. The
 //! rest of the translation only sees [`BufModule`]s, whose paths start at the working directory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
 use serde::Deserialize;
@@ -12,7 +12,7 @@ use serde::de::IgnoredAny;
 use super::notes::TranslationNotes;
 use super::rules::BufVersion;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::SettingsFile;
+use crate::source::{SettingsFile, proto_files_in};
 
 const MODULE_FILE: &str = "buf.yaml";
 const WORKSPACE_FILE: &str = "buf.work.yaml";
@@ -114,6 +114,41 @@ impl BufWorkspace {
             workspace.add_file(&file.path, &file.bytes)?;
         }
         Ok(workspace)
+    }
+
+    /// Drops the directories that are missing or have no schemas, because a subject fails on those.
+    /// If no module remains, the rules of the first one apply to the working directory.
+    pub fn drop_empty_directories(&mut self) -> Result<()> {
+        let mut empty = BTreeSet::new();
+        for path in self.modules.iter().flat_map(BufModule::directories) {
+            let is_working_directory = path.as_os_str().is_empty();
+            if !is_working_directory && (!path.is_dir() || proto_files_in(path)?.is_empty()) {
+                self.notes.add(&format!(
+                    "`{}` has no schemas, and is left out",
+                    path.display()
+                ));
+                empty.insert(path.clone());
+            }
+        }
+
+        let has_schemas = |path: &PathBuf| !empty.contains(path);
+        let (kept, dropped): (Vec<_>, Vec<_>) = self
+            .modules
+            .drain(..)
+            .partition(|module| module.directories().iter().any(has_schemas));
+        self.modules = kept;
+        if self.modules.is_empty()
+            && let Some(first) = dropped.into_iter().next()
+        {
+            self.modules.push(BufModule {
+                path: PathBuf::new(),
+                ..first
+            });
+        }
+        for module in &mut self.modules {
+            module.includes.retain(has_schemas);
+        }
+        Ok(())
     }
 
     /// Adds the modules of either file.

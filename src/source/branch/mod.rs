@@ -10,5 +10,5 @@ mod next_commit;
 
 pub use changes::{Branch, BranchSearch, SettingsScope, head_commit};
 pub use next_commit::NextCommit;
-pub use proto_files::proto_files_here;
+pub use proto_files::proto_files_in;
 pub use settings_file::{SettingsFile, place_of};

@@ -9,12 +9,14 @@ use crate::source::context::LoadContext;
 use crate::source::request::Inputs;
 use crate::vfs::FileTree;
 
-/// Returns the paths from the working directory to the `.proto` files that a check of it would see.
-pub fn proto_files_here() -> Result<Vec<PathBuf>> {
-    let here = Path::new(".");
+/// Returns the paths from a directory to the `.proto` files that a check of it would see.
+pub fn proto_files_in(directory: &Path) -> Result<Vec<PathBuf>> {
     let inputs = Inputs::default();
     let context = LoadContext::new(&inputs)?;
-    let files = context.loader.list(&FileTree::Disk, here, is_schema)?.files;
+    let files = context
+        .loader
+        .list(&FileTree::Disk, directory, is_schema)?
+        .files;
     let paths = files.into_iter().map(|file| PathBuf::from(file.name));
     Ok(paths.filter(|path| is_proto(path)).collect())
 }

@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::hash::Hash;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::types::PairedFile;
 use crate::model::{Exclusions, OldNew};
@@ -31,6 +31,7 @@ pub fn pair_collections<'a>(
     pairs.extend(pair_by(&mut left, |file| {
         Some(&file.outline().protocol()?.name)
     }));
+    drop_copies(&mut left.old, &files.new);
     pairs.extend(left.old.into_iter().map(OldNew::only_old));
     pairs.extend(left.new.into_iter().map(OldNew::only_new));
 
@@ -41,6 +42,34 @@ pub fn pair_collections<'a>(
             .any(|file| file.is_checked(exclusions))
     });
     pairs
+}
+
+/// Drops the `deleted` protocols whose messages all remain in checked production files.
+fn drop_copies<'a>(deleted: &mut Vec<PairedFile<'a>>, new_files: &[PairedFile<'a>]) {
+    if deleted.is_empty() {
+        return;
+    }
+
+    let production = new_files.iter().filter(|file| {
+        file.checked_path.is_some() && !file.to_source_file().is_test_or_third_party()
+    });
+    let remaining: HashSet<String> = production.flat_map(message_names).collect();
+    deleted.retain(|file| {
+        message_names(file)
+            .iter()
+            .any(|name| !remaining.contains(name))
+    });
+}
+
+fn message_names(file: &PairedFile<'_>) -> Vec<String> {
+    let Some(protocol) = file.outline().protocol() else {
+        return Vec::new();
+    };
+    protocol
+        .messages
+        .keys()
+        .map(|name| format!("{}.{name}", protocol.name))
+        .collect()
 }
 
 /// Pairs the old and new files that have the same key, in their order, and takes them out of those

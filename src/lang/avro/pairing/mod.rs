@@ -51,10 +51,7 @@ impl<'a> TypeChanges<'a> {
             unpaired.retain(|avro_type| is_checked(avro_type) && !avro_type.is_nested);
         }
 
-        // A type that became nested still exists.
-        let nested = types.new.iter().filter(|new| new.is_nested);
-        let nested_names: HashSet<_> = nested.map(|new| new.name).collect();
-        left.old.retain(|old| !nested_names.contains(&old.name));
+        drop_surviving(&mut left.old, &types.new);
 
         Ok(Self {
             changed: changed_pairs(pairs, origin)?,
@@ -62,6 +59,37 @@ impl<'a> TypeChanges<'a> {
             removed: left.old,
         })
     }
+}
+
+/// Drops the `removed` types that still exist: nested in another type or, if their file was
+/// deleted, in another checked file. A test or third-party copy does not replace a production type.
+fn drop_surviving(removed: &mut Vec<&VersionedType<'_>>, new_types: &[VersionedType<'_>]) {
+    if removed.is_empty() {
+        return;
+    }
+
+    let is_production =
+        |avro_type: &VersionedType<'_>| !avro_type.to_source_file().is_test_or_third_party();
+    let key = |new| (VersionedType::element(new), is_production(new));
+    let paths: HashSet<_> = new_types.iter().map(|new| new.path).collect();
+    let nested: HashSet<_> = new_types
+        .iter()
+        .filter(|new| new.is_nested)
+        .map(key)
+        .collect();
+    let checked: HashSet<_> = new_types
+        .iter()
+        .filter(|new| new.checked_path.is_some())
+        .map(key)
+        .collect();
+
+    removed.retain(|old| {
+        let is_file_deleted = !paths.contains(old.path);
+        let copies = [(old.element(), true), (old.element(), is_production(old))];
+        !copies
+            .iter()
+            .any(|copy| nested.contains(copy) || (is_file_deleted && checked.contains(copy)))
+    });
 }
 
 /// Selects the pairs whose outlines differ.

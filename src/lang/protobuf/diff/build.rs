@@ -176,7 +176,7 @@ fn replacements<'e>(
 }
 
 /// Returns the old and the new type, if a change is that of the type of a field or method.
-fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
+pub fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
     let ids = edit.kept()?;
     match change.property {
         Property::Type => Some(pools.used_types(pools.fields(ids)?)),

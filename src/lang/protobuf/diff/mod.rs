@@ -21,6 +21,7 @@ mod addresses;
 mod used_members;
 
 pub use addresses::TypeAddress;
+pub use build::changed_types;
 pub use edit::{Edit, LocatedChange, NodePair};
 pub use fields::field_changes;
 pub use types::oneof_membership;

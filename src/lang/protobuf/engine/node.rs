@@ -6,10 +6,12 @@ use std::sync::Arc;
 use super::ProtobufEngine;
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
+use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::schema::{ElementId, File, Reserved};
 use crate::lang::protobuf::violation::{ProtobufNode, Suggester};
 use crate::model::{
-    Description, Evidence, Fix, FixEffect, Location, Occurrence, OldNew, Signature, SourceFile,
+    ChangeClass, Description, ElementKind, Evidence, Fix, FixEffect, Location, Occurrence, OldNew,
+    Property, Signature, SourceFile,
 };
 use crate::parallel::lock;
 
@@ -49,6 +51,36 @@ impl EngineNode {
             ""
         };
         Some(format!("{label}{}", pool.type_name(pool.file(id), field)))
+    }
+
+    /// Whether a violation only says that a file or one of its declarations was removed or moved.
+    fn leaves_file(&self, violation: &AnyViolation) -> bool {
+        use ElementKind::{Enum, Extension, File, Message, Service};
+
+        if self.node.location.declarations.new.is_none() {
+            return self.declarations().new.is_none()
+                || matches!(self.node.kind, Some(Message | Enum | Service | Extension));
+        }
+        match violation.changes.first().map(|change| &change.property) {
+            Some(Property::File) => true,
+            Some(Property::Name) => self.node.kind == Some(File),
+            _ => false,
+        }
+    }
+
+    fn is_old_file_deleted(&self) -> bool {
+        let files = self.engine.files_of_both(self.indices);
+        let (Some(OldNew { old, new }), Some(id)) = (files, self.node.location.declarations.old)
+        else {
+            return false;
+        };
+
+        // Single files and descriptor sets may have different names for the same file.
+        if !old.is_tree || !new.is_tree || old.has_sources() != new.has_sources() {
+            return self.declarations().new.is_none();
+        }
+        let file = old.pool().file(id);
+        old.is_own(file) && !new.has_own_file(&old.pool()[file].name)
     }
 
     fn old_name(&self) -> Option<String> {
@@ -194,6 +226,16 @@ impl Node for EngineNode {
         let declaration = self.declarations().new?;
         self.engine
             .with_users(self.indices.new, |users| users.usage(declaration))
+    }
+
+    fn change_class(&self, violation: &AnyViolation) -> Option<ChangeClass> {
+        if enum_value_not_readable::is_ignorable_addition(violation, self.node.location) {
+            Some(ChangeClass::EnumValueAdded)
+        } else if self.leaves_file(violation) && self.is_old_file_deleted() {
+            Some(ChangeClass::FileDeleted)
+        } else {
+            None
+        }
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {

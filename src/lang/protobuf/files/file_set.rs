@@ -117,6 +117,13 @@ impl FileSet {
         &self.own_files
     }
 
+    /// Whether one of the [own files](Self::own_files) has this name.
+    pub fn has_own_file(&self, name: &str) -> bool {
+        self.own_files
+            .binary_search_by_key(&name, |id| &*self.pool[*id].name)
+            .is_ok()
+    }
+
     /// Whether the input has more files than were read. The other version has the same ones.
     pub fn is_partial(&self) -> bool {
         let selection = self.selection.unwrap_or_default();

@@ -3,41 +3,63 @@
 
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashMapExt};
+use foldhash::HashMap;
 
 use super::file_set::FileSet;
 
-/// When each package existed in a history of versions.
+/// When each package and each of its files existed in a history of versions.
 #[derive(Debug, Default)]
-pub struct PackageHistory(HashMap<Arc<str>, PackageLifetime>);
-
-/// The indices of the first and the last version that have a package.
-#[derive(Debug)]
-struct PackageLifetime {
-    first: usize,
-    last: usize,
+pub struct PackageHistory {
+    packages: Lifetimes,
+    files: Lifetimes,
 }
 
 impl PackageHistory {
-    /// Records the packages of each version's own files. `versions` go from oldest to newest.
+    /// Records the own files of each version. `versions` go from oldest to newest.
     pub fn new<'f>(versions: impl Iterator<Item = &'f FileSet>) -> Self {
-        let mut lifetimes = HashMap::new();
+        let mut history = Self::default();
         for (version, files) in versions.enumerate() {
-            for &file in files.own_files() {
-                let package = Arc::clone(&files.pool()[file].package);
-                let lifetime = lifetimes.entry(package).or_insert(PackageLifetime {
-                    first: version,
-                    last: version,
-                });
-                lifetime.last = version;
+            for &id in files.own_files() {
+                let file = &files.pool()[id];
+                history.packages.record(&file.package, version);
+                history.files.record(&file.name, version);
             }
         }
-        Self(lifetimes)
+        history
     }
 
     /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a
     /// new name for the other.
     pub fn existed_together(&self, one: &str, other: &str) -> bool {
+        self.packages.overlap(one, other)
+    }
+
+    /// Like [`Self::existed_together`], for the names of two files.
+    pub fn files_existed_together(&self, one: &str, other: &str) -> bool {
+        self.files.overlap(one, other)
+    }
+}
+
+#[derive(Debug, Default)]
+struct Lifetimes(HashMap<Arc<str>, Lifetime>);
+
+/// The indices of the first and the last version that have a name.
+#[derive(Debug)]
+struct Lifetime {
+    first: usize,
+    last: usize,
+}
+
+impl Lifetimes {
+    fn record(&mut self, name: &Arc<str>, version: usize) {
+        let lifetime = self.0.entry(Arc::clone(name)).or_insert(Lifetime {
+            first: version,
+            last: version,
+        });
+        lifetime.last = version;
+    }
+
+    fn overlap(&self, one: &str, other: &str) -> bool {
         match (self.0.get(one), self.0.get(other)) {
             (Some(one), Some(other)) => one.first <= other.last && other.first <= one.last,
             _ => false,

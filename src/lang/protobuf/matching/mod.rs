@@ -5,6 +5,7 @@
 //! - they have the same full name (`trees/names`);
 //! - they have the same simple name, and also the same file, or a package most of which was renamed
 //!   (`trees/moves`);
+//! - their file moved, and kept its base name and most of its types (`trees/moved_files`);
 //! - they have the same simple name, and a field or method uses first one and then the other
 //!   (`uses`);
 //! - one took the place of the other in a field, and kept most of its members (`uses`).

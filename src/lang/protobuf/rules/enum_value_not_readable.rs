@@ -46,6 +46,13 @@ pub fn violation(
     }
 }
 
+/// Whether a violation is about a new value that old readers skip without rejecting the message.
+pub fn is_ignorable_addition<S>(violation: &Violation<S>, node: NodePair) -> bool {
+    *violation.rule == RULE
+        && node.declarations.old.is_none()
+        && violation.impact == Some(Impact::Lost)
+}
+
 /// Reports the number of one value. `indices` say where it is in each enum that has it.
 fn value_violation(
     reading: &Reading<'_>,

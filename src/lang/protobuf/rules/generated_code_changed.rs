@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::Visibility;
-use crate::lang::protobuf::diff::Replacement;
+use crate::lang::protobuf::diff::{Replacement, changed_types};
 use crate::lang::protobuf::options::{self, OptionMeaning};
 use crate::lang::protobuf::schema::FileId;
 use crate::wording;
@@ -32,6 +32,7 @@ const IMPORTING_SCHEMAS: &str = "a schema that imports it";
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_dissolved_files(diff, violations);
     check_declarations(diff, violations);
+    check_unknown_types(diff, violations);
     check_replacements(diff, violations);
 }
 
@@ -118,6 +119,40 @@ fn check_replacements(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             ));
         }
     }
+}
+
+/// Reports each change to or from a type in a missing import. Its effect on data is unknown, but
+/// generated code changes either way.
+fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for edit in diff.edits() {
+        for change in &edit.changes {
+            if let Some(types) = changed_types(diff.pools, edit, change)
+                && has_unknown_type(diff.pools, types)
+                && !diff.matching.are_versions(types)
+            {
+                violations.add(diff.violation(&RULE, edit, change, describe_unknown_type));
+            }
+        }
+    }
+}
+
+fn has_unknown_type(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
+    let is_unknown = pools
+        .zip(types)
+        .map(|(pool, target)| target.message().is_some_and(|id| pool.is_unknown(id)));
+    is_unknown.old || is_unknown.new
+}
+
+fn describe_unknown_type(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let subject = context.subject();
+    Description::new(
+        format!("{subject} changed from `{old}` to `{new}`: {USERS} may stop compiling"),
+        format!(
+            "keep `{old}`; to see whether data breaks too, supply the missing import with `-I DIR`"
+        ),
+    )
+    .label_values(context.values())
 }
 
 /// A declaration that is in another file now.

@@ -2,6 +2,7 @@
 
 use foldhash::{HashMap, HashSet};
 
+use super::copies::without_surviving;
 use super::files::FileMatches;
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::matching::Removal;
@@ -23,7 +24,8 @@ impl Leftovers {
         file_matches: &FileMatches,
         unmatched: OldNew<Vec<ElementId>>,
     ) -> Self {
-        let mut removed = only_in(files.old, files.new, unmatched.old);
+        let gone = without_surviving(files, file_matches, unmatched.old);
+        let mut removed = only_in(files.old, files.new, gone);
         let mut added = only_in(files.new, files.old, unmatched.new);
 
         // A single file says nothing about which other files exist.

@@ -9,6 +9,8 @@ mod names;
 mod moves;
 mod services;
 mod files;
+mod moved_files;
+mod copies;
 mod leftovers;
 
 use std::collections::BTreeMap;
@@ -210,6 +212,11 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     fn match_moved(&mut self, moves: &MoveSearch<'_, 'p>) {
         let unmatched = self.unmatched();
         for pair in moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget) {
+            self.add(pair);
+        }
+
+        let unmatched = self.unmatched();
+        for pair in moved_files::find(moves, &self.renamed_or_gone, &unmatched, &mut self.budget) {
             self.add(pair);
         }
     }

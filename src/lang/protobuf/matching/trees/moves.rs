@@ -126,7 +126,7 @@ impl<'p> MoveSearch<'_, 'p> {
     }
 
     /// Whether a type has mostly the same members. A single name is no evidence without that.
-    fn keeps_most_members(&self, pair: OldNew<&Candidate<'_>>) -> bool {
+    pub(super) fn keeps_most_members(&self, pair: OldNew<&Candidate<'_>>) -> bool {
         let pools: OldNew<&Pool> = self.files.map(|files| &**files.pool());
         let types = pools.zip(pair).map(|(pool, moved)| pool.owner(moved.id));
         Members::of_both(pools, types).is_none_or(|members| members.keeps_most())

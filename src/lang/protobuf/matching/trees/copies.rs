@@ -1,0 +1,112 @@
+//! Deleting one copy of a file removes nothing that another copy still declares.
+//!
+//! The copies are not compared: any difference between them predates the deletion.
+
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use super::candidate::Candidate;
+use super::files::FileMatches;
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
+use crate::model::OldNew;
+
+/// Drops the `unmatched` declarations of deleted files that other files still declare. Such a
+/// service is replaced by its methods that no copy has.
+pub(super) fn without_surviving(
+    files: OldNew<&FileSet>,
+    file_matches: &FileMatches,
+    unmatched: Vec<ElementId>,
+) -> Vec<ElementId> {
+    let deleted: HashSet<FileId> = file_matches.unmatched.old.iter().copied().collect();
+    if deleted.is_empty() {
+        return unmatched;
+    }
+
+    let pool = files.old.pool();
+    let survivors = Survivors::new(files.new);
+    let mut removed = Vec::new();
+    for id in unmatched {
+        if deleted.contains(&pool.file(id)) && survivors.has_copy(pool, id) {
+            removed.extend(
+                methods(pool, id)
+                    .into_iter()
+                    .filter(|method| !survivors.has_copy(pool, *method)),
+            );
+        } else {
+            removed.push(id);
+        }
+    }
+    removed
+}
+
+/// Identifies a declaration across copies.
+#[derive(PartialEq, Eq, Hash)]
+struct CopyKey {
+    /// Only the files in the package of a deleted file are certain to be parsed.
+    package: Arc<str>,
+    noun: &'static str,
+    name: String,
+}
+
+impl CopyKey {
+    fn new(pool: &Pool, id: ElementId) -> Self {
+        Self {
+            package: Arc::clone(&pool[pool.file(id)].package),
+            noun: id.noun(),
+            name: pool.full_name(id),
+        }
+    }
+}
+
+/// The declarations in the own files of the new version.
+struct Survivors {
+    is_in_production: HashMap<CopyKey, bool>,
+}
+
+impl Survivors {
+    fn new(files: &FileSet) -> Self {
+        let pool = files.pool();
+        let candidates = [
+            Candidate::messages(files),
+            Candidate::enums(files),
+            Candidate::services(files),
+        ];
+
+        let mut is_in_production = HashMap::default();
+        for candidate in candidates
+            .iter()
+            .flatten()
+            .filter(|candidate| candidate.is_own)
+        {
+            for id in methods(pool, candidate.id)
+                .into_iter()
+                .chain([candidate.id])
+            {
+                *is_in_production.entry(CopyKey::new(pool, id)).or_default() |=
+                    !candidate.file.is_test_or_third_party();
+            }
+        }
+        Self { is_in_production }
+    }
+
+    /// A test or third-party copy does not replace a production declaration.
+    fn has_copy(&self, old_pool: &Pool, id: ElementId) -> bool {
+        match self.is_in_production.get(&CopyKey::new(old_pool, id)) {
+            Some(true) => true,
+            Some(false) => old_pool[old_pool.file(id)].is_test_or_third_party(),
+            None => false,
+        }
+    }
+}
+
+fn methods(pool: &Pool, id: ElementId) -> Vec<ElementId> {
+    let ElementId::Service(service) = id else {
+        return Vec::new();
+    };
+    let indices = (0..).take(pool[service].methods.len());
+    indices
+        .map(|index| ElementId::Method(service, index))
+        .collect()
+}
