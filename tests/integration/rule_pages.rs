@@ -240,7 +240,8 @@ fn pages_have_the_same_sections() {
             let has_examples = [reported(rule), "Safe"].contains(&section.title);
             for tag in section.blocks.iter().map(|block| block.tag) {
                 let is_schema = tag.starts_with("proto ") || tag.starts_with("avro ");
-                let is_known = ["text", "console"].contains(&tag) || (has_examples && is_schema);
+                let is_known =
+                    ["text", "console", "toml"].contains(&tag) || (has_examples && is_schema);
                 assert!(
                     is_known,
                     "{}: a block tagged {tag:?} under {}",
