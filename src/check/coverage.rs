@@ -9,8 +9,8 @@ use super::context::CheckContext;
 use crate::lang::{InvalidFile, Mode, Pair};
 use crate::model::rules::{file_skipped, name_reused, number_reused, settings_changed};
 use crate::model::{
-    Diagnostic, Diagnostics, ErrorKind, FileViolation, InputError, Level, LevelPolicy, MissingData,
-    Origin, Rule, Version,
+    Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
+    LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
 use crate::source::Baseline;
@@ -168,6 +168,10 @@ pub fn enforce_denied_rules(
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
+        // No fetch lifts a limit, so an error would block every later addition to the type.
+        if incomplete.why == IncompleteCause::SearchLimit {
+            return diagnostic;
+        }
         let mut rules = rules_that_need(&incomplete.what).into_iter();
         let Some(denied) = rules.find(|rule| levels.level_of(rule) == Some(Level::Error)) else {
             return diagnostic;

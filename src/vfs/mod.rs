@@ -27,9 +27,10 @@ pub use environment::Environment;
 pub use file_index::{FileIndex, directories};
 pub use file_tree::{FileTree, FileTreeId, TreePath};
 pub use git::{
-    BranchTip, ChangedFile, ChangedPath, CheckedRevision, EntryKind, Listing, LocatedPath,
-    LoggedCommit, NamedCommits, OtherBranches, RenamedFile, Repositories, Repository, Snapshot,
-    SnapshotId, is_commit_id, name_or_head, shell_quote, short_id,
+    Archive, ArchivedText, BranchTip, ChangedFile, ChangedPath, CheckedRevision, EntryKind,
+    Listing, LocatedPath, LoggedCommit, NamedCommits, OtherBranches, ReadPurpose, RenamedFile,
+    Repositories, Repository, Snapshot, SnapshotId, is_commit_id, name_or_head, shell_quote,
+    short_id,
 };
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;

@@ -43,6 +43,8 @@ pub enum IncompleteCause {
     PartialClone(String),
     /// The clone has not fetched the target branch. This command gets it.
     MissingBranch(String),
+    /// The history has more versions or bytes than a search reads.
+    SearchLimit,
 }
 
 impl Incomplete {
@@ -53,35 +55,38 @@ impl Incomplete {
 
     /// Says what was not seen and why. Lowercase, without a period.
     pub fn message(&self) -> String {
-        let clone = match self.why {
+        let subject = match self.why {
             IncompleteCause::ShallowClone(_) => "this shallow clone",
             IncompleteCause::PartialClone(_) => "this partial clone",
             IncompleteCause::MissingBranch(_) => "this clone without the target branch",
+            IncompleteCause::SearchLimit => "the history search stopped at its limit, so it",
         };
         match &self.what {
-            MissingData::Commits(range) => format!("{clone} may lack commits of `git:{range}`"),
-            MissingData::Tags => format!("{clone} may lack tags"),
+            MissingData::Commits(range) => format!("{subject} may lack commits of `git:{range}`"),
+            MissingData::Tags => format!("{subject} may lack tags"),
             MissingData::EarlierVersions => {
-                format!("{clone} cannot show whether new numbers and names were used before")
+                format!("{subject} cannot show whether new numbers and names were used before")
             }
             MissingData::Settings => {
-                format!("{clone} cannot show whether the branch edits the settings")
+                format!("{subject} cannot show whether the branch edits the settings")
             }
             MissingData::AcceptedBreaks => {
-                format!("{clone} cannot show which accepted breaks are new")
+                format!("{subject} cannot show which accepted breaks are new")
             }
             MissingData::Files(count) => {
-                format!("{clone} lacks {count} of the files that may use the changed ones")
+                format!("{subject} lacks {count} of the files that may use the changed ones")
             }
         }
     }
 
     /// Says how to get it.
     pub fn help(&self) -> String {
-        let (IncompleteCause::ShallowClone(command)
-        | IncompleteCause::PartialClone(command)
-        | IncompleteCause::MissingBranch(command)) = &self.why;
-        format!("fetch the rest with `{command}`")
+        match &self.why {
+            IncompleteCause::ShallowClone(command)
+            | IncompleteCause::PartialClone(command)
+            | IncompleteCause::MissingBranch(command) => format!("fetch the rest with `{command}`"),
+            IncompleteCause::SearchLimit => "review older commits with `git log -p`".to_owned(),
+        }
     }
 }
 

@@ -14,6 +14,7 @@
 //! | `changes` | how these files differ |
 //! | `fetch` | the commands that get what a clone lacks |
 //! | `log` | the commits that changed some files, and what else they changed |
+//! | `archive` | logs and old files for a history search, within limits |
 //! | `commits` | finds the commits that a revision names, or that are meant without one |
 
 mod command;
@@ -26,8 +27,10 @@ mod listing;
 mod changes;
 mod fetch;
 mod log;
+mod archive;
 mod commits;
 
+pub use archive::{Archive, ArchivedText, ReadPurpose};
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
 pub use commits::{BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head};

@@ -135,7 +135,7 @@ impl UsedMembers {
             return;
         }
 
-        if let Some(number) = highest_taken_number(&former) {
+        if let Some(number) = former.highest_taken_number() {
             let highest = self.highest_numbers.entry(types.ids.old).or_default();
             *highest = number.max(*highest);
         }
@@ -187,13 +187,6 @@ impl UsedMembers {
         let highest = self.highest_numbers.get(&types.ids.old);
         highest.copied().unwrap_or_default()
     }
-}
-
-/// Returns the highest number that a type uses or reserves, apart from those of extensions.
-fn highest_taken_number(members: &Members<'_>) -> Option<i32> {
-    let declared = members.iter().filter(|member| !member.is_extension());
-    let highest_in_use = declared.map(|member| member.number).max();
-    highest_in_use.max(members.reserved.highest())
 }
 
 impl Precedent {

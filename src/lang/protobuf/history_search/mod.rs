@@ -4,34 +4,34 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `archive` | reads and parses the files of other commits, as far as the clone has them |
+//! | `texts` | parses the files that an [`Archive`] reads from other commits |
 //! | `moves` | finds a type that another commit has in another file, or under another name |
 //! | `past` | follows types back from the baseline |
 //! | `tips` | finds them on the branches that the change will be merged with |
 //! | `fork` | distinguishes the branch's removals from another branch's additions |
 
-mod archive;
+mod texts;
 mod moves;
 mod past;
 mod tips;
 mod fork;
 
-use archive::{Archive, TrackedType};
 pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
+use texts::TrackedType;
 
 use crate::lang::engine::EngineOptions;
 use crate::lang::protobuf::schema::{ElementId, Target};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
 use crate::model::{Incomplete, OldNew, Origin, Result};
-use crate::vfs::{CheckedRevision, OtherBranches, Repositories};
+use crate::vfs::{Archive, CheckedRevision, OtherBranches, Repositories};
 
 /// What git knows about the types that have or need new members.
 #[derive(Default)]
 pub struct SearchResult {
     /// Their other versions.
     pub earlier: Vec<Earlier>,
-    /// Why there may be more, if the clone lacks something.
+    /// Why there may be more, if the clone lacks something or a limit was reached.
     pub incomplete: Option<Incomplete>,
 }
 
@@ -75,7 +75,7 @@ pub fn search_history(
     let incomplete = if with_added_members.is_empty() {
         None
     } else {
-        branches.incomplete.or(archive.incomplete)
+        branches.incomplete.or(archive.into_incomplete())
     };
     Ok(SearchResult {
         earlier,

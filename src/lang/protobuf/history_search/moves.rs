@@ -9,19 +9,16 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::archive::{Archive, ReadPurpose, TrackedType, file_name, link_texts};
+use super::texts::{TrackedType, file_name, link_texts};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::schema::{Pool, Target};
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory, TypeAddress};
 use crate::model::{OldNew, Result, shared_parts};
-use crate::vfs::ChangedFile;
+use crate::vfs::{Archive, ChangedFile, ReadPurpose};
 
 /// How many of the files that a commit added are read, and how many of those that it changed or
 /// deleted, besides one for each file that a type is missing from.
 const MAX_FILES: usize = 1_000;
-
-/// What a comparison of two commits counts as, even if it reads no file. That limits their number.
-const BYTES_PER_SEARCH: usize = 64 << 10;
 
 /// With how many of the files that types are missing from the path of another file is compared.
 const MAX_COMPARED_PATHS: usize = 8;
@@ -52,7 +49,11 @@ pub(super) fn find(
     if missing.is_empty() {
         return Ok(MovedTypes::default());
     }
-    let Some(files) = read_changed_files(archive, commits, missing)? else {
+    let Some(changed) = archive.changed_files(commits)? else {
+        return Ok(MovedTypes::default());
+    };
+    let chosen = choose_files(changed, missing);
+    let Some(files) = read_changed_files(archive, chosen.files)? else {
         return Ok(MovedTypes::default());
     };
     let matching = Matching::of_files(files.as_ref(), &PackageHistory::default());
@@ -64,6 +65,9 @@ pub(super) fn find(
         if let Some(place) = TypeAddress::of(known_files.pool(), known) {
             found.insert(place, counterpart);
         }
+    }
+    if chosen.is_truncated && missing.iter().any(|it| !found.contains_key(&it.place)) {
+        archive.note_limit();
     }
     let pool = Arc::clone(searched_files.pool());
     Ok(MovedTypes { pool, found })
@@ -82,18 +86,8 @@ impl SearchedCommit {
 /// out of reach, or if nothing can have moved.
 fn read_changed_files(
     archive: &mut Archive,
-    commits: OldNew<&str>,
-    missing: &[&TrackedType],
+    chosen: Vec<ChangedFile>,
 ) -> Result<Option<OldNew<FileSet>>> {
-    if archive.is_exhausted(ReadPurpose::Move) {
-        return Ok(None);
-    }
-    let changed = archive.repository.files_changed_between(commits);
-    let changed = archive.within_reach(changed)?.unwrap_or_default();
-    let path_bytes: usize = changed.iter().map(|file| file.path.len()).sum();
-    archive.charge(ReadPurpose::Move, BYTES_PER_SEARCH + path_bytes);
-
-    let chosen = choose_files(changed, missing);
     // A commit that only adds files moves nothing.
     if chosen.iter().all(|file| file.ids.old.is_none()) {
         return Ok(None);
@@ -114,9 +108,15 @@ fn read_changed_files(
     Ok(Some(texts.map(link_texts)))
 }
 
+struct ChosenFiles {
+    files: Vec<ChangedFile>,
+    /// Whether [`MAX_FILES`] left some out.
+    is_truncated: bool,
+}
+
 /// Returns the changed sources. Of too many, those count that are most like the files which the
 /// types are missing from.
-fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> Vec<ChangedFile> {
+fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> ChosenFiles {
     let known = KnownFiles::new(missing);
 
     // Added files have a limit of their own. Otherwise, the neighbors of a moved file could crowd
@@ -134,9 +134,13 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> Vec<Chan
         }
     }
 
-    let mut chosen = known.most_alike(existing);
-    chosen.extend(known.most_alike(added));
-    chosen
+    let source_count = existing.len() + added.len();
+    let mut files = known.most_alike(existing);
+    files.extend(known.most_alike(added));
+    ChosenFiles {
+        is_truncated: files.len() < source_count,
+        files,
+    }
 }
 
 /// The files in which some missing types were seen last.

@@ -3,30 +3,22 @@
 //! One `git log` serves many files. As long as the version before a commit has a type in the same
 //! file and under the same name, nothing else is read. Where it does not, `moves` looks at the
 //! rest of that commit, and another `git log` continues with the file that the type came from.
+//!
+//! Most commits edit other types of a file. A version is only parsed if its [`Excerpt`] differs.
 
 use std::collections::BTreeMap;
 use std::mem;
-use std::rc::Rc;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::HashSet;
 
-use super::archive::{Archive, MANY_TEXTS, ReadPurpose, TrackedType, link_texts};
 use super::moves::{self, SearchedCommit};
+use super::texts::{TrackedType, link_texts};
 use crate::lang::protobuf::schema::{Pool, Target};
+use crate::lang::protobuf::syntax::Excerpt;
 use crate::lang::protobuf::{Earlier, Occasion, TypeAddress};
-use crate::model::{MissingData, OldNew, Result};
-use crate::parallel;
-use crate::vfs::{ChangedFile, LoggedCommit};
-
-/// How many earlier versions of the file that declares a type are read.
-const MAX_VERSIONS: usize = 1_000;
-
-/// How many paths one `git log` gets.
-const MAX_PATHS: usize = 200;
-
-/// How often `git log` runs.
-const MAX_LOGS: usize = 500;
+use crate::model::{OldNew, Result};
+use crate::vfs::{Archive, ArchivedText, ChangedFile, LoggedCommit, ReadPurpose};
 
 /// Returns what some types of the commit `base` were before it, the newest version of each first.
 pub(super) fn search(
@@ -48,10 +40,7 @@ pub(super) fn search(
         walk.queue(base, followed);
     }
 
-    for _ in 0..MAX_LOGS {
-        let Some(query) = walk.pending.pop() else {
-            break;
-        };
+    while let Some(query) = walk.pending.pop() {
         walk.run(query)?;
     }
     Ok(walk.earlier)
@@ -71,12 +60,49 @@ struct LogQuery {
     /// The commit to go back from.
     start: String,
     /// The types that are followed, by the paths of their files.
-    files: BTreeMap<Arc<str>, Vec<FollowedType>>,
+    files: BTreeMap<Arc<str>, FollowedFile>,
 }
 
-/// The versions that the commits of a log have replaced, by their paths and the ids of their
-/// contents. Those that are out of reach are missing.
-type ReplacedFiles<'l> = HashMap<&'l str, HashMap<Rc<str>, Arc<Pool>>>;
+/// The followed types of one file.
+#[derive(Default)]
+struct FollowedFile {
+    types: Vec<FollowedType>,
+    /// The excerpt of the last version in which all of `types` were looked up.
+    searched: Option<Excerpt>,
+}
+
+impl FollowedFile {
+    fn push(&mut self, followed: FollowedType) {
+        self.types.push(followed);
+        self.searched = None;
+    }
+
+    /// Parses a version, unless it has syntax errors or declares the types like the last one.
+    fn parse_if_changed(&mut self, text: ArchivedText) -> Option<Arc<Pool>> {
+        // One part of a full name is the name of the enclosing top-level declaration.
+        let mut names = HashSet::default();
+        for followed in &self.types {
+            names.extend(
+                followed
+                    .tracked_type
+                    .place
+                    .name
+                    .split('.')
+                    .map(str::as_bytes),
+            );
+        }
+        let excerpt = Excerpt::scan(&text.bytes, &names);
+        if self.searched.as_ref() == Some(&excerpt) {
+            return None;
+        }
+
+        let pool = Arc::clone(link_texts(vec![text]).pool());
+        // A link error outside of the excerpt can leave the types incomplete.
+        let is_broken = pool.files.first()?.is_broken;
+        self.searched = (!is_broken).then_some(excerpt);
+        Some(pool)
+    }
+}
 
 /// The state of [`search`].
 struct PastWalk<'a> {
@@ -92,28 +118,28 @@ impl PastWalk<'_> {
     fn queue(&mut self, start: &str, followed: FollowedType) {
         let path = Arc::clone(&followed.tracked_type.place.file);
         for query in self.pending.iter_mut().rev() {
-            let has_room = query.files.len() < MAX_PATHS || query.files.contains_key(&path);
+            let has_room =
+                query.files.len() < Archive::MAX_PATHS || query.files.contains_key(&path);
             if query.start == start && has_room {
                 query.files.entry(path).or_default().push(followed);
                 return;
             }
         }
 
+        let mut file = FollowedFile::default();
+        file.push(followed);
         self.pending.push(LogQuery {
             start: start.to_owned(),
-            files: BTreeMap::from([(path, vec![followed])]),
+            files: BTreeMap::from([(path, file)]),
         });
     }
 
     /// Runs `git log` for a query, and takes its types back through each commit.
     fn run(&mut self, mut query: LogQuery) -> Result<()> {
-        if self.archive.is_exhausted(ReadPurpose::Version) {
-            return Ok(());
-        }
         let paths: Vec<&str> = query.files.keys().map(|path| &**path).collect();
-        let log = self.archive.repository.log_of_files(&query.start, &paths);
-        let log = self.archive.within_reach(log)?.unwrap_or_default();
-        let replaced = self.read_replaced_files(&log)?;
+        let Some(log) = self.archive.log(&query.start, &paths)? else {
+            return Ok(());
+        };
 
         for commit in &log {
             let Some(parent) = &commit.parent else {
@@ -121,9 +147,9 @@ impl PastWalk<'_> {
             };
 
             let mut missing = Vec::new();
-            for file in &commit.files {
-                if let Some(types) = query.files.get_mut(&*file.path) {
-                    missing.extend(self.undo_change(types, file, commit, &replaced));
+            for change in &commit.files {
+                if let Some(file) = query.files.get_mut(&*change.path) {
+                    missing.extend(self.undo_change(file, change, commit)?);
                 }
             }
             self.follow_moves(missing, commit, parent, &mut query)?;
@@ -131,80 +157,60 @@ impl PastWalk<'_> {
         Ok(())
     }
 
-    /// Reads and parses the versions that the commits of a log have replaced.
-    fn read_replaced_files<'l>(&mut self, log: &'l [LoggedCommit]) -> Result<ReplacedFiles<'l>> {
-        let mut versions_left: HashMap<&str, usize> = HashMap::default();
-        let mut keys = Vec::new();
-        let mut texts = Vec::new();
-        for file in log.iter().flat_map(|commit| &commit.files) {
-            let left = versions_left.entry(&file.path).or_insert(MAX_VERSIONS);
-            let Some(id) = &file.ids.old else {
-                continue;
-            };
-            if *left == 0 {
-                continue;
-            }
-
-            if let Some(text) = self.archive.read(&file.path, id, ReadPurpose::Version)? {
-                *left -= 1;
-                keys.push((&*file.path, id));
-                texts.push(text);
-            } else {
-                // The search ends at a version that is out of reach, so older ones are of no use.
-                *left = 0;
-            }
-        }
-
-        let pools = parallel::map(texts, MANY_TEXTS, |text| {
-            Arc::clone(link_texts(vec![text]).pool())
-        });
-        let mut replaced = ReplacedFiles::default();
-        for ((path, id), pool) in keys.into_iter().zip(pools) {
-            replaced
-                .entry(path)
-                .or_default()
-                .insert(Rc::clone(id), pool);
-        }
-        Ok(replaced)
-    }
-
-    /// Looks for some `types` in the version that their `file` had before a commit, and remembers
-    /// those that it has.
-    ///
-    /// The types that only came into the file with this commit may have been moved. They are taken
-    /// out of `types`, and returned.
+    /// Looks for the types of a file in its version before a commit. Removes and returns those that
+    /// the commit added to the file, because they may have been moved.
     fn undo_change(
         &mut self,
-        types: &mut Vec<FollowedType>,
-        file: &ChangedFile,
+        file: &mut FollowedFile,
+        change: &ChangedFile,
         commit: &LoggedCommit,
-        replaced: &ReplacedFiles<'_>,
-    ) -> Vec<FollowedType> {
-        types.retain(|followed| followed.versions_read < MAX_VERSIONS);
-        if types.is_empty() {
-            return Vec::new();
-        }
-        let Some(id) = &file.ids.old else {
+    ) -> Result<Vec<FollowedType>> {
+        let Some(id) = &change.ids.old else {
             // The commit created the file.
-            return types
-                .extract_if(.., |followed| followed.is_present)
-                .collect();
+            let added = file.types.extract_if(.., |followed| followed.is_present);
+            return Ok(added.collect());
         };
-        let Some(pool) = replaced.get(&*file.path).and_then(|pools| pools.get(id)) else {
-            // This version is out of reach, and so are all older ones.
-            types.clear();
-            return Vec::new();
-        };
-        // Nobody can have used a version that cannot be parsed, so it is as if it had never been.
-        if pool.files.is_empty() {
-            return Vec::new();
+        self.count_version(&mut file.types);
+        if file.types.is_empty() {
+            return Ok(Vec::new());
         }
 
+        let Some(text) = self.archive.read(&change.path, id, ReadPurpose::Version)? else {
+            // This version is out of reach, and so are all older ones.
+            file.types.clear();
+            return Ok(Vec::new());
+        };
+        let Some(pool) = file.parse_if_changed(text) else {
+            return Ok(Vec::new());
+        };
+        Ok(self.search_version(&mut file.types, &pool, commit))
+    }
+
+    /// Counts one more version for each type, and drops those that have reached a limit.
+    fn count_version(&mut self, types: &mut Vec<FollowedType>) {
+        let is_exhausted = self.archive.is_exhausted(ReadPurpose::Version);
+        for mut followed in mem::take(types) {
+            if !is_exhausted && followed.versions_read < Archive::MAX_VERSIONS {
+                followed.versions_read += 1;
+                types.push(followed);
+            } else if followed.is_present {
+                // As in a shallow clone, a search is complete once it has seen the type being added.
+                self.archive.note_limit();
+            }
+        }
+    }
+
+    /// Remembers the `types` that `pool` declares. Removes and returns those that `commit` added.
+    fn search_version(
+        &mut self,
+        types: &mut Vec<FollowedType>,
+        pool: &Arc<Pool>,
+        commit: &LoggedCommit,
+    ) -> Vec<FollowedType> {
         let declared = pool.types_by_address();
         let mut found = Vec::new();
         let mut missing = Vec::new();
         for mut followed in mem::take(types) {
-            followed.versions_read += 1;
             if let Some(&target) = declared.get(&followed.tracked_type.place) {
                 found.push((followed.tracked_type.start.clone(), target));
                 followed.is_present = true;
@@ -251,7 +257,7 @@ impl PastWalk<'_> {
 
             // If the running query does not cover its file, another `git log` has to.
             match query.files.get_mut(&followed.tracked_type.place.file) {
-                Some(types) => types.push(followed),
+                Some(file) => file.push(followed),
                 None => self.queue(parent, followed),
             }
         }
@@ -279,15 +285,9 @@ impl PastWalk<'_> {
 
     /// Notes that there is more to know, if a type is older than the oldest commit of the clone.
     fn note_end_of_clone(&mut self, oldest: &LoggedCommit, query: &LogQuery) -> Result<()> {
-        let mut followed = query.files.values().flatten();
-        let repository = &self.archive.repository;
-        if !followed.any(|followed| followed.is_present) || repository.is_root_commit(&oldest.id)? {
-            return Ok(());
-        }
-
-        // This outweighs that the clone is also partial: no content helps without its commit.
-        if let Some(incomplete) = repository.incomplete_if_shallow(MissingData::EarlierVersions)? {
-            self.archive.incomplete = Some(incomplete);
+        let mut followed = query.files.values().flat_map(|file| &file.types);
+        if followed.any(|followed| followed.is_present) {
+            self.archive.note_end_of_log(oldest)?;
         }
         Ok(())
     }

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::archive::{Archive, ReadPurpose, TrackedType, link_texts};
 use super::moves::{self, SearchedCommit};
+use super::texts::{TrackedType, link_texts};
 use crate::lang::protobuf::schema::Pool;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{OldNew, Result};
-use crate::vfs::BranchTip;
+use crate::vfs::{Archive, BranchTip, ReadPurpose};
 
 /// What the tip of a branch has at the path of a file.
 enum FileAtTip {

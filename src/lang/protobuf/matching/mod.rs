@@ -136,12 +136,12 @@ impl<'p> Matching<'p> {
         names.old == names.new && types.are_same_kind()
     }
 
-    /// Returns each member of two types with its other version, if it has one.
+    /// Returns the members of two types that may differ, each with its other version if it has one.
     pub fn member_pairs<'m>(
         &self,
         members: &'m OldNew<Members<'p>>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'m, 'p> {
-        members.pairs(&self.places)
+        members.pairs_to_compare(&self.places)
     }
 
     /// Whether two fields are extensions that have the same number, but nothing else in common.

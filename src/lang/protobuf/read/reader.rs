@@ -17,7 +17,7 @@ use crate::lang::protobuf::rules::{
     comparison_limit_exceeded, method_removed, method_streaming_changed, not_compared,
     root_message_changed, service_removed,
 };
-use crate::lang::protobuf::schema::{EnumId, MessageId, Pool, Target};
+use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Pool, Target};
 use crate::lang::protobuf::violation::{
     ComparisonRequest, FieldPair, ProtobufViolation, Reading, Renames,
 };
@@ -38,11 +38,12 @@ pub fn violations(
     renames: Renames,
 ) -> Vec<ProtobufViolation> {
     let audience = Audience::new(diff.matching, request);
+    let messages = messages_to_read(diff).collect_vec();
 
     let mut violations = Vec::new();
     for direction in request.asked_directions_first() {
         let mut reader = DiffReader::new(diff, direction, renames);
-        reader.read(diff);
+        reader.read(diff, &messages);
 
         for violation in reader.violations {
             if is_reportable(diff, &violation) {
@@ -84,11 +85,11 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    fn read(&mut self, diff: &Diff<'a>) {
+    fn read(&mut self, diff: &Diff<'a>, messages: &[OldNew<MessageId>]) {
         self.violations
             .extend(root_message_changed::check(&mut self.reading));
 
-        for ids in messages_to_read(diff) {
+        for &ids in messages {
             self.read_versions(self.reading.roles(ids));
         }
 
@@ -297,14 +298,14 @@ fn messages_to_read(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<MessageId>> 
     let edited = diff
         .types
         .iter()
-        .filter(|types| !only_gains_optional_fields(diff, types))
+        .filter(|types| !only_gains_or_loses_optional_fields(diff, types))
         .filter_map(|types| types.ids.map(Target::message).both());
     edited.chain(diff.enum_users.iter().copied()).unique()
 }
 
-/// Whether a message only has new fields that writers may leave out. That is the most common edit,
-/// and no reader minds it.
-fn only_gains_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
+/// Whether a message only gains or loses unrelated fields that writers may leave out. These are the
+/// most common edits, and no rule about reading applies to them.
+fn only_gains_or_loses_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
     let Some(message) = types.ids.new.message() else {
         return false;
     };
@@ -313,9 +314,27 @@ fn only_gains_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
         return false;
     }
 
-    let adds_optional_field = |edit: &Edit| {
-        let field = edit.added().and_then(|id| diff.pools.new.field(id));
-        field.is_some_and(|field| !field.is_required)
-    };
-    types.edits.iter().all(adds_optional_field)
+    let mut removed = Vec::new();
+    let mut added = Vec::new();
+    for edit in &types.edits {
+        if let Some(field) = edit.added().and_then(|id| diff.pools.new.field(id))
+            && !field.is_required
+        {
+            added.push(field);
+        } else if let Some(field) = edit.removed().and_then(|id| diff.pools.old.field(id))
+            && !field.is_required
+            && !field.is_extension()
+        {
+            removed.push(field);
+        } else {
+            return false;
+        }
+    }
+    // An edited message is the preferred example for an edited enum.
+    removed.is_empty() || (diff.enum_users.is_empty() && !share_json_name(&removed, &added))
+}
+
+fn share_json_name(removed: &[&Field], added: &[&Field]) -> bool {
+    let names: HashSet<_> = removed.iter().map(|field| field.json_name()).collect();
+    added.iter().any(|field| names.contains(&field.json_name()))
 }

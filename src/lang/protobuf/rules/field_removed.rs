@@ -12,9 +12,15 @@ pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
 
 /// Reports each field that only the old version has.
 pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
+    let is_wanted = violations.wants(&RULE);
     for (edit, change) in diff.changes_of(Property::Number) {
-        if let Some(ElementId::Field(..)) = edit.removed() {
+        let Some(ElementId::Field(..)) = edit.removed() else {
+            continue;
+        };
+        if is_wanted {
             violations.add(removal(&RULE, diff, edit, change, is_json));
+        } else {
+            violations.silence(edit.node, change);
         }
     }
 }

@@ -348,7 +348,13 @@ impl Field {
 
     /// Whether it is an extension field. Its name is then like `[shop.priority]`.
     pub fn is_extension(&self) -> bool {
-        self.name.starts_with('[')
+        matches!(self.name.as_bytes(), [b'[', ..])
+    }
+
+    /// Whether `==` can compare it with a field of another pool, because it refers to no type,
+    /// option or other file.
+    pub fn is_self_contained(&self) -> bool {
+        matches!(self.target, Target::Scalar) && self.rare.is_none() && !self.is_extension()
     }
 
     /// Whether a message without this field cannot be parsed. Lists may always be empty.

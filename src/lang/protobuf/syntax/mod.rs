@@ -14,6 +14,7 @@
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
 //! | `span`, `tag`, `outline`, `insertion` | positions |
 //! | `header` | the package and the imports of a file, without parsing it |
+//! | `excerpt` | the text of some types, without parsing it |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
@@ -21,6 +22,7 @@ mod span;
 mod tag;
 mod lexer;
 mod header;
+mod excerpt;
 mod insertion;
 mod parser;
 mod value;
@@ -32,6 +34,7 @@ mod type_names;
 #[cfg(test)]
 pub use bundled::bundled_paths;
 pub use bundled::{bundled, bundled_path_of_type};
+pub use excerpt::Excerpt;
 pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;

@@ -109,6 +109,11 @@ impl<'r> Collector<'r> {
         }
     }
 
+    /// Handles a change for a rule that is not wanted, without the cost of building a violation.
+    pub fn silence(&mut self, node: NodePair, change: &Change) {
+        self.record(node, change, Treatment::Silenced);
+    }
+
     fn record(&mut self, node: NodePair, change: &Change, treatment: Treatment) {
         if let Some(old) = node.declarations.old {
             raise_treatment(&mut self.treatments.old, old, change, treatment);

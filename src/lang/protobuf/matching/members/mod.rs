@@ -7,7 +7,7 @@ mod prefixes;
 mod pairing;
 mod oneofs;
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 
 use foldhash::HashMap;
 
@@ -101,6 +101,7 @@ pub struct Members<'p> {
     values: &'p [EnumValue],
     by_number: OnceCell<HashMap<i32, Member<'p>>>,
     by_name: OnceCell<HashMap<&'p str, Member<'p>>>,
+    has_looked_up_name: Cell<bool>,
 }
 
 impl<'p> Members<'p> {
@@ -114,6 +115,7 @@ impl<'p> Members<'p> {
             values: &[],
             by_number: OnceCell::new(),
             by_name: OnceCell::new(),
+            has_looked_up_name: Cell::new(false),
         };
 
         match target {
@@ -140,7 +142,11 @@ impl<'p> Members<'p> {
 
     /// Returns all members: fields by number, and values in the order of their declarations.
     pub fn iter(&self) -> impl Iterator<Item = Member<'p>> {
-        (0..self.len()).map(|index| self.get(index))
+        self.iter_from(0)
+    }
+
+    fn iter_from(&self, start: usize) -> impl Iterator<Item = Member<'p>> {
+        (start..self.len()).map(|index| self.get(index))
     }
 
     pub fn len(&self) -> usize {
@@ -175,6 +181,11 @@ impl<'p> Members<'p> {
 
     /// Returns the first member with this number.
     pub fn numbered(&self, number: i32) -> Option<Member<'p>> {
+        if !self.is_enum() {
+            let index = self.fields.partition_point(|field| field.number < number);
+            return (self.fields.get(index)?.number == number).then(|| self.get(index));
+        }
+
         let by_number = self.by_number.get_or_init(|| {
             let mut by_number = HashMap::default();
             for member in self.iter() {
@@ -187,6 +198,12 @@ impl<'p> Members<'p> {
 
     /// Returns the member with this name.
     pub fn named(&self, name: &str) -> Option<Member<'p>> {
+        // An index does not pay off for a single lookup, which is all that most old versions get.
+        if !self.is_enum() && !self.has_looked_up_name.replace(true) {
+            let index = self.fields.iter().rposition(|field| field.name == name)?;
+            return Some(self.get(index));
+        }
+
         let by_name = self
             .by_name
             .get_or_init(|| self.iter().map(|member| (member.name, member)).collect());
@@ -204,6 +221,14 @@ impl Members<'_> {
     /// Whether a new member could have a name. Old files can reserve any text.
     pub fn is_free_name(&self, name: &str) -> bool {
         is_name(name) && self.named(name).is_none() && !self.reserved.has_name(name)
+    }
+
+    /// Returns the highest number that is used or reserved, apart from those of extensions.
+    pub fn highest_taken_number(&self) -> Option<i32> {
+        let last_field = self.fields.iter().rfind(|field| !field.is_extension());
+        let of_values = self.values.iter().map(|value| value.number).max();
+        let in_use = last_field.map(|field| field.number).or(of_values);
+        in_use.max(self.reserved.highest())
     }
 
     /// Whether a message leaves this number to extensions.

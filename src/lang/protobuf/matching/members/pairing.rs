@@ -3,7 +3,7 @@
 
 use std::hash::Hash;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::{HashMap, HashMapExt as _, HashSet};
 
 use super::prefixes::Prefixes;
 use super::{Member, Members};
@@ -16,23 +16,42 @@ impl<'p> OldNew<Members<'p>> {
         &self,
         places: &Places<'_>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
+        self.pairs_from(0, places)
+    }
+
+    /// Like [`Self::pairs`], but skips the leading fields that are certainly unchanged.
+    pub(in crate::lang::protobuf::matching) fn pairs_to_compare(
+        &self,
+        places: &Places<'_>,
+    ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
+        let fields = self.old.fields.iter().zip(self.new.fields);
+        let unchanged = fields.take_while(|(old, new)| old.is_self_contained() && old == new);
+        self.pairs_from(unchanged.count(), places)
+    }
+
+    fn pairs_from(
+        &self,
+        start: usize,
+        places: &Places<'_>,
+    ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
         // Most edits only append members, so nothing has to be looked up.
-        let in_place = self.old.iter().zip(self.new.iter());
+        let in_place = self.old.iter_from(start).zip(self.new.iter_from(start));
         let in_place_count = in_place
             .take_while(|(old, new)| old.number == new.number && old.name == new.name)
             .count();
+        let end = start + in_place_count;
 
         let mut pairing = MemberPairing {
             versions: self,
             unpaired: OldNew {
-                old: self.old.iter().skip(in_place_count).collect(),
-                new: self.new.iter().skip(in_place_count).collect(),
+                old: self.old.iter_from(end).collect(),
+                new: self.new.iter_from(end).collect(),
             },
             pairs: Vec::new(),
         };
         pairing.pair_all(places);
 
-        let in_place = (0..in_place_count).map(|index| OldNew {
+        let in_place = (start..end).map(|index| OldNew {
             old: Some(self.old.get(index)),
             new: Some(self.new.get(index)),
         });
@@ -129,8 +148,8 @@ impl<'p> MemberPairing<'_, 'p> {
     fn pair_by_name(&mut self) {
         let versions = self.versions;
         self.pair_if(
-            |old| vec![old.name],
-            |new| vec![new.name],
+            |old| [old.name],
+            |new| [new.name],
             |pair| !versions.passes_name_on(pair),
         );
     }
@@ -152,8 +171,8 @@ impl<'p> MemberPairing<'_, 'p> {
 
     fn pair_by_number(&mut self, places: &Places<'_>) {
         self.pair_if(
-            |old| vec![old.number],
-            |new| vec![new.number],
+            |old| [old.number],
+            |new| [new.number],
             |pair| !places.are_unrelated_extensions(pair.map(|member| member.id)),
         );
     }
@@ -169,15 +188,15 @@ impl<'p> MemberPairing<'_, 'p> {
 
     /// Pairs each unpaired old member with the first new one that has one of its keys, if that is
     /// not taken yet and `is_plausible` agrees. All other members stay unpaired.
-    fn pair_if<K: Eq + Hash>(
+    fn pair_if<K: Eq + Hash, Keys: IntoIterator<Item = K>>(
         &mut self,
-        old_keys: impl Fn(Member<'p>) -> Vec<K>,
-        new_keys: impl Fn(Member<'p>) -> Vec<K>,
+        old_keys: impl Fn(Member<'p>) -> Keys,
+        new_keys: impl Fn(Member<'p>) -> Keys,
         is_plausible: impl Fn(OldNew<Member<'p>>) -> bool,
     ) {
         let members = std::mem::take(&mut self.unpaired);
 
-        let mut index_by_key = HashMap::default();
+        let mut index_by_key = HashMap::with_capacity(members.new.len());
         for (index, new) in members.new.iter().enumerate() {
             for key in new_keys(*new) {
                 index_by_key.entry(key).or_insert(index);
@@ -185,9 +204,10 @@ impl<'p> MemberPairing<'_, 'p> {
         }
 
         let mut available: Vec<Option<Member<'p>>> = members.new.into_iter().map(Some).collect();
+        self.unpaired.old.reserve(members.old.len());
         for old in members.old {
-            let counterpart = old_keys(old).iter().find_map(|key| {
-                let index = *index_by_key.get(key)?;
+            let counterpart = old_keys(old).into_iter().find_map(|key| {
+                let index = *index_by_key.get(&key)?;
                 available[index].take_if(|new| is_plausible(OldNew { old, new: *new }))
             });
             match counterpart {

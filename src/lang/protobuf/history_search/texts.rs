@@ -1,0 +1,89 @@
+//! Parses the files of other commits than the compared ones.
+//!
+//! Errors in such a file do not fail a check. Imports are not read, because numbers and names need
+//! none.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use crate::lang::protobuf::link::{Declarations, link};
+use crate::lang::protobuf::{FileSet, TypeAddress, syntax};
+use crate::model::shared_parts;
+use crate::parallel;
+use crate::vfs::ArchivedText;
+
+/// From this many files on, they are parsed in parallel.
+const MANY_TEXTS: usize = 16;
+
+/// A type that is looked for in other commits.
+#[derive(Clone)]
+pub(super) struct TrackedType {
+    /// Where it is among the compared files.
+    pub(super) start: TypeAddress,
+    /// Where it was seen last. The name of the file is its path in the repository.
+    pub(super) place: TypeAddress,
+}
+
+impl TrackedType {
+    /// Starts at a type of the compared files, whose file is at `path` in the repository.
+    pub(super) fn new(start: TypeAddress, path: &str) -> Self {
+        let place = TypeAddress {
+            file: path.into(),
+            name: Arc::clone(&start.name),
+        };
+        Self { start, place }
+    }
+}
+
+/// Parses and links some files of one commit. Those that cannot be parsed are left out.
+pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
+    let parsed = parallel::map(texts, MANY_TEXTS, |text| {
+        Some((declarations(&text)?, text.path))
+    });
+    let (mut files, paths): (Vec<Declarations>, Vec<Arc<str>>) =
+        parsed.into_iter().flatten().unzip();
+
+    let by_file_name = paths.iter().into_group_map_by(|path| file_name(path));
+    for (file, importer) in files.iter_mut().zip(&paths) {
+        for import in file.imports_mut() {
+            let same_named = by_file_name.get(file_name(&import.path));
+            let imported = same_named.and_then(|paths| find_import(&import.path, importer, paths));
+            import.resolve(imported);
+        }
+    }
+
+    let (pool, _) = link(files, None);
+    let mut linked = FileSet::new(pool, &paths);
+    linked.is_tree = true;
+    linked
+}
+
+/// Parses a file, unless nobody can have used it.
+fn declarations(text: &ArchivedText) -> Option<Declarations> {
+    let parsed = syntax::parse(&text.path, &text.bytes);
+
+    // A file with huge names would need far more memory than its text.
+    if !parsed.errors.is_empty() || parsed.declared > text.bytes.len() / 4 {
+        return None;
+    }
+    let name = Arc::clone(&text.path);
+    Some(Declarations::from_source(&parsed.file, name))
+}
+
+/// Chooses the file that an import means: the nearest other one whose path ends like it.
+fn find_import(import: &str, importer: &str, paths: &[&Arc<str>]) -> Option<Arc<str>> {
+    let possible = paths
+        .iter()
+        .copied()
+        .filter(|path| ***path != *importer && Path::new(&***path).ends_with(import));
+    let nearest =
+        possible.max_by_key(|path| shared_parts(Path::new(&***path), Path::new(importer)));
+    nearest.cloned()
+}
+
+/// Returns the last part of a path.
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit_once('/').map_or(path, |(_, name)| name)
+}
