@@ -73,7 +73,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l color -d '
 always\t''
 never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l as -d 'Act as a Pulsar broker: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
-register\t'A producer connects, or a schema is uploaded. One that is already registered is reused'
+register\t'A producer connects. A schema that is already registered is reused'
 consume\t'A consumer connects, and must be able to read the topic\'s data'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
@@ -122,7 +122,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -l color -d 
 always\t''
 never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l as -d 'Act as a Pulsar broker: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
-register\t'A producer connects, or a schema is uploaded. One that is already registered is reused'
+register\t'A producer connects. A schema that is already registered is reused'
 consume\t'A consumer connects, and must be able to read the topic\'s data'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"

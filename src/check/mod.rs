@@ -7,7 +7,7 @@
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | validate | `coverage` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
-//! | look back | `unreleased` | finds unreleased breaks that the change undoes |
+//! | look back | `release` | finds the changes that restore the latest release |
 //! | describe | `describe` | applies suppressions, and builds the findings |
 //!
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
@@ -16,7 +16,7 @@ mod subject;
 mod context;
 mod compare;
 mod merge;
-mod unreleased;
+mod release;
 mod describe;
 mod audit;
 mod coverage;

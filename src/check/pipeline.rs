@@ -12,8 +12,8 @@ use super::compare::{compare, summarize};
 use super::context::CheckContext;
 use super::describe::{Describer, Suppressor, run_level_finding};
 use super::merge::{ViolationGroup, merge};
+use super::release::LatestRelease;
 use super::subject::Subject;
-use super::unreleased::UnreleasedBreaks;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
@@ -322,8 +322,8 @@ fn findings(
             diagnostics.note(message);
         }
     }
-    let unreleased = UnreleasedBreaks::find(context, listed);
-    describer.findings(request.proposed, pairs, listed, unreleased.as_ref())
+    let release = LatestRelease::compare(context, listed);
+    describer.findings(request.proposed, pairs, listed, release.as_ref())
 }
 
 /// Builds the part of a result that checks and audits share, without a summary.

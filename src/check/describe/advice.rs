@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
 use crate::lang::{AnyViolation, Pair, Rollout, Usage};
-use crate::model::{Direction, Impact, Level, LevelPolicy, Operation, Profile};
+use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
 /// The violations of each finding in both directions, whether the strategy selects them or not.
 pub struct Advice<'a> {
@@ -37,11 +37,14 @@ impl<'a> Advice<'a> {
         }
 
         let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
-        let needs_servers_first = Rollout::from_pairs(pairs).adds_endpoints;
+        let rollout = Rollout::from_pairs(pairs);
+        // If the removal is the error, the order is about that removal.
+        let has_passing_removal =
+            rollout.has_removals && !all.iter().any(|violation| is_removal(violation));
         let mut steps = HashMap::default();
         let mut safe_for_responses = Vec::new();
         for direction in Direction::BOTH {
-            if direction == Direction::Forward && needs_servers_first {
+            if has_passing_removal || (direction == Direction::Forward && rollout.adds_endpoints) {
                 continue;
             }
             if let Some(step) = how_to_pass(context, &all, direction) {
@@ -166,6 +169,13 @@ fn errors_in<'v>(
 fn breaks_calls(levels: &LevelPolicy, violations: &[&AnyViolation], requests: Direction) -> bool {
     let errors = errors_in(levels, violations, requests);
     harmful(&errors).any(|error| error.direction != Some(requests) || !is_only_in_responses(error))
+}
+
+fn is_removal(violation: &AnyViolation) -> bool {
+    violation
+        .changes
+        .iter()
+        .any(|change| change.kind() == ChangeKind::Removal)
 }
 
 fn is_only_in_responses(violation: &AnyViolation) -> bool {

@@ -15,7 +15,7 @@ use advice::Advice;
 
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
-use super::unreleased::UnreleasedBreaks;
+use super::release::LatestRelease;
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
     Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
@@ -69,7 +69,7 @@ impl<'a> Describer<'a> {
         proposed: usize,
         pairs: &[Pair],
         groups: &[ViolationGroup<'_>],
-        unreleased: Option<&UnreleasedBreaks>,
+        release: Option<&LatestRelease>,
     ) -> Vec<Finding> {
         let context = self.context;
         let Some(first) = groups.first() else {
@@ -92,12 +92,9 @@ impl<'a> Describer<'a> {
             } else {
                 main.node.usage()
             };
-            let undone =
-                unreleased.filter(|breaks| !group.blocks_deployment() && breaks.is_undone_by(main));
+            let undone = release.filter(|release| release.is_restored_by(group));
             let remedy = match (group.level(), undone) {
-                (Level::Error | Level::Warning, Some(breaks)) => {
-                    Remedy::AcceptUndo(&breaks.release)
-                }
+                (_, Some(release)) => Remedy::AcceptUndo(&release.tag),
                 (Level::Error, None) => Remedy::FromRule {
                     alternative: advice.for_error(group, usage.as_ref()),
                 },
@@ -186,7 +183,8 @@ impl<'a> Describer<'a> {
             } => format!("{help}; or {alternative}"),
             Remedy::FromRule { alternative: None } => help,
             Remedy::AcceptUndo(release) => format!(
-                "this restores what the latest release, {release}, has: run `protoward accept {} --reason TEXT`",
+                "this restores what the latest release, {release}, has; if no later version is in use, \
+ run `protoward accept {} --reason TEXT` with the same arguments",
                 shell_quote(&shown.violation.element)
             ),
         };

@@ -84,7 +84,7 @@ impl Change {
         changes
     }
 
-    pub(super) fn kind(&self) -> ChangeKind {
+    pub(crate) fn kind(&self) -> ChangeKind {
         match (&self.property, &self.values.old, &self.values.new) {
             (Property::Name | Property::Number | Property::Type, None, Some(_)) => {
                 ChangeKind::Addition

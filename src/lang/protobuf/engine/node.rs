@@ -209,10 +209,11 @@ impl Node for EngineNode {
             ElementId::Method(..) => Vec::from_iter(pool.method(id)),
             _ => return Vec::new(),
         };
-        let types = pool.reachable_types(
+        let types = pool.nearest_types(
             methods
                 .iter()
                 .flat_map(|method| [method.request, method.response]),
+            MAX_TYPES,
         );
         types
             .into_iter()

@@ -198,6 +198,15 @@ impl Pool {
     /// Returns the messages in `starts`, and all messages and enums that their fields use, directly
     /// or indirectly. The nearest come first. A map field leads straight to the type of its values.
     pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
+        self.nearest_types(starts, usize::MAX)
+    }
+
+    /// Like [`Self::reachable_types`], but stops searching after `limit` types.
+    pub fn nearest_types(
+        &self,
+        starts: impl IntoIterator<Item = MessageId>,
+        limit: usize,
+    ) -> Vec<Target> {
         let mut seen = HashSet::default();
         let mut reached = Vec::new();
         for start in starts.into_iter().map(Target::Message) {
@@ -208,7 +217,9 @@ impl Pool {
 
         // The result is also the queue of types whose fields have not been followed yet.
         let mut next = 0;
-        while let Some(&current) = reached.get(next) {
+        while let Some(&current) = reached.get(next)
+            && reached.len() < limit
+        {
             next += 1;
             let Target::Message(message) = current else {
                 continue;

@@ -9,11 +9,11 @@ use foldhash::{HashMap, HashSet};
 use super::candidate::Candidate;
 use super::files::FileMatches;
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
+use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
 use crate::model::OldNew;
 
 /// Drops the `unmatched` declarations of deleted files that other files still declare. Such a
-/// service is replaced by its methods that no copy has.
+/// declaration is replaced by its members that no copy has.
 pub(super) fn without_surviving(
     files: OldNew<&FileSet>,
     file_matches: &FileMatches,
@@ -30,9 +30,9 @@ pub(super) fn without_surviving(
     for id in unmatched {
         if deleted.contains(&pool.file(id)) && survivors.has_copy(pool, id) {
             removed.extend(
-                methods(pool, id)
+                members(pool, id)
                     .into_iter()
-                    .filter(|method| !survivors.has_copy(pool, *method)),
+                    .filter(|member| !survivors.has_copy(pool, *member)),
             );
         } else {
             removed.push(id);
@@ -80,7 +80,7 @@ impl Survivors {
             .flatten()
             .filter(|candidate| candidate.is_own)
         {
-            for id in methods(pool, candidate.id)
+            for id in members(pool, candidate.id)
                 .into_iter()
                 .chain([candidate.id])
             {
@@ -101,12 +101,18 @@ impl Survivors {
     }
 }
 
-fn methods(pool: &Pool, id: ElementId) -> Vec<ElementId> {
-    let ElementId::Service(service) = id else {
-        return Vec::new();
-    };
-    let indices = (0..).take(pool[service].methods.len());
-    indices
-        .map(|index| ElementId::Method(service, index))
-        .collect()
+fn members(pool: &Pool, id: ElementId) -> Vec<ElementId> {
+    let indices = |count| (0..).take(count);
+    match id {
+        ElementId::Service(id) => indices(pool[id].methods.len())
+            .map(|index| ElementId::Method(id, index))
+            .collect(),
+        ElementId::Message(id) => indices(pool[id].fields.len())
+            .map(|index| ElementId::Field(id, index, Aspect::Whole))
+            .collect(),
+        ElementId::Enum(id) => indices(pool[id].values.len())
+            .map(|index| ElementId::EnumValue(id, index))
+            .collect(),
+        _ => Vec::new(),
+    }
 }
