@@ -13,7 +13,7 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
       <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
-help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
       <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
@@ -22,7 +22,7 @@ help: make sure that all stored text is valid UTF-8, and accept the change; or t
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
-help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: keep existing fields outside the oneof, and add new ones to it</failure>
     </testcase>
     <system-out>files: 3 breaking changes, 1 accepted break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
 
@@ -56,7 +56,7 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, use a strategy without `_TRANSITIVE` instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, use a strategy without `_TRANSITIVE` instead of undoing it</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string
@@ -71,7 +71,7 @@ help: keep `note`, and add a new field, for example `string note_text = 8;`</fai
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 path: shop.Order.payment, field 5
-help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+help: keep existing fields outside the oneof, and add new ones to it</failure>
     </testcase>
     <system-out>topic, shop.Order: 4 breaking changes, 1 undecided finding and 2 warnings against 2 versions (FULL_TRANSITIVE, pulsar profile); 1 fixable with `--fix`
 
