@@ -83,7 +83,12 @@ fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<Upgrade
     let has_services = context
         .size(context.last())
         .is_some_and(|size| size.services > 0);
-    match context.options.strategy.directions() {
+    let directions = match context.options.strategy.directions() {
+        [Direction::Forward] if rollout.adds_defaulted_values => return None,
+        _ if rollout.adds_defaulted_values => &[Direction::Backward],
+        directions => directions,
+    };
+    match directions {
         [Direction::Backward] if has_services => Some(UpgradeOrder::ServersAndReadersFirst),
         [Direction::Backward] => Some(UpgradeOrder::ReadersFirst),
         // The strategy needs clients first, but the new endpoints need servers first.

@@ -17,6 +17,8 @@ pub struct Rollout {
     pub adds_endpoints: bool,
     /// Whether old JSON readers may get a field or an enum value that they do not know.
     pub adds_json_names: bool,
+    /// Whether old readers may get a new enum value, and replace it with a default.
+    pub adds_defaulted_values: bool,
 }
 
 impl Rollout {
@@ -33,6 +35,7 @@ impl Rollout {
             has_removals: self.has_removals || other.has_removals,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,
+            adds_defaulted_values: self.adds_defaulted_values || other.adds_defaulted_values,
         }
     }
 }

@@ -41,6 +41,21 @@ pub struct IndexedFile<'i> {
 /// a file that imports its own name.
 type NearestFiles = HashMap<String, Vec<usize>>;
 
+/// The file that an import means.
+pub struct ImportMatch<'i> {
+    pub path: &'i str,
+    pub certainty: MatchCertainty,
+}
+
+/// How a file compares with the others that match an import.
+#[derive(Clone, Copy)]
+pub enum MatchCertainty {
+    Only,
+    Nearest,
+    /// Another file is just as near.
+    Tied,
+}
+
 impl FileIndex {
     pub fn new(
         mut files: Vec<String>,
@@ -120,16 +135,32 @@ impl FileIndex {
     /// the one in the fewest directories, and then the first by name. A copy for tests is only the
     /// last resort, unless the importer is in the same directory for tests.
     pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
+        Some(self.find_match(import, importer)?.path)
+    }
+
+    /// Like [`Self::find`], but also reports whether other files match.
+    pub fn find_match(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
         let mut known = self.nearest.borrow_mut();
         if !known.contains_key(import) {
             known.insert(import.to_owned(), self.nearest_files(import));
         }
+        let best_in = |directory: &str| {
+            let indices = known[import].get(directory).into_iter().flatten();
+            indices
+                .map(|&index| &*self.files[index])
+                .filter(|path| *path != importer)
+        };
         for directory in directories(importer) {
-            for &index in known[import].get(directory).into_iter().flatten() {
-                if self.files[index] != importer {
-                    return Some(&self.files[index]);
-                }
-            }
+            let mut best = best_in(directory);
+            let Some(path) = best.next() else {
+                continue;
+            };
+            let certainty = match best.next() {
+                Some(second) if rank(second, import) == rank(path, import) => MatchCertainty::Tied,
+                _ if best_in("").any(|other| other != path) => MatchCertainty::Nearest,
+                _ => MatchCertainty::Only,
+            };
+            return Some(ImportMatch { path, certainty });
         }
 
         // The import may start with the names of directories above the repository.
@@ -139,6 +170,10 @@ impl FileIndex {
         shorter
             .filter_map(|path| self.file(path))
             .find(|path| *path != importer)
+            .map(|path| ImportMatch {
+                path,
+                certainty: MatchCertainty::Only,
+            })
     }
 
     /// Returns the indices of the files whose paths end with all parts of an import.
@@ -166,11 +201,10 @@ impl FileIndex {
     /// Many directories may have a file with the same name, so these are compared once, and not for
     /// each file that imports them.
     fn nearest_files(&self, import: &str) -> NearestFiles {
-        let is_fixture = |path: &str| path.strip_suffix(import).is_some_and(is_for_tests);
         let mut candidates = self.files_ending_with(import);
         candidates.sort_by_key(|&index| {
             let path = &self.files[index];
-            (is_fixture(path), directories(path).count(), path)
+            (rank(path, import), path)
         });
 
         let mut nearest = NearestFiles::default();
@@ -179,7 +213,7 @@ impl FileIndex {
             for directory in directories(path) {
                 // Outside of the tests, a copy for them is only found from the top, which is tried
                 // last.
-                if is_fixture(path) && !is_for_tests(directory) && !directory.is_empty() {
+                if is_fixture(path, import) && !is_for_tests(directory) && !directory.is_empty() {
                     continue;
                 }
                 let best = nearest.entry(directory.to_owned()).or_default();
@@ -197,6 +231,15 @@ impl FileIndex {
             .binary_search_by(|known| compare_ends(known, path));
         Some(&self.files[index.ok()?])
     }
+}
+
+/// Sort key for the files that match an import, best first.
+fn rank(path: &str, import: &str) -> (bool, usize) {
+    (is_fixture(path, import), directories(path).count())
+}
+
+fn is_fixture(path: &str, import: &str) -> bool {
+    path.strip_suffix(import).is_some_and(is_for_tests)
 }
 
 fn compare_ends(one: &str, other: &str) -> Ordering {

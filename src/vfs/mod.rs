@@ -24,7 +24,7 @@ pub use confinement::{
     conceal, reject_escaping_symlinks, reject_secret, reject_secret_import, reject_tracked_symlinks,
 };
 pub use environment::Environment;
-pub use file_index::{FileIndex, directories};
+pub use file_index::{FileIndex, MatchCertainty, directories};
 pub use file_tree::{FileTree, FileTreeId, TreePath};
 pub use git::{
     Archive, ArchivedText, BranchTip, ChangedFile, ChangedPath, CheckedRevision, EntryKind,

@@ -97,7 +97,7 @@ impl<'a> AvroReadingViolations<'a> {
             self.exceeded_limits.push(violation);
         }
         self.problems
-            .extend(collector.handle_reading(reading, direction));
+            .extend(collector.handle_reading(reading, direction, self.encoding));
     }
 
     fn is_empty(&self) -> bool {

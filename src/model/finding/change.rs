@@ -137,6 +137,8 @@ pub enum Property {
     Label,
     /// What readers see if a field is missing. For an enum of Protobuf, that is its first value.
     Default,
+    /// The order of the fields that both versions of an Avro record have.
+    FieldOrder,
     /// The fields that are in a oneof.
     Oneof,
     /// Whether readers can tell a missing field from one that is zero.

@@ -7,6 +7,7 @@ pub mod edited;
 pub mod enum_value_removed;
 pub mod field_removed;
 pub mod file_skipped;
+pub mod generated_code_changed;
 pub mod message_removed;
 pub mod name_reused;
 pub mod not_compared;

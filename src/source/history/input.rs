@@ -257,6 +257,7 @@ impl Input {
                     &version.origin,
                 )?,
             };
+            document.require_complete(&version)?;
             return Ok(StoredSchema::from_avro(version, &document));
         };
 

@@ -7,7 +7,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::attributes::{AttributeChanges, AttributePlace, value_text};
-use crate::lang::avro::matching::AvroMatching;
+use crate::lang::avro::matching::{AvroMatching, AvroTypePair};
 use crate::lang::avro::schema::{
     AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of,
 };
@@ -59,6 +59,22 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     attributes.compare_declared(remarks, &new.remarks);
     changes.extend(attributes.into_changes());
     changes
+}
+
+/// Returns a change if the fields that both versions of a record have are in another order.
+pub(super) fn of_field_order(records: OldNew<&AvroType>, pair: &AvroTypePair) -> Option<Change> {
+    if pair.fields.is_sorted_by_key(|field| field.indices.new) {
+        return None;
+    }
+
+    let fields = records.map(|record| record.kind.fields());
+    let old = pair.fields.iter().map(|field| field.indices.old);
+    let new = pair.fields.iter().map(|field| field.indices.new).sorted();
+    let names = OldNew {
+        old: old.map(|index| &fields.old[index].name).join(", "),
+        new: new.map(|index| &fields.new[index].name).join(", "),
+    };
+    Some(Change::new(Property::FieldOrder, names))
 }
 
 /// Returns the changes in the full name and the aliases of the types with these `ids`.

@@ -2,8 +2,8 @@
 //! or not.
 //!
 //! The declarations are the named types, their fields and symbols, and the schema itself. Unnamed
-//! types belong to the field that has them. These are no changes: the layout, the order of keys and
-//! of fields, how a name or a primitive is spelled, and where a named type is defined.
+//! types belong to the field that has them. These are no changes: the layout, the order of keys,
+//! how a name or a primitive is spelled, and where a named type is defined.
 //!
 //! This file goes through the declarations. `changes` compares two versions of one, `attributes`
 //! the keys that Avro leaves to others, and `renames` guesses which field replaces which.
@@ -51,6 +51,15 @@ pub(super) struct AvroFieldRename {
     pub(super) edits: OldNew<usize>,
     pub(super) fields: OldNew<AvroDeclaration>,
     pub(super) names: OldNew<String>,
+    /// The old type, if the type changed too.
+    pub(super) old_type: Option<String>,
+}
+
+impl AvroFieldRename {
+    /// Whether an alias proves the rename.
+    pub(super) fn has_alias(&self) -> bool {
+        self.edits.old == self.edits.new
+    }
 }
 
 impl AvroDiff {
@@ -102,7 +111,8 @@ impl AvroDiffer<'_> {
     fn compare_types(&mut self, pair: &AvroTypePair) {
         let types = self.matching.schemas.types(pair.ids);
 
-        let changes = changes::of_type(self.matching, pair.ids);
+        let mut changes = changes::of_type(self.matching, pair.ids);
+        changes.extend(changes::of_field_order(types, pair));
         if !changes.is_empty() {
             self.add(AvroEdit {
                 declarations: pair.ids.map(|id| Some(AvroDeclaration::Type(id))),
@@ -291,10 +301,17 @@ impl AvroDiffer<'_> {
     /// Notes that the fields at `indices` in the records `ids` are one field under two names.
     fn add_rename(&mut self, ids: OldNew<TypeId>, indices: OldNew<usize>, edits: OldNew<usize>) {
         let fields = fields_at(self.matching.schemas.types(ids), indices);
+        let types = self
+            .matching
+            .schemas
+            .zip(fields)
+            .map(|(schema, field)| schema.describe(field.type_id));
+        self.budget.spend_bytes(types.old.len() + types.new.len());
         self.diff.renamed_fields.push(AvroFieldRename {
             edits,
             fields: field_declarations(ids, indices),
             names: fields.map(|field| field.name.to_string()),
+            old_type: (types.old != types.new).then(|| shorten(types.old)),
         });
     }
 }

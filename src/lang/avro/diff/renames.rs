@@ -2,17 +2,24 @@
 //!
 //! To a reader, a renamed field is one that was removed and another that was added, so its values
 //! are lost. The evidence is a similar field in the same place: if `id, amount: int` becomes
-//! `id, total: long`, then `amount` goes with `total`.
+//! `id, total: long`, then `amount` goes with `total`. A field that also moved needs other
+//! evidence: a similar name, the same `doc`, or the same named type.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::lang::avro::budget::AvroBudget;
 use crate::lang::avro::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
+use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId};
 use crate::model::OldNew;
+
+/// How many added fields are tried for one removed field and one kind of evidence.
+const MAX_CANDIDATES: usize = 32;
+
+/// Shorter names, such as `id`, are part of too many unrelated names.
+const MIN_CONTAINED_NAME: usize = 4;
 
 /// A field that only one version of a record has.
 pub(super) struct UnpairedField {
@@ -49,25 +56,64 @@ pub(super) fn unpaired_fields(
     })
 }
 
-/// What stays the same about a field if it is renamed.
-#[derive(PartialEq, Eq, Hash)]
-struct FieldSlot {
-    /// Its place in the record. See [`UnpairedField::previous_pair`].
+/// A reason to pair two fields. All but `Spelling` also require similar types.
+#[derive(Clone, Copy)]
+enum Evidence {
+    /// The names differ only in case and underscores.
+    Spelling,
+    Position,
+    /// See [`Candidate::resembles`].
+    Resemblance,
+}
+
+/// An unpaired field, prepared for comparison.
+struct Candidate<'a> {
+    field: &'a AvroField,
+    /// See [`UnpairedField::previous_pair`].
     previous_pair: Option<usize>,
-    /// Roughly its type. See [`AvroRenameGuesser::type_family`].
+    /// The name in lower case, without underscores.
+    name: String,
+    /// See [`AvroRenameGuesser::type_family`].
     type_family: String,
+    named_types: Vec<&'a AvroType>,
+}
+
+impl Candidate<'_> {
+    /// Only fields with the same key can be paired.
+    fn key(&self, evidence: Evidence) -> (&str, Option<usize>) {
+        match evidence {
+            Evidence::Spelling => (&self.name, None),
+            Evidence::Position => (&self.type_family, self.previous_pair),
+            Evidence::Resemblance => (&self.type_family, None),
+        }
+    }
+
+    /// Whether two fields of one type family have a named type, a `doc` or part of a name in common.
+    fn resembles(&self, other: &Self) -> bool {
+        let has_same_doc =
+            !self.field.remarks.is_empty() && self.field.remarks == other.field.remarks;
+        has_same_doc
+            || !self.named_types.is_empty()
+            || self.is_named_after(other)
+            || other.is_named_after(self)
+    }
+
+    fn is_named_after(&self, other: &Self) -> bool {
+        other.name.len() >= MIN_CONTAINED_NAME
+            && (self.name.starts_with(&other.name) || self.name.ends_with(&other.name))
+    }
 }
 
 /// Guesses the renames of fields. It knows which types were renamed, so that a field and its type
 /// can be renamed together.
 pub(super) struct AvroRenameGuesser<'a> {
-    schemas: OldNew<&'a AvroSchema>,
+    matching: &'a AvroMatching<'a>,
     /// From both full names of a renamed type to its old id. Only one version uses each name.
     renamed: HashMap<&'a str, TypeId>,
 }
 
 impl<'a> AvroRenameGuesser<'a> {
-    pub(super) fn new(matching: &AvroMatching<'a>) -> Self {
+    pub(super) fn new(matching: &'a AvroMatching<'a>) -> Self {
         let mut renamed = HashMap::default();
         for pair in &matching.types {
             if matching.is_rename(pair.ids) {
@@ -76,14 +122,11 @@ impl<'a> AvroRenameGuesser<'a> {
                 renamed.insert(types.new.label(), pair.ids.old);
             }
         }
-        Self {
-            schemas: matching.schemas,
-            renamed,
-        }
+        Self { matching, renamed }
     }
 
-    /// Pairs each removed field of a record with an added one that has the same place and a similar
-    /// type. If several qualify, they are paired in order. Returns positions in `unpaired`.
+    /// Pairs the removed and added fields of a record, by the strongest evidence first. If several
+    /// qualify, they are paired in order. Returns positions in `unpaired`.
     pub(super) fn guess(
         &self,
         fields: OldNew<&[AvroField]>,
@@ -94,30 +137,106 @@ impl<'a> AvroRenameGuesser<'a> {
             return Vec::new();
         }
 
-        let mut added_by_slot: HashMap<FieldSlot, VecDeque<usize>> = HashMap::default();
-        for (new, added) in unpaired.new.iter().enumerate() {
-            let slot = self.slot(self.schemas.new, fields.new, added);
-            budget.spend_bytes(slot.type_family.len());
-            added_by_slot.entry(slot).or_default().push_back(new);
-        }
+        let schemas = self.matching.schemas;
+        let removed = self.candidates(schemas.old, fields.old, &unpaired.old, budget);
+        let added = self.candidates(schemas.new, fields.new, &unpaired.new, budget);
+        let mut left = OldNew {
+            old: removed,
+            new: added,
+        };
 
         let mut guesses = Vec::new();
-        for (old, removed) in unpaired.old.iter().enumerate() {
-            let slot = self.slot(self.schemas.old, fields.old, removed);
-            budget.spend_bytes(slot.type_family.len());
-            if let Some(new) = added_by_slot.get_mut(&slot).and_then(VecDeque::pop_front) {
-                guesses.push(OldNew { old, new });
+        for evidence in [
+            Evidence::Spelling,
+            Evidence::Position,
+            Evidence::Resemblance,
+        ] {
+            for guess in self.pair_by(evidence, &left, budget) {
+                left.old.remove(&guess.old);
+                left.new.remove(&guess.new);
+                guesses.push(guess);
             }
         }
         guesses
     }
 
-    /// Returns the slot of one of the `fields` of a record in `schema`.
-    fn slot(&self, schema: &AvroSchema, fields: &[AvroField], field: &UnpairedField) -> FieldSlot {
-        FieldSlot {
-            previous_pair: field.previous_pair,
-            type_family: self.type_family(schema, fields[field.index].type_id),
+    /// Returns the candidates by their positions in `unpaired`.
+    fn candidates<'f>(
+        &self,
+        schema: &'f AvroSchema,
+        fields: &'f [AvroField],
+        unpaired: &[UnpairedField],
+        budget: &mut AvroBudget,
+    ) -> BTreeMap<usize, Candidate<'f>> {
+        let mut candidates = BTreeMap::new();
+        for (position, unpaired) in unpaired.iter().enumerate() {
+            let field = &fields[unpaired.index];
+            let named_ids = schema.named_types_in(field.type_id);
+            let candidate = Candidate {
+                field,
+                previous_pair: unpaired.previous_pair,
+                name: field.name.replace('_', "").to_lowercase(),
+                type_family: self.type_family(schema, field.type_id),
+                named_types: named_ids.iter().map(|&id| &schema.types[id]).collect(),
+            };
+            budget.spend_bytes(candidate.type_family.len());
+            candidates.insert(position, candidate);
         }
+        candidates
+    }
+
+    fn pair_by(
+        &self,
+        evidence: Evidence,
+        candidates: &OldNew<BTreeMap<usize, Candidate<'_>>>,
+        budget: &mut AvroBudget,
+    ) -> Vec<OldNew<usize>> {
+        let mut added_by_key: HashMap<_, VecDeque<_>> = HashMap::default();
+        for (&new, added) in &candidates.new {
+            added_by_key
+                .entry(added.key(evidence))
+                .or_default()
+                .push_back((new, added));
+        }
+
+        let mut pairs = Vec::new();
+        for (&old, removed) in &candidates.old {
+            let Some(queue) = added_by_key.get_mut(&removed.key(evidence)) else {
+                continue;
+            };
+            let mut tried = queue.iter().take(MAX_CANDIDATES);
+            let found = tried.position(|(_, added)| match evidence {
+                Evidence::Spelling => true,
+                Evidence::Position => self.have_related_types(removed, added, budget),
+                Evidence::Resemblance => {
+                    removed.resembles(added) && self.have_related_types(removed, added, budget)
+                }
+            });
+            if let Some((new, _)) = found.and_then(|position| queue.remove(position)) {
+                pairs.push(OldNew { old, new });
+            }
+        }
+        pairs
+    }
+
+    /// Whether the named types of two fields in one type family may be versions of each other.
+    fn have_related_types(
+        &self,
+        removed: &Candidate<'_>,
+        added: &Candidate<'_>,
+        budget: &mut AvroBudget,
+    ) -> bool {
+        let mut types = removed.named_types.iter().zip(&added.named_types);
+        types.all(|(old, new)| {
+            old.short_name() == new.short_name()
+                || self.renamed.contains_key(old.label())
+                || keeps_most_members(&old.kind, &new.kind, budget)
+        })
+    }
+
+    fn is_in_both_versions(&self, name: &str) -> bool {
+        let used = &self.matching.used;
+        used.old.find(name).is_some() && used.new.find(name).is_some()
     }
 
     /// Describes a type in such a way that the text stays the same if a field is widened, as from
@@ -137,13 +256,15 @@ impl<'a> AvroRenameGuesser<'a> {
         }
     }
 
-    /// Describes a type exactly, but with a number for each renamed type in it.
+    /// Describes a type exactly, but with a number for each renamed type in it, and only the keyword
+    /// of a type that one version lacks.
     fn describe(&self, schema: &AvroSchema, id: TypeId) -> String {
         let avro_type = &schema.types[id];
         if let Some(name) = avro_type.full_name() {
             return match self.renamed.get(name) {
                 Some(old_id) => old_id.to_string(),
-                None => name.to_owned(),
+                None if self.is_in_both_versions(name) => name.to_owned(),
+                None => avro_type.kind.keyword().to_owned(),
             };
         }
         let mut parts = avro_type
@@ -152,4 +273,19 @@ impl<'a> AvroRenameGuesser<'a> {
             .map(|part| self.describe(schema, part));
         format!("{}<{}>", avro_type.label(), parts.join(","))
     }
+}
+
+/// Whether most fields or symbols remain. A fixed type has to keep its size.
+fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -> bool {
+    if budget.is_exhausted() {
+        return false;
+    }
+    if let Some(size) = old.fixed_size() {
+        return new.fixed_size() == Some(size);
+    }
+
+    let members: HashSet<_> = old.member_names().collect();
+    budget.spend_steps(members.len() + new.member_names().count());
+    let kept = new.member_names().filter(|name| members.contains(name));
+    2 * kept.count() > members.len()
 }

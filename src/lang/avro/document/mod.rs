@@ -15,13 +15,13 @@ use itertools::Itertools;
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
 use super::error::ParseError;
-use super::parse::AvroForm;
+use super::parse::{AvroForm, Linking};
 use super::schema::AvroSchema;
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
 /// The text of an Avro schema, and the texts that define the types it uses. It may be invalid.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct AvroDocument {
     /// The main text, and then the others.
     files: Arc<[AvroFile]>,
@@ -29,6 +29,26 @@ pub struct AvroDocument {
     schema: OnceLock<Result<Arc<AvroSchema>, ParseError>>,
     /// Whether the schema is one type that was chosen from the texts.
     is_extracted: bool,
+    linking: Linking,
+    missing_imports: Arc<[MissingImport]>,
+    has_ambiguous_import: bool,
+}
+
+/// The result of searching for the files that a schema needs.
+#[derive(Default)]
+pub(super) struct AvroImports {
+    pub files: Vec<AvroFile>,
+    pub missing: Vec<MissingImport>,
+    /// Whether an import was skipped because several files match it.
+    pub is_ambiguous: bool,
+}
+
+/// An import statement that matches no file.
+#[derive(Debug)]
+pub(super) struct MissingImport {
+    pub path: String,
+    /// Reported unless the previous version lacks the file too.
+    pub error: InputError,
 }
 
 impl AvroDocument {
@@ -38,7 +58,64 @@ impl AvroDocument {
             files: std::iter::once(main).chain(imports).collect(),
             schema: OnceLock::new(),
             is_extracted: false,
+            linking: Linking::Complete,
+            missing_imports: Arc::default(),
+            has_ambiguous_import: false,
         }
+    }
+
+    /// Like [`Self::new`], but types that no text defines stay unresolved.
+    pub(super) fn partial(main: AvroFile, imports: AvroImports) -> Self {
+        let complete = Self::new(main, imports.files);
+
+        // Only the loader can conceal an error about a confidential file, so it must fail there.
+        let is_confidential = complete.files.iter().any(|file| file.is_confidential);
+        Self {
+            linking: if is_confidential {
+                Linking::Complete
+            } else {
+                Linking::Partial
+            },
+            missing_imports: imports.missing.into(),
+            has_ambiguous_import: imports.is_ambiguous,
+            ..complete
+        }
+    }
+
+    pub(super) fn missing_imports(&self) -> &[MissingImport] {
+        &self.missing_imports
+    }
+
+    pub(super) fn has_ambiguous_import(&self) -> bool {
+        self.has_ambiguous_import
+    }
+
+    pub(super) fn unresolved_names(&self) -> impl Iterator<Item = &str> {
+        self.schema()
+            .into_iter()
+            .flat_map(|schema| schema.unresolved_names())
+    }
+
+    /// Fails if an import or a type is unresolved. A registry needs the whole schema.
+    pub fn require_complete(&self, version: &Version) -> Result<(), InputError> {
+        match self.missing_imports.first() {
+            Some(import) => Err(import.error.clone()),
+            None => self.reject_unresolved(version, |_| false),
+        }
+    }
+
+    /// Fails at the first unresolved type that is not external.
+    pub(super) fn reject_unresolved(
+        &self,
+        version: &Version,
+        is_external: impl Fn(&str) -> bool,
+    ) -> Result<(), InputError> {
+        let Ok(schema) = self.schema() else {
+            return Ok(());
+        };
+        schema
+            .reject_unresolved(is_external)
+            .map_err(|error| self.input_error(&error, version))
     }
 
     /// Parses the schema, without checking the default values of its fields. The result is kept
@@ -46,7 +123,7 @@ impl AvroDocument {
     pub fn schema(&self) -> Result<&Arc<AvroSchema>, &ParseError> {
         let parse = || {
             let texts = self.files.iter().map(AvroFile::as_text).collect_vec();
-            AvroSchema::parse_texts(&texts).map(Arc::new)
+            AvroSchema::parse_texts(&texts, self.linking).map(Arc::new)
         };
         self.schema.get_or_init(parse).as_ref()
     }

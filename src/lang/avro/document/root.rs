@@ -26,9 +26,9 @@ impl AvroDocument {
     pub fn with_root(&self, name: &str) -> Option<Self> {
         let schema = self.schema().ok()?.extract(name)?;
         Some(Self {
-            files: Arc::clone(&self.files),
             schema: OnceLock::from(Ok(Arc::new(schema))),
             is_extracted: true,
+            ..self.clone()
         })
     }
 
@@ -84,9 +84,8 @@ impl AvroDocument {
         }
         if self.main().has_schema_statement() {
             return Ok(Self {
-                files: Arc::clone(&self.files),
-                schema: self.schema.clone(),
                 is_extracted: true,
+                ..self.clone()
             });
         }
         Err(self.unclear_root_error(other, origin))

@@ -94,7 +94,8 @@ impl AvroEngine {
                 set: self.set(proposed),
             },
         };
-        let plan = Arc::new(AvroPlan::new(&self.options, versions));
+        let previous = proposed.checked_sub(1).and_then(|index| self.set(index));
+        let plan = Arc::new(AvroPlan::new(&self.options, versions, previous));
         if is_consecutive {
             lock(&self.plans).insert(proposed, Arc::clone(&plan));
         }
@@ -106,9 +107,13 @@ impl AvroEngine {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
         let mut violations = Vec::new();
+        let mut adds_symbols = false;
         let mut has_removals = plan.violations.iter().any(Violation::is_removal);
         for schemas in &plan.pairs {
             let found = compare_schemas(job, schemas);
+            adds_symbols |= found
+                .iter()
+                .any(|violation| violation.node.is_added_symbol());
             has_removals |= found.iter().any(Violation::is_removal);
             violations.extend(attach_wanted(job, schemas, found, checker));
         }
@@ -120,6 +125,7 @@ impl AvroEngine {
 
         let mut pair = job.pair(violations);
         pair.rollout.has_removals = has_removals;
+        pair.rollout.adds_defaulted_values = adds_symbols;
         pair.is_incomplete = !plan.is_complete();
         pair.is_identical =
             plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;

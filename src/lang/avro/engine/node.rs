@@ -36,6 +36,14 @@ impl TopLevelSchema {
         })
     }
 
+    /// Drops the definitions that the `other` version lacks, so that both are compared by name.
+    pub(super) fn unresolved_like(mut self, other: Option<&Self>) -> Self {
+        if let Some(schema) = other.and_then(|other| self.schema.unresolved_like(&other.schema)) {
+            self.schema = Arc::new(schema);
+        }
+        self
+    }
+
     fn field_type(&self, full_name: &str) -> Option<String> {
         let (owner, name) = full_name.rsplit_once('.')?;
         let mut types = self.schema.types.iter();

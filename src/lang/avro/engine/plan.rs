@@ -1,5 +1,7 @@
 //! Parses the schemas that differ between two versions.
 
+use std::cell::OnceCell;
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::HashSet;
@@ -7,13 +9,13 @@ use itertools::Itertools;
 
 use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::document::AvroDocument;
-use crate::lang::avro::load::{AvroSet, ScannedText};
+use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
 use crate::lang::avro::pairing::{
     CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType, VersionedTypePair,
     has_other_statements, header_violations, list_types, moved_to_excluded_paths, pair_collections,
     paired_files,
 };
-use crate::lang::engine::{EngineOptions, InvalidFile};
+use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
 use crate::model::{
@@ -51,11 +53,17 @@ impl AvroPlan {
     }
 
     /// Plans the comparison of two versions. For a first version, both have the same index, and the
-    /// old one has no set.
-    pub(super) fn new(options: &EngineOptions, versions: OldNew<IndexedSet<'_>>) -> Self {
+    /// old one has no set. `previous` is the version right before the new one.
+    pub(super) fn new(
+        options: &EngineOptions,
+        versions: OldNew<IndexedSet<'_>>,
+        previous: Option<&AvroSet>,
+    ) -> Self {
         let mut planner = Planner {
             options,
             versions,
+            previous,
+            externals: OnceCell::new(),
             reported: HashSet::default(),
             plan: Self::default(),
         };
@@ -77,6 +85,9 @@ struct ErrorKey {
 struct Planner<'a> {
     options: &'a EngineOptions,
     versions: OldNew<IndexedSet<'a>>,
+    previous: Option<&'a AvroSet>,
+    /// The externals of the previous version.
+    externals: OnceCell<Externals<'a>>,
     /// One error can affect many types, but is reported once.
     reported: HashSet<ErrorKey>,
     plan: AvroPlan,
@@ -192,6 +203,8 @@ impl Planner<'_> {
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
+            let old = old.map(|old| old.unresolved_like(Some(&new)));
+            let new = new.unresolved_like(old.as_ref());
             self.plan.pairs.push(Arc::new(SchemaPair { old, new }));
         }
     }
@@ -213,7 +226,7 @@ impl Planner<'_> {
         if (!violations.is_empty() || has_other_statements(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
-            && let Err(error) = files.parse(new.file, None)
+            && let Err(error) = self.parse_file(self.versions.new, files, new.file, None)
         {
             self.add_invalid(
                 self.versions.new.index,
@@ -257,17 +270,50 @@ impl Planner<'_> {
     ) -> Option<TopLevelSchema> {
         let set = version.set?;
         let Some(definition) = avro_type.definition else {
+            if let Err(error) = self.check_unresolved(version, set.document()?) {
+                self.plan.errors.push(error);
+                return None;
+            }
             return self.whole_version(version.index, set.document()?);
         };
 
         let file = avro_type.to_source_file();
-        match set.files()?.parse(definition.file, avro_type.name) {
+        match self.parse_file(version, set.files()?, definition.file, avro_type.name) {
             Ok(document) => TopLevelSchema::new(&document, Some(file)),
             Err(error) => {
                 self.add_invalid(version.index, avro_type.file_name(), &file, error);
                 None
             }
         }
+    }
+
+    /// Like [`AvroFiles::parse`], but fails if the file has a newly unresolved name.
+    fn parse_file(
+        &self,
+        version: IndexedSet<'_>,
+        files: &AvroFiles,
+        file: &Path,
+        name: Option<&str>,
+    ) -> Result<Arc<AvroDocument>> {
+        self.check_unresolved(version, &*files.parse(file, None)?)?;
+        files.parse(file, name)
+    }
+
+    /// Fails if the new version introduces a type or an import that resolves nowhere.
+    fn check_unresolved(&self, version: IndexedSet<'_>, document: &AvroDocument) -> Result<()> {
+        let starts_audit = self.options.mode == Mode::Audit && version.index == 0;
+        let is_baseline = starts_audit || version.index != self.versions.new.index;
+        let Some(set) = version.set.filter(|_| !is_baseline) else {
+            return Ok(());
+        };
+        if document.missing_imports().is_empty() && document.unresolved_names().next().is_none() {
+            return Ok(());
+        }
+
+        let externals = self
+            .externals
+            .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default());
+        externals.check(document, set, &self.options.versions[version.index])
     }
 
     /// An invalid schema in a registry cannot be corrected, so it is a finding that can be

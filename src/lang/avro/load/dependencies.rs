@@ -52,15 +52,14 @@ fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<Reference<'a>> {
     let outline = index.outline(file);
     let mut references = Vec::new();
     if index.is_collection(file) {
-        let targets = index.imports.get(file).into_iter().flatten();
-        for (import, target) in outline.imports.iter().zip(targets) {
+        for (import, target) in index.imports_of(file) {
             let path = import
                 .path
                 .trim_start_matches("./")
                 .trim_start_matches("../");
             references.push(Reference {
                 path: Some(path),
-                target: target.as_deref(),
+                target: target.file(),
             });
         }
     } else {

@@ -12,9 +12,9 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashSet;
 
-use super::index::AvroIndex;
+use super::index::{AvroIndex, ImportTarget};
 use super::indexer::index_children;
-use crate::lang::avro::document::AvroDocument;
+use crate::lang::avro::document::{AvroDocument, AvroImports, MissingImport};
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
 use crate::lang::loader::Loader;
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
@@ -57,7 +57,7 @@ impl AvroImporter {
         let main = self.index.open(file)?;
         let imports = self.needed_files(file, &self.index.outline(file).names, &version.origin);
         let parsed = imports.and_then(|imports| {
-            let document = AvroDocument::new(main, imports);
+            let document = AvroDocument::partial(main, imports);
             document.validate(version)?;
             Ok(document)
         });
@@ -78,20 +78,21 @@ impl AvroImporter {
     /// Returns the files that the schema at `path` needs, directly or not. Errors are about
     /// `importer`.
     ///
-    /// A type that no file defines is reported later, when the schema is parsed.
+    /// A type that no file defines stays unresolved.
     pub(super) fn needed_files(
         &self,
         path: &Path,
         names: &AvroNames,
         importer: &Origin,
-    ) -> Result<Vec<AvroFile>> {
+    ) -> Result<AvroImports> {
         let mut needed = NeededAvroFiles {
             search: self,
             importer,
             defined: names.defined.iter().collect(),
             missing: Vec::new(),
             seen: HashSet::from_iter([(Arc::as_ptr(&self.index), path)]),
-            files: Vec::new(),
+            nested: HashSet::default(),
+            imports: AvroImports::default(),
             total_size: 0,
         };
 
@@ -100,22 +101,19 @@ impl AvroImporter {
             needed.add_with_imports(&self.index, path)?;
         } else {
             needed.missing.extend(&names.missing);
+            if let Some(entry) = self.index.files.get(path) {
+                needed.nested.extend(entry.text.outline().types.keys());
+            }
         }
 
         while let Some(name) = needed.missing.pop() {
             if !needed.defined.contains(name)
-                && let Some((index, file)) = self.find_definition(name, path)
+                && let Some((index, file)) = needed.find_definition(name, path)
             {
                 needed.add_with_imports(index, file)?;
             }
         }
-        Ok(needed.files)
-    }
-
-    /// Finds the first index that defines a type, and the file with the definition.
-    fn find_definition(&self, name: &str, importer: &Path) -> Option<(&AvroIndex, &Path)> {
-        let mut indexes = std::iter::once(&self.index).chain(&self.import_paths);
-        indexes.find_map(|index| Some((&**index, index.nearest(name, importer)?)))
+        Ok(needed.imports)
     }
 }
 
@@ -127,19 +125,19 @@ struct NeededAvroFiles<'a> {
     defined: HashSet<&'a String>,
     /// The types that `.avsc` files use, and that may not be among the `defined` ones.
     missing: Vec<&'a String>,
-    /// The schema and the `files`, each by its index and its path there.
+    /// The schema and its imports, each by its index and its path there.
     seen: HashSet<(*const AvroIndex, &'a Path)>,
-    files: Vec<AvroFile>,
+    /// The types that the schema and its imports define at any depth.
+    nested: HashSet<&'a String>,
+    imports: AvroImports,
     total_size: u64,
 }
 
 impl<'a> NeededAvroFiles<'a> {
-    /// Adds a file and all that it imports, unless they are there. Fails if an import is missing.
+    /// Adds a file and all that it imports, unless they are there. Fails if an import is forbidden.
     fn add_with_imports(&mut self, index: &'a AvroIndex, start: &'a Path) -> Result<()> {
         for file in index.with_imports(start) {
-            if let Some(import) = index.missing_import(file) {
-                return Err(self.missing_import_error(index, file, import)?);
-            }
+            self.add_missing_imports(index, file)?;
             if self.seen.insert((ptr::from_ref(index), file)) {
                 self.add(index, file)?;
             }
@@ -150,36 +148,73 @@ impl<'a> NeededAvroFiles<'a> {
     fn add(&mut self, index: &'a AvroIndex, file: &Path) -> Result<()> {
         let outline = index.outline(file);
         self.defined.extend(&outline.names.defined);
+        self.nested.extend(outline.types.keys());
         if !outline.form.is_collection() {
             self.missing.extend(&outline.names.missing);
         }
 
-        if self.search.import_count.fetch_add(1, Relaxed) >= MAX_IMPORTS {
-            let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
-            let error = InputError::new(ErrorKind::TooLarge, self.importer, message);
-            return Err(error.help("check fewer at a time"));
-        }
+        self.count_import()?;
 
         let imported = index.open(file)?;
         self.total_size += imported.size();
         let max_size = self.search.max_size;
         max_size.check(self.total_size, self.importer)?;
-        self.files.push(imported);
+        self.imports.files.push(imported);
         Ok(())
     }
 
-    fn missing_import_error(
-        &self,
-        index: &AvroIndex,
-        file: &Path,
-        import: &AvroImport,
-    ) -> Result<InputError> {
+    /// Finds the file that defines a type. A top-level definition wins over a nested one.
+    fn find_definition(&self, name: &String, importer: &Path) -> Option<(&'a AvroIndex, &'a Path)> {
+        let mut indexes = std::iter::once(&self.search.index).chain(&self.search.import_paths);
+        let index = match indexes
+            .clone()
+            .find(|index| index.top_level_types().contains_key(name))
+        {
+            Some(index) => index,
+            None if self.nested.contains(name) => return None,
+            None => indexes.find(|index| !index.defining(name).is_empty())?,
+        };
+        Some((index, index.nearest(name, importer)?))
+    }
+
+    fn add_missing_imports(&mut self, index: &AvroIndex, file: &Path) -> Result<()> {
+        let source = index.open(file)?;
+        for (import, target) in index.imports_of(file) {
+            match target {
+                ImportTarget::File(_) => {}
+                ImportTarget::Ambiguous => self.imports.is_ambiguous = true,
+                ImportTarget::Missing if !source.is_confidential => {
+                    self.count_import()?;
+                    let error = self.missing_import_error(&source, import);
+                    self.imports.missing.push(MissingImport {
+                        path: import.path.clone(),
+                        error,
+                    });
+                }
+                ImportTarget::Missing | ImportTarget::Forbidden => {
+                    return Err(self.missing_import_error(&source, import));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn count_import(&self) -> Result<()> {
+        if self.search.import_count.fetch_add(1, Relaxed) < MAX_IMPORTS {
+            return Ok(());
+        }
+        let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
+        let error = InputError::new(ErrorKind::TooLarge, self.importer, message);
+        Err(error.help("check fewer at a time"))
+    }
+
+    fn missing_import_error(&self, source: &AvroFile, import: &AvroImport) -> InputError {
         let message = format!("cannot find the import `{}`", wording::cut(&import.path));
         let help = "its path starts at the importing file, and cannot leave the repository; \
                     for a file from elsewhere, name its directory: `-I DIR`";
         let mut error =
             InputError::new(ErrorKind::InvalidSchema, self.importer, message).help(help);
-        error.location = Some(index.open(file)?.locate_token(import.offset));
-        Ok(error)
+        error.location = Some(source.locate_token(import.offset));
+        error
     }
 }

@@ -28,9 +28,33 @@ pub struct AvroIndex {
     /// The number of unchanged files that a sparse partial clone lacks.
     pub unfetched: usize,
     /// For each file with imports, the file that each import resolves to.
-    pub(super) imports: HashMap<PathBuf, Vec<Option<PathBuf>>>,
+    pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
     /// The files that define each type at their top level.
-    by_name: OnceLock<HashMap<String, Vec<PathBuf>>>,
+    by_name: OnceLock<FilesByType>,
+    /// The files that define each type at any depth.
+    by_nested_name: OnceLock<FilesByType>,
+}
+
+type FilesByType = HashMap<String, Vec<PathBuf>>;
+
+/// The result of resolving an import statement.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum ImportTarget {
+    File(PathBuf),
+    /// The repository has several such files, and only the build knows the right one.
+    Ambiguous,
+    Missing,
+    /// The path leaves the repository or enters `.git`.
+    Forbidden,
+}
+
+impl ImportTarget {
+    pub(super) fn file(&self) -> Option<&Path> {
+        match self {
+            Self::File(file) => Some(file),
+            Self::Ambiguous | Self::Missing | Self::Forbidden => None,
+        }
+    }
 }
 
 /// A file in an [`AvroIndex`].
@@ -115,7 +139,13 @@ impl AvroIndex {
         let mut pending = VecDeque::from([file]);
         std::iter::from_fn(move || {
             let next = pending.pop_front()?;
-            for target in self.imports.get(next).into_iter().flatten().flatten() {
+            for target in self
+                .imports
+                .get(next)
+                .into_iter()
+                .flatten()
+                .filter_map(ImportTarget::file)
+            {
                 if seen.insert(target) {
                     pending.push_back(target);
                 }
@@ -126,8 +156,18 @@ impl AvroIndex {
 
     /// Returns the first import of a file for which there is no file.
     pub fn missing_import(&self, file: &Path) -> Option<&AvroImport> {
-        let position = self.imports.get(file)?.iter().position(Option::is_none)?;
-        Some(&self.outline(file).imports[position])
+        let (import, _) = self
+            .imports_of(file)
+            .find(|(_, target)| target.file().is_none())?;
+        Some(import)
+    }
+
+    pub(super) fn imports_of(
+        &self,
+        file: &Path,
+    ) -> impl Iterator<Item = (&AvroImport, &ImportTarget)> + use<'_> {
+        let targets = self.imports.get(file).into_iter().flatten();
+        self.outline(file).imports.iter().zip(targets)
     }
 
     /// Returns the file from which the file `user` gets a type: the one that shares the most
@@ -149,18 +189,33 @@ impl AvroIndex {
         nearest.map(PathBuf::as_path)
     }
 
-    /// Returns the files that define a type at their top level.
+    /// Returns the files that define a type at their top level or, if none does, inside a field.
     pub fn defining(&self, name: &str) -> &[PathBuf] {
-        let by_name = self.by_name.get_or_init(|| {
-            let mut by_name: HashMap<_, Vec<_>> = HashMap::default();
-            for (file, entry) in self.files.iter().filter(|(file, _)| !is_outside(file)) {
-                for name in &entry.text.outline().names.defined {
-                    by_name.entry(name.clone()).or_default().push(file.clone());
-                }
+        if let Some(files) = self.top_level_types().get(name) {
+            return files;
+        }
+        let nested = self
+            .by_nested_name
+            .get_or_init(|| self.files_by(|outline| outline.types.keys()));
+        nested.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn top_level_types(&self) -> &FilesByType {
+        self.by_name
+            .get_or_init(|| self.files_by(|outline| outline.names.defined.iter()))
+    }
+
+    fn files_by<'a, I: Iterator<Item = &'a String>>(
+        &'a self,
+        names: impl Fn(&'a AvroOutline) -> I,
+    ) -> FilesByType {
+        let mut by_name = FilesByType::default();
+        for (file, entry) in self.files.iter().filter(|(file, _)| !is_outside(file)) {
+            for name in names(entry.text.outline()) {
+                by_name.entry(name.clone()).or_default().push(file.clone());
             }
-            by_name
-        });
-        by_name.get(name).map_or(&[], Vec::as_slice)
+        }
+        by_name
     }
 
     /// Returns a file for parsing. Fails if it could not be read.

@@ -9,16 +9,16 @@ use std::sync::atomic::Ordering::Relaxed;
 use foldhash::{HashMap, HashSet};
 
 use super::idl::{IdlSearchPath, without_dots};
-use super::index::{AvroIndex, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
+use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
 use crate::lang::avro::parse::AvroForm;
 use crate::lang::loader::Loader;
 use crate::lang::{is_importable, is_schema};
-use crate::model::{ErrorKind, Origin, Result};
+use crate::model::{ErrorKind, Origin, Result, with_slashes};
 use crate::parallel;
 use crate::vfs::{
-    Cache, FileTree, FileTreeId, Repository, Snapshot, TreePath, absolute_path, cached, disk,
-    reject_secret_import, relative_to, working_directory,
+    Cache, FileTree, FileTreeId, MatchCertainty, Repository, Snapshot, TreePath, absolute_path,
+    cached, disk, is_in_git_directory, reject_secret_import, relative_to, working_directory,
 };
 
 /// With this many files, it is faster to read the unchanged ones from disk than from git.
@@ -299,7 +299,7 @@ impl<'a> Indexer<'a> {
             let mut targets = Vec::new();
             for import in self.index.outline(&importer).imports.clone() {
                 let target = self.find_import(&import.path, &importer, &search_path)?;
-                if let Some(file) = &target
+                if let ImportTarget::File(file) = &target
                     && !self.index.files.contains_key(file)
                 {
                     let form = AvroForm::of_name(file).unwrap_or(import.form);
@@ -313,37 +313,85 @@ impl<'a> Indexer<'a> {
         Ok(Arc::new(self.index))
     }
 
-    /// Returns the path by which this index knows an imported file, or `None` if there is no such
-    /// file. A file outside of the indexed directory gets a made-up path, which is recorded.
+    /// Looks beside the importer, then in the `-I` directories, and then in the whole repository.
     fn find_import(
         &mut self,
         import: &str,
         importer: &Path,
         search_path: &IdlSearchPath,
-    ) -> Result<Option<PathBuf>> {
+    ) -> Result<ImportTarget> {
         // Most imports mean a file that is known, which may not even be on disk.
         if !self.outside.contains_key(importer)
             && let Some(beside) = without_dots(&importer.with_file_name("").join(import))
             && beside.is_relative()
             && self.index.files.contains_key(&beside)
         {
-            return Ok(Some(beside));
+            return Ok(ImportTarget::File(beside));
         }
 
-        let Some(found) = search_path.find(import, &self.locate(importer))? else {
-            return Ok(None);
+        match search_path.find(import, &self.locate(importer))? {
+            Some(found) => self.target_for(found),
+            None => self.find_in_repository(import, importer),
+        }
+    }
+
+    /// Finds a file that the build puts on the class path.
+    fn find_in_repository(&mut self, import: &str, importer: &Path) -> Result<ImportTarget> {
+        let TreePath { tree, path } = self.locate(importer);
+        let located = self.loader.locate(&tree, &path)?;
+        let from_top = located.as_ref().map_or(importer, |located| &located.path);
+        if !stays_inside(import, from_top)
+            || tree.is_symlink(&path.with_file_name("").join(import))?
+        {
+            return Ok(ImportTarget::Forbidden);
+        }
+        let Some(located) = located else {
+            return Ok(ImportTarget::Missing);
         };
 
-        // The search may have led to a file inside of the indexed directory after all.
+        let files = self
+            .loader
+            .file_index(&located.repository, tree.snapshot())?;
+        let found = files.find_match(import, &with_slashes(&located.path));
+        let Some(found) = found.filter(|_| !import.contains("../")) else {
+            return Ok(ImportTarget::Missing);
+        };
+        let path = if tree.is_disk() {
+            located.repository.directory().join(found.path)
+        } else {
+            found.path.into()
+        };
+
+        let target = self.target_for(TreePath { tree, path })?;
+        Ok(match found.certainty {
+            MatchCertainty::Only => target,
+            MatchCertainty::Nearest if !self.is_unrelated(&target, importer) => target,
+            MatchCertainty::Nearest | MatchCertainty::Tied => ImportTarget::Ambiguous,
+        })
+    }
+
+    /// Whether a file is known to define types, but none that the importer needs.
+    fn is_unrelated(&self, target: &ImportTarget, importer: &Path) -> bool {
+        let Some(entry) = target.file().and_then(|file| self.index.files.get(file)) else {
+            return false;
+        };
+        let defined = &entry.text.outline().types;
+        let needed = &self.index.outline(importer).names.missing;
+        !defined.is_empty() && !needed.iter().any(|name| defined.contains_key(name))
+    }
+
+    /// Returns the path by which this index knows an imported file. A file outside of the indexed
+    /// directory gets a made-up path, which is recorded.
+    fn target_for(&mut self, found: TreePath) -> Result<ImportTarget> {
         if found.tree.id() == self.tree.id()
             && let Some(top) = self.tree.real_path(&self.top)?
             && let Ok(inside) = found.path.strip_prefix(top)
         {
-            return Ok(Some(inside.to_owned()));
+            return Ok(ImportTarget::File(inside.to_owned()));
         }
         let name = Path::new("..").join(&found.path);
         self.outside.insert(name.clone(), found);
-        Ok(Some(name))
+        Ok(ImportTarget::File(name))
     }
 
     /// Returns the tree that has a file, and its path there.
@@ -360,4 +408,11 @@ impl<'a> Indexer<'a> {
         }
         TreePath { tree, path }
     }
+}
+
+/// Whether an import stays below the directory where the importer's path starts, and out of `.git`.
+fn stays_inside(import: &str, importer: &Path) -> bool {
+    let path = without_dots(&importer.with_file_name("").join(import));
+    !import.contains('\0')
+        && path.is_some_and(|path| !path.has_root() && !is_in_git_directory(&path))
 }

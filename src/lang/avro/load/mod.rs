@@ -1,7 +1,8 @@
 //! Loads Avro files into an [`AvroSet`].
 //!
 //! `indexer` reads the files of a repository or directory into an `index`. `imports` finds the
-//! files that a schema needs there, and `idl` resolves import statements.
+//! files that a schema needs there, and `idl` resolves import statements. `external` decides which
+//! names may stay unresolved.
 
 mod idl;
 mod index;
@@ -9,17 +10,19 @@ mod indexer;
 mod imports;
 mod dependencies;
 mod set;
+mod external;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+pub use external::Externals;
 use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
 use indexer::{index_children, index_files, index_repository};
 pub use set::{AvroFiles, AvroSet};
 
-use super::document::{AvroDocument, AvroFile};
+use super::document::{AvroDocument, AvroFile, AvroImports};
 use super::parse::{AvroForm, AvroNames, AvroOutline};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
@@ -62,7 +65,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
             let imports = imports_of_schema(loader, tree, path, &bytes)?;
             let mut main = AvroFile::new(tree.editable(path), bytes);
             main.is_confidential = tree.is_confidential(path, is_schema)?;
-            AvroDocument::new(main, imports)
+            AvroDocument::partial(main, imports)
         }
         Some(path) if !tree.is_disk() || path.is_file() => {
             return load_collection(loader, tree, path, version);
@@ -136,10 +139,10 @@ fn imports_of_schema(
     tree: &FileTree,
     path: &Path,
     text: &[u8],
-) -> Result<Vec<AvroFile>> {
+) -> Result<AvroImports> {
     let names = AvroNames::parse(text).unwrap_or_default();
     if names.missing.is_empty() {
-        return Ok(Vec::new());
+        return Ok(AvroImports::default());
     }
 
     let origin = tree.origin(path);

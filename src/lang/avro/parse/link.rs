@@ -4,11 +4,15 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use strum::VariantArray;
+
 use super::form::AvroImport;
 use super::header::AvroHeader;
 use crate::lang::avro::error::ParseError;
-use crate::lang::avro::schema::{AvroKind, AvroSchema, TypeId};
+use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, Primitive, TypeId};
 use crate::wording::{self, simple_name};
+
+const COMPLEX_KEYWORDS: [&str; 5] = ["record", "enum", "fixed", "array", "map"];
 
 /// A schema whose types may still refer to an [`AvroKind::Reference`].
 pub(super) struct UnlinkedSchema {
@@ -21,29 +25,68 @@ pub(super) struct UnlinkedSchema {
     pub(super) header: Option<AvroHeader>,
 }
 
-impl UnlinkedSchema {
-    /// Makes every use of a reference point to the type that it names. Fails if there is none.
-    pub(super) fn link(self) -> Result<AvroSchema, ParseError> {
-        let targets = self.targets()?;
-        let mut schema = self.schema;
-        schema.replace_ids(|id| targets[id]);
-        Ok(schema)
-    }
+/// Whether a schema may use types that none of its texts defines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::lang::avro) enum Linking {
+    Complete,
+    Partial,
+}
 
-    /// Returns what each type stands for: its definition if it is a reference, and else itself.
-    fn targets(&self) -> Result<Vec<TypeId>, ParseError> {
-        let mut targets = Vec::with_capacity(self.schema.types.len());
-        for (id, avro_type) in self.schema.types.iter().enumerate() {
+impl UnlinkedSchema {
+    /// Makes every use of a reference point to the type that it names.
+    pub(super) fn link(self, linking: Linking) -> Result<AvroSchema, ParseError> {
+        let Self {
+            mut schema,
+            mut definitions,
+            ..
+        } = self;
+
+        let mut targets = Vec::with_capacity(schema.types.len());
+        for (id, avro_type) in schema.types.iter_mut().enumerate() {
             let AvroKind::Reference(name) = &avro_type.kind else {
                 targets.push(id);
                 continue;
             };
-            let Some(&definition) = self.definitions.get(&**name) else {
-                return Err(self.undefined_type_error(name, avro_type.offset));
-            };
-            targets.push(definition);
+            if let Some(&definition) = definitions.get(&**name) {
+                targets.push(definition);
+                continue;
+            }
+            definitions.insert(Arc::from(&**name), id);
+            *avro_type = AvroType::unresolved(name, avro_type.offset);
+            targets.push(id);
         }
-        Ok(targets)
+        schema.replace_ids(|id| targets[id]);
+
+        schema
+            .reject_unresolved(|name| linking == Linking::Partial && !is_mistaken_keyword(name))?;
+        Ok(schema)
+    }
+}
+
+/// Whether an undefined name was meant as a built-in type, such as `array`, `String` or `strng`.
+fn is_mistaken_keyword(full_name: &str) -> bool {
+    let name = simple_name(full_name);
+    let mut primitives = Primitive::VARIANTS.iter().map(|primitive| primitive.name());
+    if name.starts_with(char::is_uppercase) {
+        return primitives.any(|primitive| primitive.eq_ignore_ascii_case(name));
+    }
+    COMPLEX_KEYWORDS.contains(&name)
+        || matches!(name, "integer" | "bool")
+        || wording::nearest(name, primitives).is_some()
+}
+
+impl AvroSchema {
+    /// Fails at the first unresolved type that is not external.
+    pub(in crate::lang::avro) fn reject_unresolved(
+        &self,
+        is_external: impl Fn(&str) -> bool,
+    ) -> Result<(), ParseError> {
+        for avro_type in &self.types {
+            if avro_type.is_unresolved() && !is_external(avro_type.label()) {
+                return Err(self.undefined_type_error(avro_type.label(), avro_type.offset));
+            }
+        }
+        Ok(())
     }
 
     /// Creates the error for a reference to `name`, with a guess at what was meant.
@@ -51,7 +94,7 @@ impl UnlinkedSchema {
         // A keyword in place of a name comes from a field that lacks a level of nesting, such as
         // `{"name": "tags", "type": "array", "items": "string"}`.
         let short_name = simple_name(name);
-        if matches!(short_name, "record" | "enum" | "fixed" | "array" | "map") {
+        if COMPLEX_KEYWORDS.contains(&short_name) {
             let example = format!(r#""type": {{"type": "{short_name}", …}}"#);
             let message = format!(
                 "`{short_name}` is not a type by itself: nest the definition, as in `{example}`"
@@ -73,7 +116,11 @@ impl UnlinkedSchema {
     /// Returns the full name of the type whose short name is most like the given one, if any is
     /// close enough to suggest it.
     fn most_similar_name(&self, short_name: &str) -> Option<&str> {
-        let full_names = self.definitions.keys().map(|name| &**name);
+        let defined = self
+            .types
+            .iter()
+            .filter(|avro_type| !avro_type.is_unresolved());
+        let full_names = defined.filter_map(AvroType::full_name);
 
         // A long namespace would make all full names look similar.
         let nearest = wording::nearest(short_name, full_names.clone().map(simple_name))?;

@@ -25,6 +25,7 @@ pub use form::{AvroForm, AvroImport};
 pub use header::{AvroHeader, AvroMessage, AvroProtocol};
 pub use idl::starts_like_idl;
 use itertools::Itertools;
+pub(super) use link::Linking;
 pub use names::AvroNames;
 pub use outline::{AvroOutline, AvroShape};
 
@@ -39,12 +40,15 @@ impl AvroSchema {
     /// Offsets count as if all texts were joined by line feeds.
     pub fn parse_all(texts: &[&[u8]]) -> Result<Self, ParseError> {
         let texts = texts.iter().map(|text| AvroText::of_schema(text));
-        Self::parse_texts(&texts.collect_vec())
+        Self::parse_texts(&texts.collect_vec(), Linking::Complete)
     }
 
     /// Like [`Self::parse_all`], for texts in any form.
-    pub(super) fn parse_texts(texts: &[AvroText<'_>]) -> Result<Self, ParseError> {
-        let schema = parser::parse_unlinked(texts)?.link()?;
+    pub(super) fn parse_texts(
+        texts: &[AvroText<'_>],
+        linking: Linking,
+    ) -> Result<Self, ParseError> {
+        let schema = parser::parse_unlinked(texts)?.link(linking)?;
         schema.check_unions()?;
         schema.check_defaults_in_idl(texts)?;
         Ok(schema)

@@ -93,8 +93,10 @@ pub(in crate::lang::avro) enum ProblemKind {
     RenamedNamespace,
     /// The reader sees the default of an enum instead of a symbol.
     ReplacedSymbol,
-    /// A field has the place of another one and a similar type, but no alias for it.
+    /// A field seems to be renamed, and has no alias.
     RenamedField,
+    /// An alias proves that a field was renamed, but the reader does not apply it.
+    AliasedField,
     /// The reader's type cannot hold all values of the writer's exactly.
     Inexact,
 }

@@ -106,6 +106,7 @@ impl AvroResolver<'_> {
             (AvroKind::Fixed(_), AvroKind::Fixed(_)) => self.visit_fixed_types(ids, node),
             (AvroKind::Enum { .. }, AvroKind::Enum { .. }) => self.visit_enums(ids, node),
             (AvroKind::Primitive(_), AvroKind::Primitive(_)) => self.visit_primitives(ids, node),
+            (AvroKind::Reference(writer), AvroKind::Reference(reader)) if writer == reader => true,
             _ => {
                 self.add_fault(Fault::mismatch(node));
                 false

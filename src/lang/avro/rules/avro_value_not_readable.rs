@@ -37,6 +37,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             format!("`{new}` was added to a union, and old readers read it as `{old}`"),
             "keep the union, and add a new field with a default",
         ),
+        (ProblemKind::AliasedField, _) => Description::new(
+            format!("field `{old}` was renamed to `{element}`, so its values are lost"),
+            "",
+        ),
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             "keep the name: only new readers follow `aliases`, which need the old namespace",

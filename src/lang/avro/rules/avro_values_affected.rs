@@ -23,8 +23,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         ProblemKind::RenamedField => Description::new(
             format!("field `{old}` was replaced by `{element}`, so its values are lost"),
-            "if it was renamed, keep the old name; \
-             only new readers of binary data follow `aliases`",
+            "",
         ),
         // What remains is a promotion that is not exact.
         _ => Description::new(

@@ -150,7 +150,8 @@ impl<'a> DefaultChecker<'a> {
             }
             (AvroKind::Primitive(Primitive::Int | Primitive::Long), _) => false,
             (AvroKind::Primitive(_), value) => accepts_json_type(kind, value),
-            (AvroKind::Fixed(_) | AvroKind::Enum { .. }, JsonValue::String(_)) => true,
+            (AvroKind::Fixed(_) | AvroKind::Enum { .. }, JsonValue::String(_))
+            | (AvroKind::Reference(_), JsonValue::String(_) | JsonValue::Object(_)) => true,
             (AvroKind::Array(item_type), JsonValue::Array(items)) => {
                 self.are_items_valid(items, *item_type)
             }

@@ -167,7 +167,7 @@ fn pair_up_parts(left_type: &AvroType, right_type: &AvroType) -> impl Iterator<I
 /// Returns whether two types are equal, apart from the number and the types of their parts.
 fn is_shallowly_equal(left: &AvroType, right: &AvroType) -> bool {
     // Nothing is known about the type behind a reference yet.
-    if matches!(left.kind, AvroKind::Reference(_)) {
+    if matches!(left.kind, AvroKind::Reference(_)) && !left.is_unresolved() {
         return false;
     }
 

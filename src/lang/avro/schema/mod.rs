@@ -16,6 +16,7 @@ mod equality;
 mod defaults;
 mod validity;
 mod extract;
+mod unresolved;
 mod write;
 
 pub(super) use defaults::{DefaultChecker, DefaultCriterion};

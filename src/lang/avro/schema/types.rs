@@ -227,7 +227,7 @@ pub(in crate::lang::avro) enum AvroKind {
     },
     Record(Box<[AvroField]>),
     /// The full name of a type that was not complete where it was used. Once the schema is linked,
-    /// no type refers to such a placeholder.
+    /// only [unresolved](AvroType::is_unresolved) references are still in use.
     Reference(Box<str>),
 }
 

@@ -6,10 +6,11 @@ use foldhash::{HashMap, HashSet};
 
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
+use super::rename_help::RenameHelp;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
+use crate::lang::avro::resolve::{AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind};
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 
@@ -60,30 +61,62 @@ impl<'a> AvroCollector<'a> {
     /// of the new version's text.
     pub(in crate::lang::avro) fn handle_reading(
         &mut self,
-        mut reading: AvroReading,
+        reading: AvroReading,
         direction: Direction,
+        encoding: AvroEncoding,
     ) -> Vec<Violation<AvroNode>> {
-        let mut problems = mem::take(&mut reading.problems);
-
-        // A renamed field loses its values, unless an alias makes the reader match both names.
-        for rename in &self.diff.renamed_fields {
-            if reading.leaves_unmatched(WriterReader::from_versions(rename.fields, direction)) {
-                self.mark_names_as_handled(rename);
-                problems.push(self.lost_values_problem(rename, direction));
-            }
-        }
-        problems.sort_by_key(|problem| (!problem.kind.is_rejected(), problem.offsets.new));
+        let mut problems = self.problems_with_renames(reading, direction);
+        problems.sort_by_key(|(problem, _)| (!problem.kind.is_rejected(), problem.offsets.new));
 
         let mut violations = Vec::with_capacity(problems.len());
-        for mut problem in problems {
+        for (mut problem, rename) in problems {
+            let help = rename.map(|rename| RenameHelp::new(rename, encoding));
             let causes = mem::take(&mut problem.causes);
-            let mut violation = problem.into_violation();
+            let mut violation = problem.into_violation(help);
             for key in &causes {
                 self.give_changes(key, &mut violation);
             }
             violations.push(violation);
         }
         violations
+    }
+
+    /// Returns the problems of a reader, including lost values, each with the rename that causes it.
+    fn problems_with_renames(
+        &mut self,
+        reading: AvroReading,
+        direction: Direction,
+    ) -> Vec<(Problem, Option<&'a AvroFieldRename>)> {
+        let failing: HashSet<_> = reading
+            .problems
+            .iter()
+            .filter_map(field_without_default)
+            .collect();
+        let mut renames_by_field = HashMap::default();
+        let mut lost = Vec::new();
+        for rename in &self.diff.renamed_fields {
+            if !reading.leaves_unmatched(WriterReader::from_versions(rename.fields, direction)) {
+                continue;
+            }
+            let problem = self.lost_values_problem(rename, direction);
+            let field = reader_offset(&problem);
+            renames_by_field.extend(field.map(|field| (field, rename)));
+
+            // If the reader fails on the field, a second error would add nothing.
+            if !(rename.has_alias() && field.is_some_and(|field| failing.contains(&field))) {
+                self.mark_names_as_handled(rename);
+                lost.push((problem, Some(rename)));
+            }
+        }
+
+        let mut problems = Vec::new();
+        for problem in reading.problems {
+            let rename =
+                field_without_default(&problem).and_then(|field| renames_by_field.get(&field));
+            problems.push((problem, rename.copied()));
+        }
+        problems.extend(lost);
+        problems
     }
 
     /// Returns the violations that are not about reading, in the order of the new version's text.
@@ -134,7 +167,11 @@ impl<'a> AvroCollector<'a> {
     fn lost_values_problem(&self, rename: &AvroFieldRename, direction: Direction) -> Problem {
         let edits = rename.edits.map(|index| &self.diff.edits[index]);
         Problem {
-            kind: ProblemKind::RenamedField,
+            kind: if rename.has_alias() {
+                ProblemKind::AliasedField
+            } else {
+                ProblemKind::RenamedField
+            },
             element: edits.new.element.clone(),
             change: Change::new(Property::Name, rename.names.as_ref()),
             offsets: OldNew {
@@ -169,4 +206,18 @@ impl<'a> AvroCollector<'a> {
                 });
         }
     }
+}
+
+/// Returns the offset of the reader's field, if the problem is that it has no usable default.
+fn field_without_default(problem: &Problem) -> Option<usize> {
+    match problem.kind {
+        ProblemKind::MissingDefault
+        | ProblemKind::InvalidDefault
+        | ProblemKind::UnusableDefault => reader_offset(problem),
+        _ => None,
+    }
+}
+
+fn reader_offset(problem: &Problem) -> Option<usize> {
+    WriterReader::from_versions(problem.offsets, problem.direction).reader
 }

@@ -37,12 +37,20 @@ impl<'a> AvroLeftovers<'a> {
     /// Returns what one of the changes of an edit is reported as.
     pub(super) fn cause(&mut self, edit: &AvroEdit, change: &Change) -> AvroCause {
         match (edit.declarations.old, edit.declarations.new) {
+            (None, Some(AvroDeclaration::Symbol)) => AvroCause::SymbolAdded,
             (None, Some(added)) => AvroCause::Added(noun(self.schemas.new, added)),
             (Some(AvroDeclaration::Field { .. }), None) => AvroCause::FieldRemoved,
             (Some(AvroDeclaration::Symbol), None) => AvroCause::SymbolRemoved,
             (Some(unused), None) => AvroCause::TypeUnused(noun(self.schemas.old, unused)),
             _ if self.is_harmless(edit, change) => AvroCause::Edited,
-            _ => AvroCause::OptionChanged,
+            (_, declaration) => match (&change.property, declaration) {
+                (Property::FieldOrder, _) => AvroCause::FieldsReordered,
+                (Property::Default, Some(AvroDeclaration::Type(_))) => {
+                    AvroCause::EnumDefaultChanged
+                }
+                (Property::Default, _) => AvroCause::FieldDefaultChanged,
+                _ => AvroCause::OptionChanged,
+            },
         }
     }
 
@@ -91,6 +99,7 @@ fn field(schema: &AvroSchema, declaration: AvroDeclaration) -> Option<&AvroField
 fn noun(schema: &AvroSchema, declaration: AvroDeclaration) -> &'static str {
     match declaration {
         AvroDeclaration::Schema => "schema",
+        AvroDeclaration::Type(id) if schema.types[id].is_unresolved() => "type",
         AvroDeclaration::Type(id) => schema.types[id].kind.keyword(),
         AvroDeclaration::Field { .. } => "field",
         AvroDeclaration::Symbol => "symbol",

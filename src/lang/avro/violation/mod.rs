@@ -6,6 +6,8 @@
 //! others.
 
 mod problems;
+mod properties;
+mod rename_help;
 mod node;
 mod unneeded_defaults;
 mod displaced_fields;

@@ -1,11 +1,14 @@
 //! What a violation about Avro keeps, to be found in the text and put into words later.
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
+use super::properties;
+use super::rename_help::RenameHelp;
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::lang::avro::rules::avro_values_affected;
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::rules::{
-    added, comparison_limit_exceeded, edited, enum_value_removed, field_removed, option_changed,
+    added, comparison_limit_exceeded, edited, enum_value_removed, field_removed,
+    generated_code_changed, option_changed,
 };
 use crate::model::{Change, Description, Direction, OldNew, Rule, Violation};
 use crate::wording::shorten;
@@ -16,6 +19,8 @@ pub struct AvroNode {
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
     words: AvroWords,
+    /// Replaces the help of the rule if a renamed field causes the violation.
+    rename_help: Option<Box<RenameHelp>>,
 }
 
 /// Where the words for a violation come from.
@@ -31,7 +36,11 @@ impl AvroNode {
     /// Makes the node of a violation that is already put into words.
     pub fn described(offsets: OldNew<Option<usize>>, description: Description) -> Self {
         let words = AvroWords::Given(Box::new(description));
-        Self { offsets, words }
+        Self {
+            offsets,
+            words,
+            rename_help: None,
+        }
     }
 
     /// Puts the violation that has this node into words.
@@ -50,12 +59,25 @@ impl AvroNode {
         };
 
         match cause {
-            AvroCause::Reading(problem) => (rule_for(problem.kind).describe)(problem),
+            AvroCause::Reading(problem) => {
+                let description = (rule_for(problem.kind).describe)(problem);
+                match &self.rename_help {
+                    Some(help) => Description {
+                        help: help.to_string(),
+                        ..description
+                    },
+                    None => description,
+                }
+            }
             AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
             AvroCause::Displaced { taker } => {
                 avro_values_affected::describe_displaced(element, taker)
             }
             AvroCause::Added(noun) => added::describe(noun, element),
+            AvroCause::SymbolAdded => added::describe("symbol", element),
+            AvroCause::FieldsReordered => describe_change(properties::describe_field_order),
+            AvroCause::FieldDefaultChanged => describe_change(properties::describe_field_default),
+            AvroCause::EnumDefaultChanged => describe_change(properties::describe_enum_default),
             AvroCause::FieldRemoved => field_removed::describe("field", element),
             AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
             AvroCause::TypeUnused(noun) => {
@@ -79,6 +101,11 @@ impl AvroNode {
         self.problem_kind() == Some(ProblemKind::RenamedField)
     }
 
+    /// Whether an enum has a new symbol.
+    pub fn is_added_symbol(&self) -> bool {
+        matches!(self.words, AvroWords::OfRule(AvroCause::SymbolAdded))
+    }
+
     fn problem_kind(&self) -> Option<ProblemKind> {
         match &self.words {
             AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem.kind),
@@ -100,6 +127,10 @@ pub(super) enum AvroCause {
     },
     /// There is a new declaration, for which this is the word.
     Added(&'static str),
+    SymbolAdded,
+    FieldsReordered,
+    FieldDefaultChanged,
+    EnumDefaultChanged,
     FieldRemoved,
     SymbolRemoved,
     /// A named type with this keyword is gone. If that hurts, it does so in the fields that had it.
@@ -124,6 +155,7 @@ impl AvroCause {
         let node = AvroNode {
             offsets,
             words: AvroWords::OfRule(self),
+            rename_help: None,
         };
         Violation::new(rule, element, changes, node)
     }
@@ -132,11 +164,14 @@ impl AvroCause {
         match self {
             Self::Reading(problem) => rule_for(problem.kind).rule,
             Self::UnneededDefault | Self::Displaced { .. } => &avro_values_affected::RULE,
-            Self::Added(_) => &added::RULE,
+            Self::Added(_) | Self::SymbolAdded => &added::RULE,
+            Self::FieldsReordered => &generated_code_changed::RULE,
             Self::FieldRemoved => &field_removed::RULE,
             Self::SymbolRemoved => &enum_value_removed::RULE,
             Self::TypeUnused(_) | Self::Edited => &edited::RULE,
-            Self::OptionChanged => &option_changed::RULE,
+            Self::OptionChanged | Self::FieldDefaultChanged | Self::EnumDefaultChanged => {
+                &option_changed::RULE
+            }
             Self::LimitExceeded => &comparison_limit_exceeded::RULE,
         }
     }
@@ -144,7 +179,7 @@ impl AvroCause {
 
 impl Problem {
     /// Returns the violation of the rule for this kind of problem.
-    pub(super) fn into_violation(self) -> Violation<AvroNode> {
+    pub(super) fn into_violation(self, rename_help: Option<RenameHelp>) -> Violation<AvroNode> {
         let Self {
             kind,
             direction,
@@ -158,6 +193,7 @@ impl Problem {
         violation.dedup_key = dedup_key_for(kind, violation.rule);
         violation.direction = Some(direction);
         violation.impact = impact_for(kind);
+        violation.node.rename_help = rename_help.map(Box::new);
         violation
     }
 }

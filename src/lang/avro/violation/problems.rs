@@ -33,6 +33,7 @@ pub(super) fn rule_for(kind: ProblemKind) -> ProblemRule {
         | ProblemKind::Scale
         | ProblemKind::ConfusedMember
         | ProblemKind::RenamedRecord
+        | ProblemKind::AliasedField
         | ProblemKind::UnusableDefault => ProblemRule {
             rule: &avro_value_not_readable::RULE,
             describe: avro_value_not_readable::describe,
@@ -68,7 +69,7 @@ pub(super) fn dedup_key_for(kind: ProblemKind, rule: &Rule) -> DedupKey {
 pub(super) fn impact_for(kind: ProblemKind) -> Option<Impact> {
     match kind {
         ProblemKind::RenamedNamespace => None,
-        ProblemKind::RenamedField => Some(Impact::Lost),
+        ProblemKind::RenamedField | ProblemKind::AliasedField => Some(Impact::Lost),
         ProblemKind::Scale
         | ProblemKind::ConfusedMember
         | ProblemKind::ReplacedSymbol

@@ -57,6 +57,7 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'
         | Property::Package
         | Property::Label
         | Property::Default
+        | Property::FieldOrder
         | Property::Oneof
         | Property::Packed
         | Property::Reserved

@@ -1,6 +1,6 @@
 //! The same data gets other code, or other schemas stop compiling.
 //!
-//! `GENERATED_CODE_CHANGED.md` explains it to users.
+//! The rule is shared by all languages, and documented in `model/rules/GENERATED_CODE_CHANGED.md`.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,8 @@ use crate::lang::protobuf::descriptor::Visibility;
 use crate::lang::protobuf::diff::{Replacement, changed_types};
 use crate::lang::protobuf::options::{self, OptionMeaning};
 use crate::lang::protobuf::schema::FileId;
+pub use crate::model::rules::generated_code_changed::RULE;
 use crate::wording;
-
-/// The rule.
-pub static RULE: Rule = rule!(
-    GENERATED_CODE_CHANGED,
-    Api,
-    "generated code changes, but data does not"
-);
 
 const HELP: &str = "undo it, or tell those who generate code from it, and accept the change";
 

@@ -1,0 +1,70 @@
+//! Tells external types and imports from typos and deleted files.
+//!
+//! A type may come from a library or a registry reference. If the previous version could not
+//! resolve it either, it is compared by name. Any other unresolved name is an error.
+
+use foldhash::HashSet;
+
+use super::index::{AvroIndex, ImportTarget};
+use super::set::AvroSet;
+use crate::lang::avro::document::AvroDocument;
+use crate::model::{Result, Version};
+
+/// The types and imports that a version uses, but does not contain.
+#[derive(Default)]
+pub struct Externals<'a> {
+    types: HashSet<&'a str>,
+    imports: HashSet<&'a str>,
+}
+
+impl<'a> Externals<'a> {
+    pub fn new(set: &'a AvroSet) -> Self {
+        match set {
+            AvroSet::Directory(files) => Self::of_index(files.index()),
+            AvroSet::Schema(document) | AvroSet::Collection(document, _) => Self {
+                types: document.unresolved_names().collect(),
+                imports: document
+                    .missing_imports()
+                    .iter()
+                    .map(|import| &*import.path)
+                    .collect(),
+            },
+        }
+    }
+
+    fn of_index(index: &'a AvroIndex) -> Self {
+        let mut externals = Self::default();
+        for file in index.files.keys() {
+            externals
+                .types
+                .extend(index.outline(file).names.missing.iter().map(String::as_str));
+            for (import, target) in index.imports_of(file) {
+                if *target == ImportTarget::Missing {
+                    externals.imports.insert(&import.path);
+                }
+            }
+        }
+        for entry in index.files.values() {
+            for name in entry.text.outline().types.keys() {
+                externals.types.remove(name.as_str());
+            }
+        }
+        externals
+    }
+
+    /// Fails if a `document` in the next version, `set`, lacks any other type or import.
+    pub fn check(&self, document: &AvroDocument, set: &AvroSet, version: &Version) -> Result<()> {
+        for import in document.missing_imports() {
+            if !self.imports.contains(&*import.path) {
+                return Err(import.error.clone());
+            }
+        }
+
+        // An ambiguous import may provide any type in the repository.
+        let files = set.files().filter(|_| document.has_ambiguous_import());
+        document.reject_unresolved(version, |name| {
+            self.types.contains(name)
+                || files.is_some_and(|files| !files.index().defining(name).is_empty())
+        })
+    }
+}

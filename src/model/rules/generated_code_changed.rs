@@ -1,0 +1,10 @@
+//! Generated code changes, but data does not.
+
+use crate::model::options::rule::{Rule, rule};
+
+/// The rule.
+pub static RULE: Rule = rule!(
+    GENERATED_CODE_CHANGED,
+    Api,
+    "generated code changes, but data does not"
+);
