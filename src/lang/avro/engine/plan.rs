@@ -270,7 +270,7 @@ impl Planner<'_> {
     ) -> Option<TopLevelSchema> {
         let set = version.set?;
         let Some(definition) = avro_type.definition else {
-            if let Err(error) = self.check_unresolved(version, set.document()?) {
+            if let Err(error) = self.check_unresolved(version, set.document()?, None) {
                 self.plan.errors.push(error);
                 return None;
             }
@@ -295,12 +295,17 @@ impl Planner<'_> {
         file: &Path,
         name: Option<&str>,
     ) -> Result<Arc<AvroDocument>> {
-        self.check_unresolved(version, &*files.parse(file, None)?)?;
+        self.check_unresolved(version, &*files.parse(file, None)?, Some(file))?;
         files.parse(file, name)
     }
 
     /// Fails if the new version introduces a type or an import that resolves nowhere.
-    fn check_unresolved(&self, version: IndexedSet<'_>, document: &AvroDocument) -> Result<()> {
+    fn check_unresolved(
+        &self,
+        version: IndexedSet<'_>,
+        document: &AvroDocument,
+        file: Option<&Path>,
+    ) -> Result<()> {
         let starts_audit = self.options.mode == Mode::Audit && version.index == 0;
         let is_baseline = starts_audit || version.index != self.versions.new.index;
         let Some(set) = version.set.filter(|_| !is_baseline) else {
@@ -313,7 +318,7 @@ impl Planner<'_> {
         let externals = self
             .externals
             .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default());
-        externals.check(document, set, &self.options.versions[version.index])
+        externals.check(document, file, set, &self.options.versions[version.index])
     }
 
     /// An invalid schema in a registry cannot be corrected, so it is a finding that can be

@@ -3,10 +3,13 @@
 //! A type may come from a library or a registry reference. If the previous version could not
 //! resolve it either, it is compared by name. Any other unresolved name is an error.
 
+use std::path::Path;
+use std::sync::Arc;
+
 use foldhash::HashSet;
 
 use super::index::{AvroIndex, ImportTarget};
-use super::set::AvroSet;
+use super::set::{AvroFiles, AvroSet};
 use crate::lang::avro::document::AvroDocument;
 use crate::model::{Result, Version};
 
@@ -15,13 +18,18 @@ use crate::model::{Result, Version};
 pub struct Externals<'a> {
     types: HashSet<&'a str>,
     imports: HashSet<&'a str>,
+    directory: Option<&'a AvroFiles>,
 }
 
 impl<'a> Externals<'a> {
     pub fn new(set: &'a AvroSet) -> Self {
         match set {
-            AvroSet::Directory(files) => Self::of_index(files.index()),
+            AvroSet::Directory(files) => Self {
+                directory: Some(files),
+                ..Self::of_index(files.index())
+            },
             AvroSet::Schema(document) | AvroSet::Collection(document, _) => Self {
+                directory: None,
                 types: document.unresolved_names().collect(),
                 imports: document
                     .missing_imports()
@@ -52,18 +60,40 @@ impl<'a> Externals<'a> {
         externals
     }
 
+    /// Returns `None` if this version has no valid file at that path.
+    fn document_at(&self, file: &Path) -> Option<Arc<AvroDocument>> {
+        let files = self
+            .directory
+            .filter(|files| files.index().files.contains_key(file))?;
+        files.parse(file, None).ok()
+    }
+
     /// Fails if a `document` in the next version, `set`, lacks any other type or import.
-    pub fn check(&self, document: &AvroDocument, set: &AvroSet, version: &Version) -> Result<()> {
+    pub fn check(
+        &self,
+        document: &AvroDocument,
+        file: Option<&Path>,
+        set: &AvroSet,
+        version: &Version,
+    ) -> Result<()> {
         for import in document.missing_imports() {
             if !self.imports.contains(&*import.path) {
                 return Err(import.error.clone());
             }
         }
 
+        // A missing import may provide a type that an unrelated file defines too.
+        let earlier = file.and_then(|file| self.document_at(file));
+        let already_unresolved: HashSet<_> = earlier
+            .iter()
+            .flat_map(|earlier| earlier.unresolved_names())
+            .collect();
+
         // An ambiguous import may provide any type in the repository.
         let files = set.files().filter(|_| document.has_ambiguous_import());
         document.reject_unresolved(version, |name| {
             self.types.contains(name)
+                || already_unresolved.contains(name)
                 || files.is_some_and(|files| !files.index().defining(name).is_empty())
         })
     }

@@ -340,11 +340,9 @@ impl<'a> Indexer<'a> {
         let TreePath { tree, path } = self.locate(importer);
         let located = self.loader.locate(&tree, &path)?;
         let from_top = located.as_ref().map_or(importer, |located| &located.path);
-        if !stays_inside(import, from_top)
-            || tree.is_symlink(&path.with_file_name("").join(import))?
-        {
+        let Some(beside) = confined_path(import, from_top) else {
             return Ok(ImportTarget::Forbidden);
-        }
+        };
         let Some(located) = located else {
             return Ok(ImportTarget::Missing);
         };
@@ -352,6 +350,9 @@ impl<'a> Indexer<'a> {
         let files = self
             .loader
             .file_index(&located.repository, tree.snapshot())?;
+        if files.symlink(&with_slashes(&beside)).is_some() {
+            return Ok(ImportTarget::Forbidden);
+        }
         let found = files.find_match(import, &with_slashes(&located.path));
         let Some(found) = found.filter(|_| !import.contains("../")) else {
             return Ok(ImportTarget::Missing);
@@ -410,9 +411,9 @@ impl<'a> Indexer<'a> {
     }
 }
 
-/// Whether an import stays below the directory where the importer's path starts, and out of `.git`.
-fn stays_inside(import: &str, importer: &Path) -> bool {
+/// Resolves an import against its importer. `None` if it enters `.git`, or leaves the directory
+/// where the importer's path starts.
+fn confined_path(import: &str, importer: &Path) -> Option<PathBuf> {
     let path = without_dots(&importer.with_file_name("").join(import));
-    !import.contains('\0')
-        && path.is_some_and(|path| !path.has_root() && !is_in_git_directory(&path))
+    path.filter(|path| !path.has_root() && !is_in_git_directory(path))
 }
