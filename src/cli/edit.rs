@@ -8,7 +8,7 @@ use foldhash::HashSet;
 
 use super::files;
 use super::terminal::print_note;
-use crate::lang::protobuf;
+use crate::lang::Language;
 use crate::model::{CheckReport, Fix};
 use crate::vfs::{is_in_git_directory, relative_to_here};
 
@@ -54,7 +54,9 @@ fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let path = first.location.file.path();
     let edited = apply(&first.original, fixes);
 
-    if let Some(objection) = protobuf::objection(&first.original, &edited) {
+    // Only Protobuf sources are fixed regardless of their extension.
+    let language = Language::of(Path::new(path)).unwrap_or(Language::Protobuf);
+    if let Some(objection) = language.error_after_fixes(Path::new(path), &first.original, &edited) {
         print_note(&format!(
             "`{path}` was not fixed, because it would no longer compile: {objection}"
         ));
@@ -62,7 +64,7 @@ fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     }
 
     files::update(file, &first.original, &edited)?;
-    print_note(&format!("added `reserved` statements to `{path}`"));
+    print_note(&format!("added {} to `{path}`", language.fix_noun()));
     Ok(true)
 }
 

@@ -88,6 +88,24 @@ impl Language {
         }
     }
 
+    /// Returns the error that fixes would introduce into a file.
+    #[cfg(feature = "cli")]
+    pub fn error_after_fixes(self, path: &Path, original: &[u8], edited: &[u8]) -> Option<String> {
+        match self {
+            Self::Protobuf => protobuf::objection(original, edited),
+            Self::Avro => avro::objection(path, edited),
+        }
+    }
+
+    /// Names the text that fixes add, in the plural.
+    #[cfg(feature = "cli")]
+    pub fn fix_noun(self) -> &'static str {
+        match self {
+            Self::Protobuf => "`reserved` statements",
+            Self::Avro => "`null` defaults",
+        }
+    }
+
     /// Loads a single file with its imports. Fails if it is invalid.
     pub fn load_file(
         self,

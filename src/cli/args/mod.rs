@@ -126,7 +126,7 @@ pub struct CheckArgs {
     #[arg(long)]
     pub staged: bool,
 
-    /// Reserve removed numbers and names, and check again.
+    /// Add missing reservations and null defaults, and check again.
     #[arg(long)]
     pub fix: bool,
 

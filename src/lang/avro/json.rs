@@ -174,6 +174,23 @@ pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
     Ok(node)
 }
 
+/// Returns the offset after the last value of an object. `text` starts at any of its values.
+pub(super) fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
+    let mut parser = JsonParser {
+        rest: text,
+        end: text.len(),
+        value_count: 0,
+    };
+    parser.parse_node(0)?;
+
+    let mut end = parser.offset();
+    while parser.consume(',')? {
+        parser.parse_member(0)?;
+        end = parser.offset();
+    }
+    Ok(end)
+}
+
 /// A recursive descent parser for JSON with comments.
 struct JsonParser<'a> {
     /// The part of the text that has not been read yet.

@@ -13,6 +13,8 @@
 //! A version can have many schemas. `load` reads their files, `pairing` decides which types are
 //! versions of each other, and `engine` compares those that changed.
 //!
+//! `example` builds a value that shows a problem, and `fix` adds missing defaults.
+//!
 //! `compatibility` is another check of Avro's, which Confluent's registry uses.
 //!
 //! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
@@ -28,6 +30,8 @@ mod stack;
 mod matching;
 mod diff;
 mod resolve;
+mod example;
+mod fix;
 mod compatibility;
 pub mod rules;
 mod violation;
@@ -42,6 +46,8 @@ pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities}
 pub use document::{AvroDocument, AvroFile, AvroRoot};
 pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
 pub use error::ParseError;
+#[cfg(feature = "cli")]
+pub use fix::objection;
 pub use load::{
     AvroCache, AvroSet, is_avro, load_directory, load_file, scan_namespace, scan_type_names,
 };

@@ -287,4 +287,15 @@ pub struct Example {
     pub written: serde_json::Value,
     /// What the reader gets, or `None` if it cannot parse the message.
     pub read: Option<serde_json::Value>,
+    /// Replaces the JSON in messages, if that would be too long or too raw.
+    pub(crate) text: Option<ExampleText>,
+}
+
+/// An [`Example`] as it is shown to people.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExampleText {
+    pub written: String,
+    pub read: Option<String>,
+    /// The readers that cannot parse the message, if others can.
+    pub readers: Option<&'static str>,
 }

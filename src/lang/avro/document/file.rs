@@ -1,5 +1,7 @@
 //! One text of a schema, and the positions in it.
 
+use std::ops::Range;
+use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroText};
@@ -16,7 +18,7 @@ const IDL_TOKEN_ENDS: &[u8] = b",;=?(){}<> \t\r\n";
 pub struct AvroFile {
     /// Where it was read.
     pub(super) origin: Origin,
-    pub(super) form: AvroForm,
+    pub(in crate::lang::avro) form: AvroForm,
     pub(super) text: Arc<[u8]>,
     /// Whether locations must omit the source line, because the file may be a secret.
     pub is_confidential: bool,
@@ -54,9 +56,19 @@ impl AvroFile {
         };
         let rest = self.text.iter().skip(start);
         let length = rest.take_while(|byte| !token_ends.contains(byte)).count();
+        self.locate(start..start + length)
+    }
 
+    /// Returns the text, if it is a whole source file. Another file may only embed the schema.
+    pub fn editable_text(&self) -> Option<Arc<[u8]>> {
+        let is_source = AvroForm::of_name(Path::new(self.origin.path())) == Some(self.form);
+        (is_source && !self.is_confidential).then(|| Arc::clone(&self.text))
+    }
+
+    /// Returns the location of a range of bytes.
+    pub fn locate(&self, range: Range<usize>) -> Location {
         let lines = self.lines.get_or_init(|| Lines::new(&self.text));
-        let mut location = lines.locate(&self.origin, &self.text, start..start + length);
+        let mut location = lines.locate(&self.origin, &self.text, range);
         if self.is_confidential {
             location.text = None;
         }

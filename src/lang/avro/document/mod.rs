@@ -81,10 +81,16 @@ impl AvroDocument {
     }
 
     /// Finds the file and the line of an offset in the parsed schema.
-    pub fn locate(&self, mut offset: usize) -> Option<Location> {
+    pub fn locate(&self, offset: usize) -> Option<Location> {
+        let (file, offset) = self.file_at(offset)?;
+        Some(file.locate_token(offset))
+    }
+
+    /// Converts an offset in the parsed schema to a file and an offset in it.
+    pub(super) fn file_at(&self, mut offset: usize) -> Option<(&AvroFile, usize)> {
         for file in self.files.iter() {
             if offset <= file.text.len() {
-                return Some(file.locate_token(offset));
+                return Some((file, offset));
             }
             // Offsets count as if all texts were joined by line feeds.
             offset -= file.text.len() + 1;
@@ -121,7 +127,7 @@ impl AvroDocument {
         input_error
     }
 
-    fn main(&self) -> &AvroFile {
+    pub(super) fn main(&self) -> &AvroFile {
         &self.files[0]
     }
 }

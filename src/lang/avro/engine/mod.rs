@@ -258,6 +258,7 @@ fn attach_wanted(
     found: Vec<Violation<AvroNode>>,
     checker: RejectionChecker,
 ) -> Vec<AnyViolation> {
+    let examples = pair.example_source();
     let is_avro_data = !pair.describes_other_format();
 
     let mut violations = Vec::new();
@@ -270,7 +271,7 @@ fn attach_wanted(
             if is_avro_data {
                 violation.broker_rejection = checker(&violation);
             }
-            violations.push(pair.attach(violation));
+            violations.push(pair.attach_with_examples(violation, examples.clone()));
         }
     }
     violations

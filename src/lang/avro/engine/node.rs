@@ -1,14 +1,21 @@
 //! Implements [`Node`] for Avro declarations.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use crate::lang::Language;
 use crate::lang::avro::document::AvroDocument;
+use crate::lang::avro::example::ExampleSource;
+use crate::lang::avro::fix::MissingDefault;
 use crate::lang::avro::resolve::AvroEncoding;
+use crate::lang::avro::rules::avro_default_missing;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::violation::AvroNode;
-use crate::lang::node::{AnyViolation, Element, Node};
-use crate::model::{Description, ElementKind, Location, OldNew, Signature, SourceFile, Violation};
+use crate::lang::node::{AnyViolation, Element, Fixable, Node};
+use crate::model::{
+    Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Signature, SourceFile,
+    Violation,
+};
 
 /// A valid schema that is compared on its own.
 #[derive(Clone)]
@@ -70,10 +77,31 @@ impl SchemaPair {
 
     /// Ties a violation to these schemas.
     pub fn attach(self: &Arc<Self>, violation: Violation<AvroNode>) -> AnyViolation {
+        self.attach_with_examples(violation, None)
+    }
+
+    /// Returns `None` unless the data is in Avro's binary encoding. Other readers follow other rules.
+    pub(super) fn example_source(&self) -> Option<Arc<ExampleSource>> {
+        let old = self.old.as_ref()?;
+        if old.encoding != AvroEncoding::Binary || self.describes_other_format() {
+            return None;
+        }
+        Some(Arc::new(ExampleSource::new(OldNew {
+            old: Arc::clone(&old.schema),
+            new: Arc::clone(&self.new.schema),
+        })))
+    }
+
+    pub(super) fn attach_with_examples(
+        self: &Arc<Self>,
+        violation: Violation<AvroNode>,
+        examples: Option<Arc<ExampleSource>>,
+    ) -> AnyViolation {
         let element = violation.element.clone();
         violation
             .map_node(|node| EngineNode {
                 pair: Arc::clone(self),
+                examples,
                 element,
                 node,
             })
@@ -96,8 +124,35 @@ impl SchemaPair {
 
 struct EngineNode {
     pair: Arc<SchemaPair>,
+    examples: Option<Arc<ExampleSource>>,
     element: String,
     node: AvroNode,
+}
+
+impl EngineNode {
+    fn missing_default(&self) -> Option<MissingDefault<'_>> {
+        let new = &self.pair.new;
+        MissingDefault::new(self.node.problem()?, &new.schema, new.document.as_deref())
+    }
+}
+
+impl Fixable for EngineNode {
+    fn fix(&self, effect: FixEffect) -> Option<Fix> {
+        self.missing_default()?.fix(effect)
+    }
+
+    fn also_fixes(&self, other: &dyn Node) -> bool {
+        let other = (other as &dyn Any).downcast_ref::<Self>();
+        // A registry repeats the violation in its own words, without a problem.
+        other.is_some_and(|other| {
+            other.element == self.element
+                && (other.fixable().is_some() || other.node.problem().is_none())
+        })
+    }
+
+    fn may_be_from_other_branch(&self) -> bool {
+        false
+    }
 }
 
 impl Node for EngineNode {
@@ -106,7 +161,22 @@ impl Node for EngineNode {
     }
 
     fn describe(&self, violation: &AnyViolation) -> Description {
-        self.node.describe(violation)
+        match self.missing_default().and_then(|missing| missing.help()) {
+            Some(help) => avro_default_missing::describe_new_field(&self.element, &help),
+            None => self.node.describe(violation),
+        }
+    }
+
+    fn evidence(&self) -> Option<Box<dyn Evidence>> {
+        self.examples.as_ref()?.evidence(self.node.problem()?)
+    }
+
+    fn fixable(&self) -> Option<&dyn Fixable> {
+        if self.missing_default()?.accepts_null() {
+            Some(self)
+        } else {
+            None
+        }
     }
 
     fn element(&self) -> Element {

@@ -122,6 +122,12 @@ impl AvroSchema {
 }
 
 impl AvroForm {
+    /// Checks a text on its own, without resolving the names that it uses.
+    #[cfg(feature = "cli")]
+    pub(super) fn validate(self, bytes: &[u8]) -> Result<(), ParseError> {
+        parser::parse_unlinked(&[AvroText { form: self, bytes }]).map(drop)
+    }
+
     /// Returns the form of a file that is known to be Avro: by its name or, if that says nothing,
     /// by its text.
     pub fn detect(path: &Path, bytes: &[u8]) -> Self {

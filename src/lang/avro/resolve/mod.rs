@@ -9,6 +9,7 @@
 //! 3. `rejected` names the declarations at which it fails.
 //! 4. `silent` looks through the resolution for what Avro accepts, although it does harm.
 
+mod trigger;
 mod problem;
 mod endless;
 mod resolution;
@@ -17,7 +18,10 @@ mod aliases;
 mod rejected;
 mod silent;
 mod reading;
+mod plan;
 
+pub(super) use plan::ReadPlan;
 pub(super) use problem::{ChangeKey, Problem, ProblemKind};
 pub use reading::AvroEncoding;
 pub(super) use reading::AvroReading;
+pub(super) use trigger::{FieldPair, Trigger, TriggerValue, TypeIds};

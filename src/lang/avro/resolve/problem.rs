@@ -1,6 +1,7 @@
 //! Where a reader does not get what was written. [`crate::lang::avro::rules`] makes a violation of
 //! each such place, and has the words for it.
 
+use super::trigger::Trigger;
 use crate::lang::avro::schema::{AvroDeclaration, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 
@@ -20,6 +21,8 @@ pub(in crate::lang::avro) struct Problem {
     pub direction: Direction,
     /// The changes that the problem accounts for, as far as the diff has them.
     pub causes: Vec<ChangeKey>,
+    /// The affected values, if a writer can produce any.
+    pub trigger: Option<Trigger>,
 }
 
 impl Problem {
@@ -38,6 +41,14 @@ impl Problem {
             offsets: offsets.map(Some).versions(direction),
             direction,
             causes: Vec::new(),
+            trigger: None,
+        }
+    }
+
+    pub(super) fn triggered_by(self, trigger: Trigger) -> Self {
+        Self {
+            trigger: Some(trigger),
+            ..self
         }
     }
 }

@@ -29,28 +29,31 @@ const MEMBERS_PER_STEP: usize = 16;
 /// Works out which type of the reader reads each type of the writer. Aliases are not applied here.
 pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Resolution<'a> {
     let schemas = WriterReader { writer, reader };
-    let mut resolver = AvroResolver {
-        schemas,
-        resolution: Resolution::new(schemas),
-        known_pairs: HashMap::new(),
-        counted_enums: HashSet::new(),
-        alike: TypeRelation::alike(writer, reader),
-        reader_defaults: DefaultChecker::new(reader, DefaultCriterion::CanBeWritten),
-        is_endless: schemas.map(endless_types),
-        steps: 0,
-        depth: 0,
-    };
 
-    let roots = schemas.map(|schema| schema.root);
-    resolver.visit(roots, UseSite::top_level());
-
-    let mut resolution = resolver.resolution;
+    let mut resolution = AvroResolver::walk(schemas).resolution;
     resolution.finish();
     resolution
 }
 
+/// A type that a written value can have, and the type that reads it. Neither is a union.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::lang::avro) struct Branch {
+    pub writer: TypeId,
+    /// `None` if the value cannot be read.
+    pub reader: Option<TypeId>,
+}
+
+impl Branch {
+    pub fn ids(self) -> Option<WriterReader<TypeId>> {
+        Some(WriterReader {
+            writer: self.writer,
+            reader: self.reader?,
+        })
+    }
+}
+
 /// The state of a walk.
-struct AvroResolver<'a> {
+pub(super) struct AvroResolver<'a> {
     schemas: WriterReader<&'a AvroSchema>,
     /// What has been found so far.
     resolution: Resolution<'a>,
@@ -68,7 +71,58 @@ struct AvroResolver<'a> {
     depth: usize,
 }
 
-impl AvroResolver<'_> {
+impl<'a> AvroResolver<'a> {
+    /// Resolves the root types, and everything in them.
+    pub(super) fn walk(schemas: WriterReader<&'a AvroSchema>) -> Self {
+        let WriterReader { writer, reader } = schemas;
+        let mut resolver = Self {
+            schemas,
+            resolution: Resolution::new(schemas),
+            known_pairs: HashMap::new(),
+            counted_enums: HashSet::new(),
+            alike: TypeRelation::alike(writer, reader),
+            reader_defaults: DefaultChecker::new(reader, DefaultCriterion::CanBeWritten),
+            is_endless: schemas.map(endless_types),
+            steps: 0,
+            depth: 0,
+        };
+
+        let roots = schemas.map(|schema| schema.root);
+        resolver.visit(roots, UseSite::top_level());
+        resolver
+    }
+
+    /// Returns a branch for the writer's type, or for each member if it is a union. Returns `None`
+    /// beyond the limits.
+    pub(super) fn branches(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Branch>> {
+        let types = self.schemas.types(ids);
+        let members = types.reader.kind.members();
+        let is_positional = self.matches_by_position(ids);
+
+        let mut branches = Vec::new();
+        for (index, writer) in self.schemas.writer.alternatives(ids.writer).enumerate() {
+            let direct = WriterReader { writer, ..ids };
+            let reader = if is_positional {
+                members.get(index).copied()
+            } else if types.reader.kind.is_union() {
+                self.choose_member(writer, members)
+            } else {
+                // A missing default is a fault of the field, and not of its record.
+                let fits = self.known_pairs.contains_key(&direct)
+                    || self.visit(direct, UseSite::top_level());
+                fits.then_some(ids.reader)
+            };
+            branches.push(Branch { writer, reader });
+        }
+        (!self.resolution.is_incomplete).then_some(branches)
+    }
+
+    /// Avro matches two unions by position if their members have the same shapes in the same order.
+    fn matches_by_position(&mut self, ids: WriterReader<TypeId>) -> bool {
+        self.schemas.types(ids).reader.kind.is_union()
+            && self.alike.are_related(ids.writer, ids.reader)
+    }
+
     /// Resolves a type of the writer against one of the reader, and records all faults in them.
     ///
     /// Returns whether the types themselves fit, whatever faults there are inside them: an
@@ -118,9 +172,7 @@ impl AvroResolver<'_> {
         let types = self.schemas.types(ids);
         let members = types.map(|avro_type| avro_type.kind.members());
 
-        // If both unions have members of the same shape in the same order, Avro matches them by
-        // position.
-        if types.reader.kind.is_union() && self.alike.are_related(ids.writer, ids.reader) {
+        if self.matches_by_position(ids) {
             for (&writer, &reader) in members.writer.iter().zip(members.reader) {
                 self.visit(WriterReader { writer, reader }, node.nested());
             }
@@ -376,7 +428,7 @@ impl AvroResolver<'_> {
 }
 
 /// Returns the index of each field, by its name.
-fn indices_by_name(fields: &[AvroField]) -> HashMap<&str, usize> {
+pub(super) fn indices_by_name(fields: &[AvroField]) -> HashMap<&str, usize> {
     fields
         .iter()
         .enumerate()

@@ -8,6 +8,7 @@ use itertools::Itertools;
 use super::aliases::RejectedDeclaration;
 use super::problem::{ChangeKey, Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
+use super::trigger::{Trigger, TriggerValue};
 use crate::lang::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::{shorten, shorten_value};
@@ -71,6 +72,10 @@ pub(super) fn alias_problem(
         offsets: offsets.versions(direction),
         direction,
         causes: Vec::new(),
+        trigger: Some(Trigger {
+            field: None,
+            value: TriggerValue::Any,
+        }),
     }
 }
 
@@ -131,7 +136,17 @@ impl<'a> FaultDescriber<'a> {
             offsets: declaration.offsets.versions(self.direction),
             direction: self.direction,
             causes: self.causes(fault),
+            trigger: self.trigger(fault),
         }
+    }
+
+    fn trigger(&self, fault: &Fault) -> Option<Trigger> {
+        let value = match fault.kind {
+            ProblemKind::Type | ProblemKind::UnionMember => TriggerValue::Unreadable,
+            ProblemKind::MissingDefault | ProblemKind::InvalidDefault => TriggerValue::Any,
+            _ => return None,
+        };
+        Some(self.resolution.trigger(fault.node, value))
     }
 
     /// Returns the kind of problem for a fault. That is its own kind, unless the type of the whole

@@ -4,6 +4,7 @@
 
 use super::endless;
 use super::problem::ProblemKind;
+use super::trigger::{FieldPair, Trigger, TriggerValue};
 use crate::lang::avro::schema::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Direction, WriterReader};
 
@@ -77,6 +78,18 @@ impl<'a> Resolution<'a> {
             record: self.pairs[node.owner].ids.in_new_version(direction),
             index: node.field_indices.in_new_version(direction)?,
         })
+    }
+
+    /// Returns the trigger for a value at a node.
+    pub(super) fn trigger(&self, node: UseSite, value: TriggerValue) -> Trigger {
+        let field = FieldPair {
+            records: self.pairs[node.owner].ids,
+            indices: node.field_indices,
+        };
+        Trigger {
+            field: (!node.is_top_level()).then_some(field),
+            value,
+        }
     }
 
     /// Takes the last steps, which are only possible once all pairs of records have been compared.

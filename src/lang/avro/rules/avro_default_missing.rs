@@ -23,16 +23,20 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             "correct the `default`; `null` has no quotes, and needs a union with `\"null\"`",
         )
         .labels("", "new field"),
-        (Direction::Backward, _) => Description::new(
-            format!("new field `{element}` has no default"),
-            "add a `default` that fits the type; but if the field was renamed, keep its old name, \
-             or add that to `aliases`, which only new readers of binary data follow",
-        )
-        .labels("", "new field without a default"),
+        (Direction::Backward, _) => describe_new_field(
+            element,
+            "make the type a union that starts with `null`, and add the default `null`",
+        ),
         (Direction::Forward, _) => Description::new(
             format!("field `{element}` was removed, but old readers have no valid default for it"),
             "keep the field as long as readers without a `default` exist",
         )
         .labels("no valid default", ""),
     }
+}
+
+/// Describes a new field without a default. The best `help` depends on its type.
+pub(in crate::lang::avro) fn describe_new_field(element: &str, help: &str) -> Description {
+    Description::new(format!("new field `{element}` has no default"), help)
+        .labels("", "new field without a default")
 }

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonMember, JsonNode};
+use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
 use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 
@@ -66,6 +66,18 @@ impl AvroSchema {
                 .join(" | "),
             _ => avro_type.label().to_owned(),
         }
+    }
+
+    /// Returns the members of a union, or else the type itself.
+    pub(in crate::lang::avro) fn alternatives(
+        &self,
+        id: TypeId,
+    ) -> impl Iterator<Item = TypeId> + Clone {
+        let kind = &self.types[id].kind;
+        kind.members()
+            .iter()
+            .copied()
+            .chain((!kind.is_union()).then_some(id))
     }
 
     /// Returns the named types that a type is or contains, without looking into records.
@@ -192,6 +204,18 @@ impl AvroType {
         }
     }
 
+    pub fn logical_type(&self) -> Option<&str> {
+        self.property("logicalType")?.value.as_str()
+    }
+
+    /// Returns the digits of a property, or `0` if it is missing or not an integer.
+    pub fn integer_property(&self, key: &str) -> &str {
+        match self.property(key).map(|node| &node.value) {
+            Some(JsonValue::Integer(digits)) => digits,
+            _ => "0",
+        }
+    }
+
     /// Returns the value of a key such as `logicalType`.
     pub fn property(&self, key: &str) -> Option<&JsonNode> {
         let property = self.properties.iter().find(|member| *member.key == *key)?;
@@ -237,6 +261,18 @@ impl AvroKind {
         match self {
             Self::Primitive(primitive) => primitive.name(),
             _ => self.into(),
+        }
+    }
+
+    pub fn is_null(&self) -> bool {
+        matches!(self, Self::Primitive(Primitive::Null))
+    }
+
+    /// Returns the type of an array's items or a map's values.
+    pub fn item_type(&self) -> Option<TypeId> {
+        match self {
+            Self::Array(item) | Self::Map(item) => Some(*item),
+            _ => None,
         }
     }
 

@@ -9,7 +9,7 @@ use super::node::AvroNode;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
+use crate::lang::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 
@@ -143,6 +143,7 @@ impl<'a> AvroCollector<'a> {
             },
             direction,
             causes: Vec::new(),
+            trigger: Trigger::lost_field(WriterReader::from_versions(rename.fields, direction)),
         }
     }
 

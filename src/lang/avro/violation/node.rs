@@ -80,8 +80,13 @@ impl AvroNode {
     }
 
     fn problem_kind(&self) -> Option<ProblemKind> {
+        Some(self.problem()?.kind)
+    }
+
+    /// Returns the problem, if the violation is about reading.
+    pub(in crate::lang::avro) fn problem(&self) -> Option<&Problem> {
         match &self.words {
-            AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem.kind),
+            AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem),
             _ => None,
         }
     }

@@ -55,6 +55,7 @@ impl ProtobufEvidence {
                     return Some(Example {
                         written: writer.message_to_json(&sent, writer.root),
                         read: None,
+                        text: None,
                     });
                 }
                 continue;
@@ -66,6 +67,7 @@ impl ProtobufEvidence {
                 return Some(Example {
                     written: writer.message_to_json(&sent, writer.root),
                     read: Some(reader.message_to_json(&received, reader.root)),
+                    text: None,
                 });
             }
         }

@@ -4,7 +4,9 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader};
+use crate::model::{
+    Direction, ExampleText, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader,
+};
 use crate::output::parts::words::{self, Detail};
 
 /// Returns whether a finding fails only because its rule is conservative. The `wire` profile would
@@ -80,10 +82,18 @@ fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impac
         };
     };
 
-    let value = inline_json(&example.written);
-    match example.read.as_ref().map(inline_json) {
-        Some(result) => format!("{value} written {writer} reads as {result} {reader}"),
-        None => format!("{value} written {writer} cannot be parsed {reader}"),
+    let text = example.text.unwrap_or_else(|| ExampleText {
+        written: inline_json(&example.written),
+        read: example.read.as_ref().map(inline_json),
+        readers: None,
+    });
+    let value = text.written;
+    match (text.read, text.readers) {
+        (Some(result), _) => format!("{value} written {writer} reads as {result} {reader}"),
+        (None, Some(readers)) => {
+            format!("{value} written {writer} cannot be parsed {reader} by {readers}")
+        }
+        (None, None) => format!("{value} written {writer} cannot be parsed {reader}"),
     }
 }
 

@@ -5,7 +5,8 @@ use std::collections::HashSet;
 
 use super::{PRESENT, name_or_empty};
 use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{RecordPairId, Resolution};
+use crate::lang::avro::resolve::resolution::{RecordPairId, Resolution, UseSite};
+use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::lang::avro::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::model::{Change, Direction, Property, WriterReader};
 
@@ -29,7 +30,12 @@ pub(super) fn unusable_defaults(
         for &index in &resolution.pairs[pair].unmatched.reader {
             let field = &records.reader.kind.fields()[index];
             if checker.has_invalid_default(field) {
-                problems.push(unusable_default(records, field, direction));
+                let indices = WriterReader {
+                    writer: None,
+                    reader: Some(index),
+                };
+                let trigger = resolution.trigger(UseSite::field(pair, indices), TriggerValue::Any);
+                problems.push(unusable_default(records, field, direction).triggered_by(trigger));
             }
         }
         problems

@@ -10,6 +10,7 @@ use itertools::Itertools;
 use super::{name_or_empty, type_offsets, unions};
 use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
 use crate::lang::avro::resolve::resolution::{LeafUse, RecordPairId, RecordUse, Resolution};
+use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::lang::avro::schema::{TypeId, namespace_of};
 use crate::model::{Change, Direction, Property, WriterReader};
 use crate::wording::simple_name;
@@ -42,7 +43,8 @@ pub(super) fn misnamed_records(
                 .causes
                 .extend(type_changes_at(&uses, resolution, direction));
         }
-        Some(problem)
+        let value = TriggerValue::Of(resolution.pairs[pair].ids);
+        Some(problem.triggered_by(resolution.trigger(uses.first()?.node, value)))
     })
 }
 

@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use super::{PRESENT, name_or_empty, type_offsets};
 use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
 use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
-use crate::lang::avro::schema::AvroType;
+use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the symbols that the reader fails on. Leaves that are no enums have none.
@@ -19,9 +19,10 @@ pub(super) fn unknown_symbols(
 ) -> impl Iterator<Item = Problem> {
     leaves
         .iter()
-        .map(|leaf| resolution.schemas.types(leaf.ids))
-        .filter(|enums| enums.reader.kind.default_symbol().is_none())
-        .flat_map(move |enums| missing_symbols(enums, ProblemKind::UnknownSymbol, direction))
+        .filter(|leaf| default_symbol(leaf, resolution).is_none())
+        .flat_map(move |leaf| {
+            missing_symbols(leaf, resolution, ProblemKind::UnknownSymbol, direction)
+        })
 }
 
 /// Returns the symbols that the reader replaces by a default. Leaves that are no enums have none.
@@ -32,17 +33,20 @@ pub(super) fn replaced_symbols(
 ) -> impl Iterator<Item = Problem> {
     leaves
         .iter()
-        .map(|leaf| resolution.schemas.types(leaf.ids))
-        .filter(|enums| enums.reader.kind.default_symbol().is_some())
-        .flat_map(move |enums| missing_symbols(enums, ProblemKind::ReplacedSymbol, direction))
+        .filter(|leaf| default_symbol(leaf, resolution).is_some())
+        .flat_map(move |leaf| {
+            missing_symbols(leaf, resolution, ProblemKind::ReplacedSymbol, direction)
+        })
 }
 
 /// Returns a problem of the given kind for each symbol of the writer's enum that the reader lacks.
 fn missing_symbols(
-    enums: WriterReader<&AvroType>,
+    leaf: &LeafUse,
+    resolution: &Resolution<'_>,
     kind: ProblemKind,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
+    let enums = resolution.schemas.types(leaf.ids);
     let enum_name = name_or_empty(enums.in_new_version(direction));
     let offsets = type_offsets(enums);
     let values = WriterReader {
@@ -52,11 +56,17 @@ fn missing_symbols(
     let change = Change::optional(Property::Name, values.versions(direction));
 
     let known: HashSet<_> = enums.reader.kind.symbols().iter().collect();
-    let symbols = enums.writer.kind.symbols().iter();
+    let symbols = enums.writer.kind.symbols().iter().enumerate();
     symbols
-        .filter(move |symbol| !known.contains(symbol))
-        .map(move |symbol| {
+        .filter(move |(_, symbol)| !known.contains(symbol))
+        .map(move |(index, symbol)| {
             let element = format!("{enum_name}.{symbol}");
-            Problem::new(kind, element, change.clone(), offsets, direction)
+            let trigger = resolution.trigger(leaf.node, TriggerValue::Symbol(leaf.ids, index));
+            Problem::new(kind, element, change.clone(), offsets, direction).triggered_by(trigger)
         })
+}
+
+fn default_symbol<'a>(leaf: &LeafUse, resolution: &Resolution<'a>) -> Option<&'a str> {
+    let enums = resolution.schemas.types(leaf.ids);
+    enums.reader.kind.default_symbol()
 }

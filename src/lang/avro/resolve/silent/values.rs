@@ -3,9 +3,9 @@
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
 //! microseconds. It also allows promotions that round, such as from `long` to `float`.
 
-use crate::lang::avro::json::JsonValue;
 use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
 use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
+use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::lang::avro::schema::{
     AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive,
 };
@@ -30,12 +30,16 @@ fn changed_value(
     direction: Direction,
 ) -> Option<Problem> {
     let types = resolution.schemas.types(leaf.ids);
-    let (kind, change) = if let Some(change) = changed_unit(types, direction) {
-        (ProblemKind::Scale, change)
+    let (kind, change, value) = if let Some(change) = changed_unit(types, direction) {
+        (ProblemKind::Scale, change, TriggerValue::Of(leaf.ids))
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
         let keywords = types.map(|avro_type| avro_type.kind.keyword());
         let change = Change::new(Property::Type, keywords.versions(direction));
-        (ProblemKind::Inexact, change)
+        (
+            ProblemKind::Inexact,
+            change,
+            TriggerValue::Inexact(leaf.ids),
+        )
     } else {
         return None;
     };
@@ -50,6 +54,7 @@ fn changed_value(
     let offsets = offsets(leaf, resolution);
     Some(Problem {
         causes: causes(kind, declaration),
+        trigger: Some(resolution.trigger(leaf.node, value)),
         ..Problem::new(kind, element, change, offsets, direction)
     })
 }
@@ -150,10 +155,10 @@ fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
         });
     }
 
-    let logical_type = avro_type.property("logicalType")?.value.as_str()?;
+    let logical_type = avro_type.logical_type()?;
     if logical_type == "decimal" {
-        let precision = integer_property(avro_type, "precision");
-        let scale = integer_property(avro_type, "scale");
+        let precision = avro_type.integer_property("precision");
+        let scale = avro_type.integer_property("scale");
         return Some(ValueMeaning {
             description: format!("decimal({precision}, {scale})"),
             unit: scale,
@@ -169,12 +174,4 @@ fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
         });
     }
     None
-}
-
-/// Returns the digits of a property, or `0` if it is missing or not an integer.
-fn integer_property<'a>(avro_type: &'a AvroType, key: &str) -> &'a str {
-    match avro_type.property(key).map(|node| &node.value) {
-        Some(JsonValue::Integer(digits)) => digits,
-        _ => "0",
-    }
 }

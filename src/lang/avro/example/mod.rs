@@ -1,0 +1,108 @@
+//! Builds a value that shows a problem with reading.
+//!
+//! `write` makes a complete value of the writer's schema around the problem's trigger, and `read`
+//! converts it as the reader would. `json` encodes both, and `text` abbreviates them for messages.
+//! `tests/e2e/avro/` confirms the results with Avro for Java.
+
+mod datum;
+mod logical;
+mod sample;
+mod write;
+mod read;
+mod json;
+mod text;
+
+use std::sync::{Arc, OnceLock};
+
+use super::resolve::{Problem, ProblemKind, ReadPlan, Trigger};
+use super::schema::AvroSchema;
+use super::stack::on_large_stack;
+use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, WriterReader};
+
+/// Two versions of a schema, and the plans that all their examples share.
+#[derive(Debug)]
+pub(super) struct ExampleSource {
+    schemas: OldNew<Arc<AvroSchema>>,
+    backward: OnceLock<ReadPlan>,
+    forward: OnceLock<ReadPlan>,
+}
+
+impl ExampleSource {
+    pub fn new(schemas: OldNew<Arc<AvroSchema>>) -> Self {
+        Self {
+            schemas,
+            backward: OnceLock::new(),
+            forward: OnceLock::new(),
+        }
+    }
+
+    pub fn evidence(self: &Arc<Self>, problem: &Problem) -> Option<Box<dyn Evidence>> {
+        Some(Box::new(AvroEvidence {
+            source: Arc::clone(self),
+            direction: problem.direction,
+            kind: problem.kind,
+            trigger: problem.trigger?,
+        }))
+    }
+
+    fn schemas(&self, direction: Direction) -> WriterReader<&AvroSchema> {
+        WriterReader::from_versions(self.schemas.as_ref().map(Arc::as_ref), direction)
+    }
+
+    fn plan(&self, direction: Direction) -> &ReadPlan {
+        let cache = match direction {
+            Direction::Backward => &self.backward,
+            Direction::Forward => &self.forward,
+        };
+        cache.get_or_init(|| {
+            let plan = on_large_stack(|| ReadPlan::new(self.schemas(direction)));
+            plan.flatten().unwrap_or_default()
+        })
+    }
+}
+
+#[derive(Debug)]
+struct AvroEvidence {
+    source: Arc<ExampleSource>,
+    direction: Direction,
+    kind: ProblemKind,
+    trigger: Trigger,
+}
+
+impl Evidence for AvroEvidence {
+    fn example(&self, impact: Impact) -> Option<Example> {
+        let schemas = self.source.schemas(self.direction);
+        let plan = self.source.plan(self.direction);
+
+        let written = write::write(schemas, plan, self.trigger)?;
+        let read = match impact {
+            Impact::None => return None,
+            Impact::Refused => None,
+            Impact::Lost | Impact::Misread => {
+                Some(read::read(schemas, plan, self.trigger, &written)?)
+            }
+        };
+
+        let text = ExampleText {
+            written: text::abbreviate(schemas.writer, &written),
+            read: read
+                .as_ref()
+                .map(|read| text::abbreviate(schemas.reader, read)),
+            readers: affected_readers(self.kind),
+        };
+        Some(Example {
+            written: json::encode(schemas.writer, &written),
+            read: read.map(|read| json::encode(schemas.reader, &read)),
+            text: Some(text),
+        })
+    }
+}
+
+/// Names the readers that fail, for the problems that Avro for Java tolerates.
+fn affected_readers(kind: ProblemKind) -> Option<&'static str> {
+    match kind {
+        ProblemKind::RenamedRecord => Some("libraries that check record names"),
+        ProblemKind::UnusableDefault => Some("libraries that validate defaults"),
+        _ => None,
+    }
+}

@@ -1,0 +1,68 @@
+//! Abbreviates a value for a message: `{"items": [{"price": 0.05, …}], …}`.
+
+use itertools::Itertools;
+use serde_json::Value;
+
+use super::datum::{Content, Datum};
+use super::logical;
+use crate::lang::avro::schema::{AvroField, AvroSchema, TypeId};
+use crate::wording::shorten;
+
+/// How many fields are shown if a problem is about a whole record.
+const LEADING_FIELDS: usize = 2;
+
+pub(super) fn abbreviate(schema: &AvroSchema, datum: &Datum) -> String {
+    shorten(display(schema, schema.root, datum))
+}
+
+fn display(schema: &AvroSchema, declared: TypeId, datum: &Datum) -> String {
+    let avro_type = &schema.types[datum.type_id];
+    let display_item = |item: &Datum| {
+        display(
+            schema,
+            avro_type.kind.item_type().unwrap_or(item.type_id),
+            item,
+        )
+    };
+    let text = match &datum.content {
+        Content::Scalar(value) => {
+            logical::display(avro_type, value).unwrap_or_else(|| value.to_string())
+        }
+        Content::Array(items) => format!("[{}]", items.iter().map(display_item).join(", ")),
+        Content::Map(entries) => {
+            let mut entries = entries
+                .iter()
+                .map(|(key, item)| member(key, &display_item(item)));
+            format!("{{{}}}", entries.join(", "))
+        }
+        Content::Record(values) if !datum.is_relevant && !values.is_empty() => "{…}".to_owned(),
+        Content::Record(values) => record(schema, avro_type.kind.fields(), values),
+    };
+
+    // The member of a union is named only if the value could belong to another one.
+    let mut non_null = schema
+        .alternatives(declared)
+        .filter(|&id| !schema.types[id].kind.is_null());
+    if non_null.nth(1).is_some() && !avro_type.kind.is_null() {
+        return format!("{{{}}}", member(avro_type.label(), &text));
+    }
+    text
+}
+
+fn record(schema: &AvroSchema, fields: &[AvroField], values: &[Datum]) -> String {
+    let has_relevant = values.iter().any(|value| value.is_relevant);
+    let mut members = Vec::new();
+    for (index, (field, value)) in fields.iter().zip(values).enumerate() {
+        if value.is_relevant || (!has_relevant && index < LEADING_FIELDS) {
+            members.push(member(&field.name, &display(schema, field.type_id, value)));
+        }
+    }
+    if members.len() < fields.len() {
+        members.push("…".to_owned());
+    }
+    format!("{{{}}}", members.join(", "))
+}
+
+fn member(key: &str, value: &str) -> String {
+    format!("{}: {value}", Value::from(key))
+}

@@ -1,0 +1,101 @@
+//! Suggests a default for a new field, and adds it if it is `null`. Any other value would invent
+//! data for old records, so the user has to choose it.
+
+mod insertion;
+mod zero;
+
+use super::document::AvroDocument;
+use super::parse::AvroForm;
+use super::resolve::{Problem, ProblemKind};
+use super::schema::{AvroField, AvroSchema};
+use crate::model::{Direction, Fix, FixEffect};
+
+/// A field of the proposed schema that needs a default, and has none.
+pub(super) struct MissingDefault<'a> {
+    schema: &'a AvroSchema,
+    document: Option<&'a AvroDocument>,
+    field: &'a AvroField,
+}
+
+impl<'a> MissingDefault<'a> {
+    /// Returns `None` for any other problem. `schema` and `document` are the proposed version.
+    pub fn new(
+        problem: &Problem,
+        schema: &'a AvroSchema,
+        document: Option<&'a AvroDocument>,
+    ) -> Option<Self> {
+        if problem.kind != ProblemKind::MissingDefault || problem.direction != Direction::Backward {
+            return None;
+        }
+        let pair = problem.trigger?.field?;
+        let record = schema.types.get(pair.records.reader)?;
+        let field = record.kind.fields().get(pair.indices.reader?)?;
+        field.default.is_none().then_some(Self {
+            schema,
+            document,
+            field,
+        })
+    }
+
+    /// Returns a help with the text to paste, unless the type has no short value.
+    pub fn help(&self) -> Option<String> {
+        let null = self.syntax("null");
+        Some(match self.null_position() {
+            Some(0) => format!("add `{null}`"),
+            Some(_) => format!("put `null` first in the union, and add `{null}`"),
+            None => {
+                let value = zero::zero_value(self.schema, self.field.type_id)?;
+                format!("add a default, such as `{}`", self.syntax(&value))
+            }
+        })
+    }
+
+    /// Whether all libraries accept `null`. Many require the first member of a union.
+    pub fn accepts_null(&self) -> bool {
+        self.null_position() == Some(0)
+    }
+
+    /// Returns the edit that adds `null`, unless the field is in an import or in stored data.
+    pub fn fix(&self, effect: FixEffect) -> Option<Fix> {
+        let file = self.document?.main();
+        let original = file.editable_text()?;
+        let insertion = match file.form {
+            AvroForm::Idl => insertion::in_idl(&original, self.field.offset)?,
+            AvroForm::Schema | AvroForm::Protocol => {
+                insertion::in_json(&original, self.field.offset)?
+            }
+        };
+
+        Some(Fix {
+            title: format!("add `{}`", self.syntax("null")),
+            is_complete: effect == FixEffect::RemovesFinding,
+            location: file.locate(insertion.offset..insertion.offset),
+            offset: insertion.offset,
+            parts: vec![insertion.text],
+            original,
+        })
+    }
+
+    fn null_position(&self) -> Option<usize> {
+        let mut alternatives = self.schema.alternatives(self.field.type_id);
+        alternatives.position(|id| self.schema.types[id].kind.is_null())
+    }
+
+    /// Writes a default in the syntax of the field's file.
+    fn syntax(&self, value: &str) -> String {
+        match self
+            .document
+            .and_then(|document| document.file_at(self.field.offset))
+        {
+            Some((file, _)) if file.form == AvroForm::Idl => format!("= {value}"),
+            _ => format!("\"default\": {value}"),
+        }
+    }
+}
+
+/// Returns the error in an edited file, if it has one. Its imports are not loaded.
+#[cfg(feature = "cli")]
+pub fn objection(path: &std::path::Path, edited: &[u8]) -> Option<String> {
+    let error = AvroForm::detect(path, edited).validate(edited).err()?;
+    Some(error.message)
+}

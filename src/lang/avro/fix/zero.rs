@@ -1,0 +1,78 @@
+//! Picks the default that a help suggests: zero, empty, or the first symbol.
+
+use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
+
+/// The limit for a suggestion, in bytes.
+const MAX_LENGTH: usize = 120;
+
+/// Returns the JSON of a default that all libraries accept, unless it is too long.
+pub(super) fn zero_value(schema: &AvroSchema, id: TypeId) -> Option<String> {
+    let mut writer = ZeroWriter {
+        schema,
+        json: String::new(),
+    };
+    writer.value(id)?;
+    Some(writer.json)
+}
+
+struct ZeroWriter<'a> {
+    schema: &'a AvroSchema,
+    json: String,
+}
+
+impl ZeroWriter<'_> {
+    fn value(&mut self, id: TypeId) -> Option<()> {
+        match &self.schema.types[id].kind {
+            AvroKind::Primitive(Primitive::Null) => self.push("null"),
+            AvroKind::Primitive(Primitive::Boolean) => self.push("false"),
+            AvroKind::Primitive(Primitive::Int | Primitive::Long) => self.push("0"),
+            AvroKind::Primitive(Primitive::Float | Primitive::Double) => self.push("0.0"),
+            AvroKind::Primitive(Primitive::Bytes | Primitive::String) => {
+                // Java cannot convert an empty value to these types.
+                self.string(match self.schema.types[id].logical_type() {
+                    Some("decimal") => "\\u0000",
+                    Some("uuid") => "00000000-0000-0000-0000-000000000000",
+                    _ => "",
+                })
+            }
+            AvroKind::Fixed(size) => self.string(&"\\u0000".repeat(MAX_LENGTH.min(*size as usize))),
+            AvroKind::Enum { symbols, default } => {
+                self.string(default.as_ref().or(symbols.first())?)
+            }
+            AvroKind::Array(_) => self.push("[]"),
+            AvroKind::Map(_) => self.push("{}"),
+            AvroKind::Union(members) => self.value(*members.first()?),
+            AvroKind::Record(fields) => self.record(fields),
+            AvroKind::Reference(_) => None,
+        }
+    }
+
+    fn record(&mut self, fields: &[AvroField]) -> Option<()> {
+        self.push("{")?;
+        let required = fields.iter().filter(|field| field.default.is_none());
+        for (index, field) in required.enumerate() {
+            if index > 0 {
+                self.push(", ")?;
+            }
+            self.string(&field.name)?;
+            self.push(": ")?;
+            self.value(field.type_id)?;
+        }
+        self.push("}")
+    }
+
+    fn string(&mut self, text: &str) -> Option<()> {
+        self.push("\"")?;
+        self.push(text)?;
+        self.push("\"")
+    }
+
+    /// Returns `None` beyond the limit, which also ends the recursion.
+    fn push(&mut self, text: &str) -> Option<()> {
+        if self.json.len() + text.len() > MAX_LENGTH {
+            return None;
+        }
+        self.json.push_str(text);
+        Some(())
+    }
+}
