@@ -199,6 +199,8 @@ fn kind<'s>(
             .collect()
     } else if let Some(constant) = value.get("const") {
         vec![format!("`{constant}`")]
+    } else if value.get("type").is_none() {
+        vec!["any".to_owned()]
     } else {
         let types = value["type"]
             .as_array()

@@ -24,6 +24,8 @@ pub struct AvroFile {
     pub is_confidential: bool,
     /// The lines of the text, once a position was needed.
     lines: OnceLock<Lines>,
+    /// Caches [`Self::as_str`], because a file can have thousands of fixes.
+    decoded: OnceLock<Option<Box<str>>>,
 }
 
 impl AvroFile {
@@ -40,6 +42,7 @@ impl AvroFile {
             text: text.into(),
             is_confidential: false,
             lines: OnceLock::new(),
+            decoded: OnceLock::new(),
         }
     }
 
@@ -63,6 +66,12 @@ impl AvroFile {
     pub fn editable_text(&self) -> Option<Arc<[u8]>> {
         let is_source = AvroForm::of_name(Path::new(self.origin.path())) == Some(self.form);
         (is_source && !self.is_confidential).then(|| Arc::clone(&self.text))
+    }
+
+    /// Returns the text if it is UTF-8.
+    pub fn as_str(&self) -> Option<&str> {
+        let decode = || str::from_utf8(&self.text).ok().map(Box::from);
+        self.decoded.get_or_init(decode).as_deref()
     }
 
     /// Returns the location of a range of bytes.

@@ -18,8 +18,7 @@ pub(super) fn in_idl(source: &[u8], name_offset: usize) -> Option<Insertion> {
 }
 
 /// Appends the default to the object whose `name` has its value at `name_offset`.
-pub(super) fn in_json(source: &[u8], name_offset: usize) -> Option<Insertion> {
-    let source = str::from_utf8(source).ok()?;
+pub(super) fn in_json(source: &str, name_offset: usize) -> Option<Insertion> {
     let (before, rest) = source.split_at_checked(name_offset)?;
     let length = json::end_of_last_member(rest).ok()?;
 

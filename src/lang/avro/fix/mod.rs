@@ -62,7 +62,7 @@ impl<'a> MissingDefault<'a> {
         let insertion = match file.form {
             AvroForm::Idl => insertion::in_idl(&original, self.field.offset)?,
             AvroForm::Schema | AvroForm::Protocol => {
-                insertion::in_json(&original, self.field.offset)?
+                insertion::in_json(file.as_str()?, self.field.offset)?
             }
         };
 

@@ -101,20 +101,23 @@ impl<'a> AvroResolver<'a> {
 
         let mut branches = Vec::new();
         for (index, writer) in self.schemas.writer.alternatives(ids.writer).enumerate() {
-            let direct = WriterReader { writer, ..ids };
             let reader = if is_positional {
                 members.get(index).copied()
             } else if types.reader.kind.is_union() {
                 self.choose_member(writer, members)
             } else {
-                // A missing default is a fault of the field, and not of its record.
-                let fits = self.known_pairs.contains_key(&direct)
-                    || self.visit(direct, UseSite::top_level());
-                fits.then_some(ids.reader)
+                Some(ids.reader)
             };
+            let reader =
+                reader.filter(|&reader| self.can_start_reading(WriterReader { writer, reader }));
             branches.push(Branch { writer, reader });
         }
         (!self.resolution.is_incomplete).then_some(branches)
+    }
+
+    /// Whether the types themselves fit. Records always do: their faults belong to their fields.
+    fn can_start_reading(&mut self, ids: WriterReader<TypeId>) -> bool {
+        self.known_pairs.contains_key(&ids) || self.visit(ids, UseSite::top_level())
     }
 
     /// Avro matches two unions by position if their members have the same shapes in the same order.
