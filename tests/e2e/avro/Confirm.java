@@ -34,7 +34,8 @@ public class Confirm {
         Object received;
         try {
             received = read(RAW, writer, reader, bytes);
-        } catch (AvroTypeException error) {
+        } catch (AvroTypeException | EOFException error) {
+            // Before it compares the item types, Java checks that the data is long enough for the reader's.
             return isRefused ? "confirmed" : "reading fails";
         }
         if (isRefused) {

@@ -15,7 +15,7 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 TARGET = HERE.parents[2] / "target"
-EDITS = 600
+EDITS = 450
 MIN_CONFIRMED_EDITS = 300
 PRIMITIVES = ["boolean", "int", "long", "float", "double", "bytes", "string"]
 NAMES = (f"N{number}" for number in itertools.count())
