@@ -258,7 +258,7 @@ fn attach_wanted(
     found: Vec<Violation<AvroNode>>,
     checker: RejectionChecker,
 ) -> Vec<AnyViolation> {
-    let examples = pair.example_source();
+    let examples = pair.example_source(&found);
     let is_avro_data = !pair.describes_other_format();
 
     let mut violations = Vec::new();

@@ -81,15 +81,22 @@ impl SchemaPair {
     }
 
     /// Returns `None` unless the data is in Avro's binary encoding. Other readers follow other rules.
-    pub(super) fn example_source(&self) -> Option<Arc<ExampleSource>> {
+    pub(super) fn example_source(
+        &self,
+        violations: &[Violation<AvroNode>],
+    ) -> Option<Arc<ExampleSource>> {
         let old = self.old.as_ref()?;
         if old.encoding != AvroEncoding::Binary || self.describes_other_format() {
             return None;
         }
-        Some(Arc::new(ExampleSource::new(OldNew {
+        let schemas = OldNew {
             old: Arc::clone(&old.schema),
             new: Arc::clone(&self.new.schema),
-        })))
+        };
+        let problems = violations
+            .iter()
+            .filter_map(|violation| violation.node.problem());
+        Some(Arc::new(ExampleSource::new(schemas, problems.count())))
     }
 
     pub(super) fn attach_with_examples(

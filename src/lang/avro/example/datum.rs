@@ -8,6 +8,9 @@ use crate::lang::avro::schema::TypeId;
 const MAX_VALUES: usize = 1_000;
 const BYTES_PER_VALUE: usize = 32;
 
+/// The limit for all examples of a schema. Each repeats the whole record, which is quadratic.
+const MAX_TOTAL_VALUES: usize = 200_000;
+
 /// The limit for nested values, both above and below a trigger.
 pub(super) const MAX_DEPTH: usize = 24;
 
@@ -47,12 +50,19 @@ impl Datum {
 }
 
 /// Limits the size of an example. The smallest value of a schema can be exponentially large.
-#[derive(Default)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct SizeBudget {
     values: usize,
+    limit: usize,
 }
 
 impl SizeBudget {
+    /// Returns an equal share of the total, so that the order of requests does not matter.
+    pub fn for_one_of(example_count: usize) -> Self {
+        let limit = MAX_VALUES.min(MAX_TOTAL_VALUES / example_count.max(1));
+        Self { values: 0, limit }
+    }
+
     /// Counts a value with its name or its text. Returns `None` beyond the limit.
     pub fn spend_value(&mut self, bytes: usize) -> Option<()> {
         self.values += 1;
@@ -62,6 +72,6 @@ impl SizeBudget {
     /// Counts more text of the same value. Returns `None` beyond the limit.
     pub fn spend_bytes(&mut self, bytes: usize) -> Option<()> {
         self.values = self.values.saturating_add(bytes / BYTES_PER_VALUE);
-        (self.values <= MAX_VALUES).then_some(())
+        (self.values <= self.limit).then_some(())
     }
 }

@@ -14,6 +14,7 @@ mod text;
 
 use std::sync::{Arc, OnceLock};
 
+use self::datum::SizeBudget;
 use super::resolve::{Problem, ProblemKind, ReadPlan, Trigger};
 use super::schema::AvroSchema;
 use super::stack::on_large_stack;
@@ -23,14 +24,16 @@ use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, Wr
 #[derive(Debug)]
 pub(super) struct ExampleSource {
     schemas: OldNew<Arc<AvroSchema>>,
+    budget: SizeBudget,
     backward: OnceLock<ReadPlan>,
     forward: OnceLock<ReadPlan>,
 }
 
 impl ExampleSource {
-    pub fn new(schemas: OldNew<Arc<AvroSchema>>) -> Self {
+    pub fn new(schemas: OldNew<Arc<AvroSchema>>, problem_count: usize) -> Self {
         Self {
             schemas,
+            budget: SizeBudget::for_one_of(problem_count),
             backward: OnceLock::new(),
             forward: OnceLock::new(),
         }
@@ -73,13 +76,14 @@ impl Evidence for AvroEvidence {
     fn example(&self, impact: Impact) -> Option<Example> {
         let schemas = self.source.schemas(self.direction);
         let plan = self.source.plan(self.direction);
+        let budget = self.source.budget;
 
-        let written = write::write(schemas, plan, self.trigger)?;
+        let written = write::write(schemas, plan, self.trigger, budget)?;
         let read = match impact {
             Impact::None => return None,
             Impact::Refused => None,
             Impact::Lost | Impact::Misread => {
-                Some(read::read(schemas, plan, self.trigger, &written)?)
+                Some(read::read(schemas, plan, self.trigger, &written, budget)?)
             }
         };
 

@@ -14,12 +14,13 @@ pub(super) fn read(
     plan: &ReadPlan,
     trigger: Trigger,
     written: &Datum,
+    budget: SizeBudget,
 ) -> Option<Datum> {
     let mut reader = ExampleReader {
         schemas,
         plan,
         trigger,
-        budget: SizeBudget::default(),
+        budget,
     };
     reader.value(schemas.map(|schema| schema.root), written)
 }

@@ -18,10 +18,10 @@ pub(super) struct Sampler<'a> {
 }
 
 impl<'a> Sampler<'a> {
-    pub fn new(schema: &'a AvroSchema) -> Self {
+    pub fn new(schema: &'a AvroSchema, budget: SizeBudget) -> Self {
         Self {
             schema,
-            budget: SizeBudget::default(),
+            budget,
             open_records: Vec::new(),
         }
     }

@@ -1,6 +1,6 @@
 //! Builds a value from the inside out: first the trigger, and then each value that contains it.
 
-use super::datum::{Datum, MAX_DEPTH};
+use super::datum::{Datum, MAX_DEPTH, SizeBudget};
 use super::sample::Sampler;
 use crate::lang::avro::resolve::{FieldPair, ReadPlan, Trigger, TriggerValue, TypeIds};
 use crate::lang::avro::schema::{AvroSchema, TypeId};
@@ -11,8 +11,9 @@ pub(super) fn write(
     schemas: WriterReader<&AvroSchema>,
     plan: &ReadPlan,
     trigger: Trigger,
+    budget: SizeBudget,
 ) -> Option<Datum> {
-    let sampler = Sampler::new(schemas.writer);
+    let sampler = Sampler::new(schemas.writer, budget);
     let mut writer = ExampleWriter {
         schemas,
         plan,
