@@ -25,7 +25,7 @@ pub use finding::acceptance::{
 };
 pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
 pub use finding::described::{
-    Description, Evidence, Example, Finding, Occurrence, Signature, Status, UsedBy,
+    Description, Evidence, Example, Finding, Occurrence, Signature, Status, UsedBy, UserKind,
 };
 pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};

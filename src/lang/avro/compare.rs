@@ -1,5 +1,7 @@
 //! Compares two versions of a schema, by taking the steps of the other modules in order.
 
+use foldhash::HashSet;
+
 use super::budget::AvroBudget;
 use super::diff::AvroDiff;
 use super::matching::AvroMatching;
@@ -44,7 +46,7 @@ fn find_violations(
     let diff = AvroDiff::new(&matching, &mut budget);
 
     let mut collector = AvroCollector::new(schemas, &diff);
-    let mut readings = AvroReadingViolations::new(schemas, request.encoding);
+    let mut readings = AvroReadingViolations::new(&matching, request.encoding);
     for &direction in request.directions.iter().rev() {
         readings.add(direction, &mut collector);
     }
@@ -71,7 +73,7 @@ fn find_violations(
 
 /// Collects the violations about how two versions read each other's values.
 struct AvroReadingViolations<'a> {
-    schemas: OldNew<&'a AvroSchema>,
+    matching: &'a AvroMatching<'a>,
     encoding: AvroEncoding,
     /// What a reader does not get as it was written.
     problems: Vec<Violation<AvroNode>>,
@@ -80,9 +82,9 @@ struct AvroReadingViolations<'a> {
 }
 
 impl<'a> AvroReadingViolations<'a> {
-    fn new(schemas: OldNew<&'a AvroSchema>, encoding: AvroEncoding) -> Self {
+    fn new(matching: &'a AvroMatching<'a>, encoding: AvroEncoding) -> Self {
         Self {
-            schemas,
+            matching,
             encoding,
             problems: Vec::new(),
             exceeded_limits: Vec::new(),
@@ -91,13 +93,32 @@ impl<'a> AvroReadingViolations<'a> {
 
     /// Checks one direction, and adds its violations. `collector` notes which changes they explain.
     fn add(&mut self, direction: Direction, collector: &mut AvroCollector<'_>) {
-        let reading = AvroReading::new(self.schemas, direction, self.encoding);
-        if reading.is_incomplete {
-            let violation = violation::limit_exceeded(self.schemas.new, Some(direction));
-            self.exceeded_limits.push(violation);
+        let schemas = self.matching.schemas;
+        let mut found = collector.handle_reading(self.read(schemas, direction), direction);
+
+        // A reader that rejects a renamed type never looks inside it, so read again with equal names.
+        if found
+            .iter()
+            .any(|violation| violation.node.is_rejected_by_avro())
+            && let Some(old) = &self.matching.apply_renames()
+        {
+            let reported: HashSet<_> = found.iter().map(|it| it.element.clone()).collect();
+            let mut reading = self.read(OldNew { old, ..schemas }, direction);
+            reading
+                .problems
+                .retain(|problem| !reported.contains(&problem.element));
+            found.extend(collector.handle_reading(reading, direction));
         }
-        self.problems
-            .extend(collector.handle_reading(reading, direction));
+        self.problems.extend(found);
+    }
+
+    fn read(&mut self, schemas: OldNew<&AvroSchema>, direction: Direction) -> AvroReading {
+        let reading = AvroReading::new(schemas, direction, self.encoding);
+        if reading.is_incomplete {
+            self.exceeded_limits
+                .push(violation::limit_exceeded(schemas.new, Some(direction)));
+        }
+        reading
     }
 
     fn is_empty(&self) -> bool {

@@ -11,7 +11,7 @@ use itertools::Itertools;
 
 use super::schema::{ElementId, FileId, MessageId, Pool, Target};
 use crate::lang::node::Usage;
-use crate::model::UsedBy;
+use crate::model::{UsedBy, UserKind};
 
 /// How many names [`UsedBy`] contains.
 const MAX_NAMED_USERS: usize = 3;
@@ -95,9 +95,9 @@ impl Users {
             .map(|id| ElementId::Message(*id));
         let all_methods = methods.by_request.union(&methods.by_response);
         Some(Usage {
-            used_by: summarize(pool, other_messages),
-            methods: summarize(pool, all_methods.copied()),
-            responses: summarize(pool, methods.by_response.iter().copied()),
+            used_by: summarize(pool, UserKind::Message, other_messages),
+            methods: summarize(pool, UserKind::Method, all_methods.copied()),
+            responses: summarize(pool, UserKind::Method, methods.by_response.iter().copied()),
             is_in_request: !methods.by_request.is_empty(),
         })
     }
@@ -208,11 +208,16 @@ fn index_methods(pool: &Pool) -> HashMap<MessageId, MethodUses> {
 }
 
 /// Counts messages or methods, and names the first few.
-fn summarize(pool: &Pool, users: impl Iterator<Item = ElementId> + Clone) -> UsedBy {
+fn summarize(
+    pool: &Pool,
+    kind: UserKind,
+    users: impl Iterator<Item = ElementId> + Clone,
+) -> UsedBy {
     let named = users.clone().take(MAX_NAMED_USERS);
     UsedBy {
         first: named.map(|user| pool.full_name(user)).collect(),
         count: users.count(),
+        kind,
     }
 }
 

@@ -200,7 +200,7 @@ impl Description {
     }
 }
 
-/// Messages or methods that use an element, directly or indirectly.
+/// Messages, records or methods that use an element, directly or indirectly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UsedBy {
@@ -208,6 +208,37 @@ pub struct UsedBy {
     pub count: usize,
     /// The full names of the first ones.
     pub first: Vec<String>,
+    pub(crate) kind: UserKind,
+}
+
+impl UsedBy {
+    pub(crate) fn none(kind: UserKind) -> Self {
+        Self {
+            count: 0,
+            first: Vec::new(),
+            kind,
+        }
+    }
+}
+
+/// The kind of declarations in a [`UsedBy`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub enum UserKind {
+    Message,
+    Method,
+    Record,
+}
+
+impl UserKind {
+    /// How many users a finding lists in text.
+    pub fn max_shown(self) -> usize {
+        match self {
+            Self::Message => 2,
+            Self::Method => 3,
+            Self::Record => 5,
+        }
+    }
 }
 
 /// An existing version and a direction in which a rule applies.

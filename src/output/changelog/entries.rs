@@ -123,16 +123,7 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
                 .map(|finding| Item { finding, declared }),
         );
     }
-    // A renamed Avro type is also reported as a removed and an added schema.
-    let renamed = changed_values(&items, &Property::Name);
-    items.retain(|item| {
-        let finding = item.finding;
-        let repeats_rename = finding.signature.is_none()
-            && item.kind() != ChangeKind::Other
-            && finding.level < Level::Error
-            && renamed.contains(&*finding.element);
-        !repeats_rename && !item.is_change_of_use()
-    });
+    items.retain(|item| !item.is_change_of_use());
     items.sort_by_key(|item| {
         (
             Reverse(item.finding.level),

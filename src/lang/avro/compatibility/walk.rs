@@ -4,12 +4,16 @@
 //! matter. That is why each pair of named types keeps its own flaws, and only those that the top
 //! level leads to are collected in the end.
 
+use std::cell::OnceCell;
+
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::incompatibility::{
     Incompatibility, IncompatibilityKind, IncompatiblePart, IncompatiblePlace,
 };
+use crate::lang::avro::budget::AvroBudget;
+use crate::lang::avro::matching::AvroMatching;
 use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 use crate::lang::avro::stack::MAX_DEPTH;
 use crate::model::{Direction, OldNew, WriterReader};
@@ -28,6 +32,8 @@ pub(super) fn incompatibilities(
     let schemas = WriterReader::from_versions(versions, direction);
     let mut walk = CompatibilityWalk {
         schemas,
+        direction,
+        renamed_records: OnceCell::new(),
         flaws_by_types: HashMap::default(),
         steps: 0,
         depth: 0,
@@ -38,7 +44,7 @@ pub(super) fn incompatibilities(
         part: IncompatiblePart::Root,
     };
     let flaws = walk.compare(roots, place)?;
-    Some(walk.trace_to_causes(flaws, direction))
+    Some(walk.trace_to_causes(flaws))
 }
 
 /// A lead to an [`Incompatibility`]. It only consists of ids, because most leads are dropped.
@@ -68,6 +74,9 @@ impl IncompatiblePlace {
 /// The state of a walk. Its methods return the flaws of two types, or `None` at a limit.
 struct CompatibilityWalk<'a> {
     schemas: WriterReader<&'a AvroSchema>,
+    direction: Direction,
+    /// Only needed to explain a missing member of a union.
+    renamed_records: OnceCell<HashSet<OldNew<TypeId>>>,
     /// The flaws of the named types that were compared. Those that are being compared have none,
     /// so that a record can contain itself.
     flaws_by_types: HashMap<WriterReader<TypeId>, Vec<Flaw>>,
@@ -146,11 +155,31 @@ impl CompatibilityWalk<'_> {
         }
 
         let mut flaws =
-            first_flaws.unwrap_or_else(|| vec![place.flaw(IncompatibilityKind::UnionMember)]);
+            first_flaws.unwrap_or_else(|| vec![self.missing_member(writer, members, place)]);
         for flaw in &mut flaws {
             flaw.is_in_union = true;
         }
         Some(flaws)
+    }
+
+    /// Blames a record's new name if it was renamed, and otherwise the union that lacks it.
+    fn missing_member(&self, writer: TypeId, members: &[TypeId], place: IncompatiblePlace) -> Flaw {
+        let versions = self.schemas.versions(self.direction);
+        let renamed = self.renamed_records.get_or_init(|| {
+            let matching = AvroMatching::new(versions, &mut AvroBudget::default());
+            matching
+                .renames()
+                .filter(|&ids| versions.types(ids).old.kind.is_record())
+                .collect()
+        });
+        for &reader in members {
+            let types = WriterReader { writer, reader };
+            if renamed.contains(&types.versions(self.direction)) {
+                let part = IncompatiblePart::Name;
+                return IncompatiblePlace { types, part }.flaw(IncompatibilityKind::Name);
+            }
+        }
+        place.flaw(IncompatibilityKind::UnionMember)
     }
 
     /// Compares two records, enums or fixed types, unless that is or was done already.
@@ -231,7 +260,8 @@ impl CompatibilityWalk<'_> {
 
     /// Follows the flaws at the top level into the named types that they point at, and describes
     /// each place where something does not fit. Stops at [`MAX_INCOMPATIBILITIES`].
-    fn trace_to_causes(&self, top_level: Vec<Flaw>, direction: Direction) -> Vec<Incompatibility> {
+    fn trace_to_causes(&self, top_level: Vec<Flaw>) -> Vec<Incompatibility> {
+        let direction = self.direction;
         let versions = self.schemas.versions(direction);
 
         let mut found = Vec::new();

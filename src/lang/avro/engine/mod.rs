@@ -25,8 +25,12 @@ use crate::model::{
 };
 use crate::parallel::lock;
 
+mod users;
+
 mod node;
 mod plan;
+
+mod history_search;
 
 /// Returns the schema of a version as a registry stores it, if that is valid Avro.
 pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + Sync>;
@@ -69,6 +73,7 @@ impl AvroEngine {
         if let Versions::Stored(stored) = &self.versions {
             let pair = stored(proposed).map(|new| {
                 Arc::new(SchemaPair {
+                    users: None,
                     old: existing.and_then(stored),
                     new,
                 })
@@ -118,7 +123,11 @@ impl AvroEngine {
             }
         }
 
+        let reused = history_search::find_reused_names(self, job, &plan);
+        violations.extend(reused.violations);
+
         let mut pair = job.pair(violations);
+        pair.diagnostics.extend(reused.diagnostics);
         pair.rollout.has_removals = has_removals;
         pair.is_incomplete = !plan.is_complete();
         pair.is_identical =

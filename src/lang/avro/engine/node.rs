@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
+use super::users::TypeUsers;
 use crate::lang::Language;
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::resolve::AvroEncoding;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::violation::AvroNode;
-use crate::lang::node::{AnyViolation, Element, Node};
-use crate::model::{Description, ElementKind, Location, OldNew, Signature, SourceFile, Violation};
+use crate::lang::node::{AnyViolation, Element, Node, Usage};
+use crate::model::{
+    Description, ElementKind, Location, OldNew, Signature, SourceFile, UsedBy, UserKind, Violation,
+};
 
 /// A valid schema that is compared on its own.
 #[derive(Clone)]
@@ -48,7 +51,7 @@ impl TopLevelSchema {
         Some(self.schema.describe(field.type_id))
     }
 
-    fn locate(&self, offset: usize) -> Option<Location> {
+    pub(super) fn locate(&self, offset: usize) -> Option<Location> {
         self.document.as_ref()?.locate(offset)
     }
 }
@@ -57,6 +60,8 @@ impl TopLevelSchema {
 pub struct SchemaPair {
     pub old: Option<TopLevelSchema>,
     pub new: TopLevelSchema,
+    /// `None` if the proposed version is a single schema.
+    pub(super) users: Option<Arc<TypeUsers>>,
 }
 
 impl SchemaPair {
@@ -140,6 +145,20 @@ impl Node for EngineNode {
         Some(Signature {
             noun,
             field_type: self.pair.new.field_type(&self.element),
+        })
+    }
+
+    fn usage(&self) -> Option<Usage> {
+        let users = self.pair.users.as_ref()?;
+        let names = [&*self.element, namespace_of(&self.element)];
+        let owner = names
+            .into_iter()
+            .find(|name| self.pair.find_type(name).is_some())?;
+        Some(Usage {
+            used_by: users.of(owner)?,
+            methods: UsedBy::none(UserKind::Method),
+            responses: UsedBy::none(UserKind::Method),
+            is_in_request: false,
         })
     }
 

@@ -6,13 +6,17 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::node::{SchemaPair, TopLevelSchema};
+use super::users::TypeUsers;
+use crate::lang::avro::budget::AvroBudget;
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::load::{AvroSet, ScannedText};
+use crate::lang::avro::matching::AvroMatching;
 use crate::lang::avro::pairing::{
     CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType, VersionedTypePair,
-    has_other_statements, header_violations, list_types, moved_to_excluded_paths, pair_collections,
-    paired_files,
+    exclusive_names, has_other_statements, header_violations, list_types, moved_to_excluded_paths,
+    pair_collections, paired_files,
 };
+use crate::lang::avro::schema::AvroType;
 use crate::lang::engine::{EngineOptions, InvalidFile};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
@@ -57,6 +61,11 @@ impl AvroPlan {
             options,
             versions,
             reported: HashSet::default(),
+            users: versions
+                .new
+                .set
+                .and_then(AvroSet::files)
+                .map(TypeUsers::new),
             plan: Self::default(),
         };
         if let Err(error) = planner.run() {
@@ -79,6 +88,7 @@ struct Planner<'a> {
     versions: OldNew<IndexedSet<'a>>,
     /// One error can affect many types, but is reported once.
     reported: HashSet<ErrorKey>,
+    users: Option<Arc<TypeUsers>>,
     plan: AvroPlan,
 }
 
@@ -128,7 +138,10 @@ impl Planner<'_> {
         }
 
         let origin = &options.versions[self.versions.new.index].origin;
-        self.add_types(TypeChanges::new(&types, &options.exclusions, origin)?);
+        self.add_types(
+            TypeChanges::new(&types, &options.exclusions, origin)?,
+            &types,
+        );
         if !self.proposes_one_schema() {
             for pair in pair_collections(&files, &options.exclusions) {
                 self.add_collection(&pair)?;
@@ -168,17 +181,27 @@ impl Planner<'_> {
         matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
     }
 
-    fn add_types(&mut self, changes: TypeChanges<'_>) {
+    fn add_types(&mut self, changes: TypeChanges<'_>, types: &OldNew<Vec<VersionedType<'_>>>) {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
-
         for pair in changes.changed {
             self.add_changed(pair);
         }
-        for added in changes.added {
-            self.add_added(added);
+        if changes.added.is_empty() && changes.removed.is_empty() {
+            return;
         }
-        if !self.proposes_one_schema() {
-            for removed in changes.removed {
+
+        let renamed = self.renamed_within_users(types);
+        for added in changes.added {
+            let Some(new) = self.parse(self.versions.new, added) else {
+                continue;
+            };
+            self.add_pair(None, new);
+            if !renamed.contains(&added.element()) {
+                self.report(&added::RULE, added, added::describe, Change::added);
+            }
+        }
+        for removed in changes.removed {
+            if !self.proposes_one_schema() && !renamed.contains(&removed.element()) {
                 self.report(
                     &message_removed::RULE,
                     removed,
@@ -189,19 +212,40 @@ impl Planner<'_> {
         }
     }
 
+    /// Returns both names of each renamed type that is compared as part of a production schema.
+    fn renamed_within_users(&self, types: &OldNew<Vec<VersionedType<'_>>>) -> HashSet<String> {
+        let exclusive = exclusive_names(types);
+        let mut renamed = HashSet::default();
+        for pair in &self.plan.pairs {
+            let is_test = pair
+                .new
+                .file
+                .as_ref()
+                .is_some_and(SourceFile::is_test_or_third_party);
+            let Some(schemas) = pair.schemas().filter(|_| !is_test) else {
+                continue;
+            };
+            for ids in AvroMatching::new(schemas, &mut AvroBudget::default()).renames() {
+                let OldNew { old, new } = schemas.types(ids).map(AvroType::label);
+                if exclusive.old.contains(old) && exclusive.new.contains(new) {
+                    renamed.extend([old.to_owned(), new.to_owned()]);
+                }
+            }
+        }
+        renamed
+    }
+
+    fn add_pair(&mut self, old: Option<TopLevelSchema>, new: TopLevelSchema) {
+        let users = self.users.clone();
+        self.plan
+            .pairs
+            .push(Arc::new(SchemaPair { old, new, users }));
+    }
+
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
-            self.plan.pairs.push(Arc::new(SchemaPair { old, new }));
-        }
-    }
-
-    fn add_added(&mut self, added: &VersionedType<'_>) {
-        if let Some(new) = self.parse(self.versions.new, added) {
-            self.report(&added::RULE, added, added::describe, Change::added);
-            self.plan
-                .pairs
-                .push(Arc::new(SchemaPair { old: None, new }));
+            self.add_pair(old, new);
         }
     }
 

@@ -149,7 +149,7 @@ impl AvroFiles {
         }
     }
 
-    pub fn index(&self) -> &AvroIndex {
+    pub fn index(&self) -> &Arc<AvroIndex> {
         &self.importer.index
     }
 

@@ -85,6 +85,26 @@ impl<'a> AvroMatching<'a> {
             && self.used.old.find(names.new).is_none()
     }
 
+    /// Returns the types that have a new full name.
+    pub(super) fn renames(&self) -> impl Iterator<Item = OldNew<TypeId>> {
+        self.types
+            .iter()
+            .map(|pair| pair.ids)
+            .filter(|&ids| self.is_rename(ids))
+    }
+
+    /// Returns the old schema with the new names of its types, or `None` if none was renamed.
+    pub(super) fn apply_renames(&self) -> Option<AvroSchema> {
+        let mut renamed = None;
+        for ids in self.renames() {
+            let schema = renamed.get_or_insert_with(|| self.schemas.old.clone());
+            schema.types[ids.old]
+                .name
+                .clone_from(&self.schemas.new.types[ids.new].name);
+        }
+        renamed
+    }
+
     fn pair_by_name(&mut self) {
         for new in self.used.new.ids.clone() {
             if let Some(old) = self.used.old.find(self.schemas.new.types[new].label()) {

@@ -109,6 +109,9 @@ fn corresponding_members(
     pairing.pair_by_key(|avro_type| avro_type.short_name().unwrap_or(avro_type.label()));
     pairing.pair_first(has_alias_for_other, budget);
     pairing.pair_first(is_similar, budget);
+    if pairing.unpaired.old.len() == 1 && pairing.unpaired.new.len() == 1 {
+        pairing.pair_first(are_enums_or_fixed, budget);
+    }
     pairing.pair_by_promotion(members.new);
     pairing.pairs
 }
@@ -189,6 +192,15 @@ impl AvroMemberPairing<'_> {
 fn steps_to_compare(avro_type: &AvroType) -> usize {
     let aliases = avro_type.name.as_ref().map_or(0, |name| name.aliases.len());
     1 + aliases + avro_type.kind.fields().len() + avro_type.kind.symbols().len()
+}
+
+/// Readers reject these types by name alone. Unless they are paired, accepting the new name would
+/// hide every change to their symbols or size.
+fn are_enums_or_fixed(types: OldNew<&AvroType>) -> bool {
+    matches!(
+        (&types.old.kind, &types.new.kind),
+        (AvroKind::Enum { .. }, AvroKind::Enum { .. }) | (AvroKind::Fixed(_), AvroKind::Fixed(_))
+    )
 }
 
 fn has_alias_for_other(types: OldNew<&AvroType>) -> bool {

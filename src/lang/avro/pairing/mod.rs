@@ -5,6 +5,8 @@
 //! `collections` and `protocol` handle the parts of IDL files and protocols that are not types.
 
 mod types;
+mod renames;
+
 mod pairs;
 mod changes;
 mod collections;
@@ -16,6 +18,7 @@ use foldhash::HashSet;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
+pub use renames::{exclusive_names, keeps_most_fields};
 pub use types::{
     PairedFile, UnionFiles, VersionedType, list_types, moved_to_excluded_paths, paired_files,
 };

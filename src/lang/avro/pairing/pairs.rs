@@ -8,6 +8,7 @@ use std::hash::Hash;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::renames;
 use super::types::VersionedType;
 use crate::model::{OldNew, is_for_tests, shared_parts};
 
@@ -35,6 +36,10 @@ impl<'a> AvroPairing<'a> {
         };
         pairing.pair_by_full_name();
         pairing.pair_renamed();
+        for pair in renames::find(types, &pairing.left) {
+            pairing.add(pair);
+        }
+        pairing.pair_in_renamed_namespaces();
         pairing
     }
 
@@ -86,6 +91,23 @@ impl<'a> AvroPairing<'a> {
                     .unwrap_or(file),
             ))
         });
+        self.drop_paired();
+    }
+
+    /// Pairs the types that kept their simple name, and follow other types to a new namespace.
+    fn pair_in_renamed_namespaces(&mut self) {
+        let moved = self
+            .pairs
+            .iter()
+            .map(|pair| pair.map(VersionedType::namespace));
+        let moves: HashSet<_> = moved.filter(|names| names.old != names.new).collect();
+        for group in self.groups(|avro_type| top_level(avro_type)?.simple_name()) {
+            for pair in ranked_pairs(&group) {
+                if moves.contains(&pair.map(VersionedType::namespace)) {
+                    self.add(pair);
+                }
+            }
+        }
         self.drop_paired();
     }
 

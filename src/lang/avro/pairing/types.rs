@@ -5,6 +5,7 @@ use std::path::Path;
 use foldhash::{HashMap, HashSet};
 
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
+use crate::lang::avro::parse::FieldKey;
 use crate::lang::avro::schema::namespace_of;
 use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::lang::loader::SearchScope;
@@ -71,6 +72,11 @@ impl<'a> VersionedType<'a> {
             with_slashes(self.checked_path.unwrap_or(self.path)),
             self.namespace(),
         )
+    }
+
+    pub(super) fn fields(&self) -> &'a [FieldKey] {
+        self.definition
+            .map_or(&[], |definition| &definition.shape.fields)
     }
 
     pub(super) fn simple_name(&self) -> Option<&'a str> {

@@ -26,7 +26,7 @@ pub use header::{AvroHeader, AvroMessage, AvroProtocol};
 pub use idl::starts_like_idl;
 use itertools::Itertools;
 pub use names::AvroNames;
-pub use outline::{AvroOutline, AvroShape};
+pub use outline::{AvroOutline, AvroShape, FieldKey};
 
 use super::error::ParseError;
 use super::json::{self, JsonNode};
@@ -55,6 +55,13 @@ impl AvroSchema {
     pub fn parse_all_strictly(texts: &[&[u8]]) -> Result<Self, ParseError> {
         let schema = Self::parse_all(texts)?;
         schema.check_defaults()?;
+        Ok(schema)
+    }
+
+    /// Parses a text without its imports. Types from other files stay unresolved references.
+    pub(super) fn parse_standalone(text: AvroText<'_>) -> Result<Self, ParseError> {
+        let mut schema = parser::parse_unlinked(&[text])?.schema;
+        schema.resolve_references(|name| name);
         Ok(schema)
     }
 

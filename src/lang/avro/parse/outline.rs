@@ -8,6 +8,7 @@ use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
 use std::mem;
 use std::sync::LazyLock;
 
+use foldhash::quality::FixedState;
 use itertools::Itertools;
 
 use super::form::{AvroForm, AvroImport, AvroText};
@@ -51,6 +52,18 @@ pub struct AvroShape {
     pub uses: Vec<String>,
     /// The other full names under which it is read.
     pub aliases: Box<[Box<str>]>,
+    /// The fields of a record, sorted. Empty for other types.
+    pub fields: Box<[FieldKey]>,
+}
+
+/// A short hash of a field name. It is only used to detect renames, which tolerates collisions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct FieldKey(u32);
+
+impl FieldKey {
+    pub fn new(name: &str) -> Self {
+        Self((FixedState::default().hash_one(name) >> 32) as u32)
+    }
 }
 
 impl AvroShape {
@@ -60,6 +73,9 @@ impl AvroShape {
         builder.add_definition(id);
 
         let mut shape = builder.finish();
+        let fields = schema.types[id].kind.fields().iter();
+        shape.fields = fields.map(|field| FieldKey::new(&field.name)).collect();
+        shape.fields.sort_unstable();
         if let Some(declared) = &schema.types[id].name {
             shape.aliases.clone_from(&declared.aliases);
         }
@@ -144,6 +160,7 @@ impl AvroOutline {
                 digest,
                 uses: Vec::new(),
                 aliases: Box::default(),
+                fields: Box::default(),
             },
             types: BTreeMap::new(),
         }
@@ -189,6 +206,7 @@ impl<'a> ShapeBuilder<'a> {
             digest: self.hasher.finish(),
             uses: self.uses.into_iter().unique().map(str::to_owned).collect(),
             aliases: Box::default(),
+            fields: Box::default(),
         }
     }
 

@@ -10,10 +10,6 @@ use crate::wording;
 
 /// How many of the older versions that a finding affects are named.
 const MAX_NAMED_VERSIONS: usize = 3;
-/// How many of the messages that use an edited declaration are named.
-const MAX_NAMED_MESSAGES: usize = 2;
-/// How many of the methods that a finding affects are named.
-const MAX_NAMED_METHODS: usize = 3;
 
 /// Returns the details of a finding, except its help, in the order in which they are shown.
 pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
@@ -34,10 +30,10 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     if let Some(versions) = list_older_versions(finding) {
         details.push(Detail::new("also affects", versions));
     }
-    if let Some(messages) = list_users(finding.used_by.as_ref(), MAX_NAMED_MESSAGES, "message") {
+    if let Some(messages) = list_users(finding.used_by.as_ref()) {
         details.push(Detail::new("used by", messages));
     }
-    if let Some(methods) = list_users(finding.methods.as_ref(), MAX_NAMED_METHODS, "method") {
+    if let Some(methods) = list_users(finding.methods.as_ref()) {
         details.push(Detail::new("methods", methods));
     }
 
@@ -85,20 +81,21 @@ fn list_older_versions(finding: &Finding) -> Option<String> {
 
 /// Lists the messages or methods that use a declaration, in at most `max_items` items. Returns
 /// `None` if there are none.
-fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<String> {
+fn list_users(users: Option<&UsedBy>) -> Option<String> {
     let users = users?;
     if users.count == 0 {
         return None;
     }
 
     // If not all names fit, `5 other messages` counts as an item of the list, too.
+    let max_items = users.kind.max_shown();
     let limit = if users.count > max_items {
         max_items - 1
     } else {
         max_items
     };
     let names = users.first.iter().take(limit).cloned();
-    Some(words::abridged_list(names, users.count, noun))
+    Some(words::abridged_list(names, users.count, users.kind.into()))
 }
 
 /// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns

@@ -57,12 +57,14 @@ pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direc
     )
 }
 
-/// Returns whether two records could be versions of the same one, whatever their names.
+/// Returns whether two records could be versions of the same one.
 ///
-/// They could if the writer's record has the name of the reader's as an alias, if both are empty,
-/// or if they share more than half of the fields of the smaller one.
+/// They could if only their namespaces differ, if the writer has an alias for the reader, if both
+/// are empty, or if they share more than half of the fields of the smaller one.
 fn could_be_same_record(records: WriterReader<&AvroType>) -> bool {
-    if records.writer.has_alias(name_or_empty(records.reader)) {
+    if records.writer.short_name() == records.reader.short_name()
+        || records.writer.has_alias(name_or_empty(records.reader))
+    {
         return true;
     }
 

@@ -1,0 +1,122 @@
+//! Searches earlier versions for the names of new fields.
+//!
+//! Avro matches fields by name, so a new field gets the stored values of a removed one. `records`
+//! compares the two, and `git` follows records back from the baseline.
+
+mod records;
+
+mod git;
+
+use std::sync::Arc;
+
+use records::{EarlierSchema, ReusedNames, TrackedRecord};
+
+use super::node::SchemaPair;
+use super::plan::AvroPlan;
+use super::{AvroEngine, Versions};
+use crate::lang::avro::load::AvroSet;
+use crate::lang::avro::schema::AvroSchema;
+use crate::lang::engine::Mode;
+use crate::lang::job::ComparisonJob;
+use crate::lang::node::AnyViolation;
+use crate::model::rules::name_reused;
+use crate::model::{Diagnostics, Origin};
+use crate::vfs::Repositories;
+
+#[derive(Default)]
+pub(super) struct SearchResult {
+    pub violations: Vec<AnyViolation>,
+    pub diagnostics: Diagnostics,
+}
+
+/// Reports the new fields that cannot read the values of the last field with their name.
+pub(super) fn find_reused_names(
+    engine: &AvroEngine,
+    job: &ComparisonJob<'_>,
+    plan: &AvroPlan,
+) -> SearchResult {
+    let options = &engine.options;
+    let is_in_git = options.mode == Mode::Check && options.repository.is_some();
+    let has_history = is_in_git || job.indices.old > 0;
+    if !has_history || !job.is_latest() || !job.is_wanted(&name_reused::RULE) {
+        return SearchResult::default();
+    }
+
+    let mut reused = ReusedNames::default();
+    let mut records = Vec::new();
+    for pair in &plan.pairs {
+        records.extend(search_listed_versions(
+            engine,
+            job.indices.old,
+            pair,
+            &mut reused,
+        ));
+    }
+
+    let mut diagnostics = Diagnostics::default();
+    if is_in_git
+        && !records.is_empty()
+        && let Some(directory) = &options.repository
+        && let Origin::Commit { revision, .. } = &options.versions[job.indices.old].origin
+    {
+        let repository = Repositories::new(&options.environment).open(directory);
+        match repository.and_then(|it| git::search(it, revision, records, &mut reused)) {
+            Ok(incomplete) => diagnostics.extend(incomplete),
+            Err(error) => diagnostics.push(error),
+        }
+    }
+    diagnostics.extend(reused.incomplete());
+    SearchResult {
+        violations: reused.violations,
+        diagnostics,
+    }
+}
+
+/// Searches the versions before the `baseline`. Returns the records with names that none of them has.
+fn search_listed_versions<'a>(
+    engine: &AvroEngine,
+    baseline: usize,
+    pair: &'a Arc<SchemaPair>,
+    reused: &mut ReusedNames,
+) -> Vec<TrackedRecord<'a>> {
+    let mut records = TrackedRecord::with_new_fields(pair);
+    for index in (0..baseline).rev() {
+        if records.is_empty() {
+            break;
+        }
+        let Some(schema) = listed_schema(engine, index, pair) else {
+            continue;
+        };
+        let earlier = EarlierSchema::new(
+            &schema,
+            format!("in {}", engine.options.versions[index].name()),
+        );
+        for record in &mut records {
+            reused.check(record, &earlier);
+        }
+        records.retain(TrackedRecord::is_pending);
+    }
+    records
+}
+
+/// Returns an earlier version of a schema, unless it is missing or invalid.
+fn listed_schema(engine: &AvroEngine, index: usize, pair: &SchemaPair) -> Option<Arc<AvroSchema>> {
+    if let Versions::Stored(stored) = &engine.versions {
+        return Some(stored(index)?.schema);
+    }
+    let document = match engine.set(index)? {
+        AvroSet::Schema(document) | AvroSet::Collection(document, _) => Arc::clone(document),
+        AvroSet::Directory(files) => {
+            let old = pair.old.as_ref()?;
+            let path = files
+                .checked
+                .join(old.file.as_ref().map_or("", |file| &file.path));
+            let file = files
+                .index()
+                .nearest(old.schema.name()?, &path)
+                .filter(|file| file.starts_with(&files.checked))?;
+            files.parse(file, None).ok()?
+        }
+    };
+    document.schema().ok().cloned()
+}

@@ -1,0 +1,178 @@
+//! Compares new fields with earlier fields of the same name.
+
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use crate::lang::avro::budget::AvroBudget;
+use crate::lang::avro::compatibility::incompatibilities;
+use crate::lang::avro::engine::node::SchemaPair;
+use crate::lang::avro::matching::AvroMatching;
+use crate::lang::avro::parse::FieldKey;
+use crate::lang::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::violation::AvroNode;
+use crate::lang::node::AnyViolation;
+use crate::model::rules::name_reused;
+use crate::model::{
+    Change, Description, Direction, Incomplete, IncompleteCause, MissingData, OldNew, Origin,
+    Property, Violation,
+};
+use crate::wording::shorten_value;
+
+/// A record with new field names.
+pub(super) struct TrackedRecord<'a> {
+    pair: &'a Arc<SchemaPair>,
+    pub types: OldNew<&'a AvroType>,
+    /// Its full name in the oldest version seen so far.
+    pub name: String,
+    /// Its sorted fields in that version.
+    pub fields: Vec<FieldKey>,
+    /// The new fields whose names have not been found yet.
+    pending: HashMap<&'a str, &'a AvroField>,
+}
+
+impl<'a> TrackedRecord<'a> {
+    pub fn with_new_fields(pair: &'a Arc<SchemaPair>) -> Vec<Self> {
+        let Some(schemas) = pair.schemas().filter(|_| !pair.describes_other_format()) else {
+            return Vec::new();
+        };
+        let mut budget = AvroBudget::default();
+        let matching = AvroMatching::new(schemas, &mut budget);
+        if budget.is_exhausted() {
+            // The comparison has reported the limit.
+            return Vec::new();
+        }
+
+        let mut records = Vec::new();
+        for matched in &matching.types {
+            let types = schemas.types(matched.ids);
+            let old_names: HashSet<_> = types.old.kind.member_names().collect();
+            let fields = types
+                .new
+                .kind
+                .fields()
+                .iter()
+                .map(|field| (&*field.name, field));
+            let pending: HashMap<_, _> = fields
+                .filter(|(name, _)| !old_names.contains(name))
+                .collect();
+            if !pending.is_empty() {
+                records.push(Self {
+                    pair,
+                    types,
+                    name: types.old.label().to_owned(),
+                    fields: field_keys(types.old),
+                    pending,
+                });
+            }
+        }
+        records
+    }
+
+    pub fn is_pending(&self) -> bool {
+        !self.pending.is_empty()
+    }
+
+    /// Returns the file that defines the record in the baseline.
+    pub fn origin(&self) -> Option<Origin> {
+        Some(self.pair.old.as_ref()?.locate(self.types.old.offset)?.file)
+    }
+
+    fn violation(&self, field: &AvroField, types: OldNew<&AvroSchema>, when: &str) -> AnyViolation {
+        let element = format!("{}.{}", self.types.new.label(), field.name);
+        let types = types.map(|schema| shorten_value(schema.describe(schema.root)));
+        let message = format!(
+            "new field `{element}` cannot read the old values of its name, which had type {} {when}",
+            types.old
+        );
+        let description = Description::new(message, "use a new name, or restore the old type");
+        let node = AvroNode::described(OldNew::only_new(field.offset), description);
+        let changes = vec![Change::new(Property::Type, types)];
+        self.pair
+            .attach(Violation::new(&name_reused::RULE, element, changes, node))
+    }
+}
+
+fn field_keys(record: &AvroType) -> Vec<FieldKey> {
+    record
+        .kind
+        .member_names()
+        .map(FieldKey::new)
+        .sorted()
+        .collect()
+}
+
+/// A schema from before the baseline.
+pub(super) struct EarlierSchema<'a> {
+    schema: &'a AvroSchema,
+    by_name: HashMap<&'a str, TypeId>,
+    /// Such as `in v1.avsc` or `until commit 4f2a91c`.
+    when: String,
+}
+
+impl<'a> EarlierSchema<'a> {
+    pub fn new(schema: &'a AvroSchema, when: String) -> Self {
+        Self {
+            schema,
+            by_name: schema.named_types().collect(),
+            when,
+        }
+    }
+
+    pub fn find(&self, name: &str) -> Option<&'a AvroType> {
+        Some(&self.schema.types[*self.by_name.get(name)?])
+    }
+}
+
+/// Collects the violations of a search.
+#[derive(Default)]
+pub(super) struct ReusedNames {
+    pub violations: Vec<AnyViolation>,
+    budget: AvroBudget,
+    has_reached_limit: bool,
+}
+
+impl ReusedNames {
+    /// Checks the pending fields whose names an earlier version of the record has.
+    pub fn check(&mut self, record: &mut TrackedRecord<'_>, earlier: &EarlierSchema<'_>) {
+        let Some(old_record) = earlier.find(&record.name) else {
+            return;
+        };
+        record.fields = field_keys(old_record);
+
+        for old_field in old_record.kind.fields() {
+            let Some(field) = record.pending.remove(&*old_field.name) else {
+                continue;
+            };
+            self.has_reached_limit |= self.budget.is_exhausted();
+            if self.has_reached_limit {
+                return;
+            }
+
+            let reader = record.pair.new.schema.rooted_at(field.type_id);
+            let mut writer = earlier.schema.rooted_at(old_field.type_id);
+            writer.complete_with(reader.clone());
+            self.budget.spend_steps(writer.size());
+
+            let types = OldNew {
+                old: &writer,
+                new: &reader,
+            };
+            match incompatibilities(types, Direction::Backward).as_deref() {
+                Some([]) => {}
+                Some(_) => self
+                    .violations
+                    .push(record.violation(field, types, &earlier.when)),
+                None => self.has_reached_limit = true,
+            }
+        }
+    }
+
+    pub fn incomplete(&self) -> Option<Incomplete> {
+        self.has_reached_limit.then_some(Incomplete {
+            what: MissingData::EarlierVersions,
+            why: IncompleteCause::SearchLimit,
+        })
+    }
+}

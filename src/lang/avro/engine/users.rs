@@ -1,0 +1,86 @@
+//! Finds the top-level records that use a type, because those are the schemas of topics.
+
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, OnceLock};
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::avro::load::{AvroFiles, AvroIndex};
+use crate::model::{UsedBy, UserKind};
+
+/// How many uses are followed, for all findings together.
+const MAX_STEPS: usize = 10_000_000;
+
+/// The users of all types in one version, by full name.
+pub(super) struct TypeUsers {
+    index: Arc<AvroIndex>,
+    /// Built from the outlines when the first finding needs it.
+    direct: OnceLock<HashMap<String, Vec<Arc<str>>>>,
+    steps: AtomicUsize,
+}
+
+impl TypeUsers {
+    pub(super) fn new(files: &AvroFiles) -> Arc<Self> {
+        Arc::new(Self {
+            index: Arc::clone(files.index()),
+            direct: OnceLock::new(),
+            steps: AtomicUsize::new(0),
+        })
+    }
+
+    /// Returns the direct and indirect users of a type, starting with those that no other record
+    /// contains. Returns `None` after [`MAX_STEPS`].
+    pub(super) fn of(&self, name: &str) -> Option<UsedBy> {
+        let direct = self.direct.get_or_init(|| direct_users(&self.index));
+        let mut seen = HashSet::from_iter([name]);
+        let mut pending = vec![name];
+        while let Some(used) = pending.pop() {
+            for user in direct.get(used).into_iter().flatten() {
+                if self.steps.fetch_add(1, Relaxed) > MAX_STEPS {
+                    return None;
+                }
+                if seen.insert(user) {
+                    pending.push(user);
+                }
+            }
+        }
+
+        let mut users = Vec::from_iter(seen);
+        users.retain(|&user| user != name && self.is_top_level(user));
+        users.sort_by_cached_key(|&user| (direct.contains_key(user), user));
+        let kind = UserKind::Record;
+        Some(UsedBy {
+            kind,
+            count: users.len(),
+            first: users
+                .into_iter()
+                .take(kind.max_shown())
+                .map(str::to_owned)
+                .collect(),
+        })
+    }
+
+    fn is_top_level(&self, name: &str) -> bool {
+        self.index.defining(name).iter().any(|file| {
+            let outline = self.index.outline(file);
+            outline.form.is_collection() || outline.is_union || outline.stands_for(name)
+        })
+    }
+}
+
+fn direct_users(index: &AvroIndex) -> HashMap<String, Vec<Arc<str>>> {
+    let mut users: HashMap<_, Vec<_>> = HashMap::default();
+    for entry in index.files.values() {
+        for (name, shape) in &entry.text.outline().types {
+            let name: Arc<str> = name.as_str().into();
+            for used in &shape.uses {
+                users
+                    .entry(used.clone())
+                    .or_default()
+                    .push(Arc::clone(&name));
+            }
+        }
+    }
+    users
+}

@@ -1,0 +1,178 @@
+//! Detects renamed records by their fields.
+//!
+//! A rename fails the check and a removal does not, so weak evidence does not count.
+
+use std::cmp::Reverse;
+
+use foldhash::{HashMap, HashSet};
+
+use super::types::VersionedType;
+use crate::lang::avro::parse::FieldKey;
+use crate::model::{OldNew, shared_parts};
+
+/// Limits the comparisons of fields. The remaining records are reported as removed.
+const MAX_STEPS: usize = 20_000_000;
+
+/// How many possible new versions of one record are kept.
+const MAX_CANDIDATES: usize = 16;
+
+/// Unrelated records often consist of two of these fields.
+const GENERIC_FIELDS: [&str; 8] = [
+    "id",
+    "name",
+    "key",
+    "value",
+    "type",
+    "timestamp",
+    "createdAt",
+    "created_at",
+];
+
+type TypeRef<'a> = &'a VersionedType<'a>;
+
+/// Returns the full names that only the old version defines, and those that only the new one does.
+pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
+    let names: OldNew<HashSet<_>> = types
+        .as_ref()
+        .map(|types| types.iter().filter_map(|it| it.name).collect());
+    OldNew {
+        old: &names.old - &names.new,
+        new: &names.new - &names.old,
+    }
+}
+
+/// Whether two records share enough of their sorted fields to be versions of each other.
+pub fn keeps_most_fields(fields: OldNew<&[FieldKey]>) -> bool {
+    match shared_fields(fields).count() {
+        0 | 1 => false,
+        2 => {
+            let generic = GENERIC_FIELDS.map(FieldKey::new);
+            fields.old == fields.new && fields.old.iter().any(|field| !generic.contains(field))
+        }
+        kept => 2 * kept > fields.old.len() && 3 * kept > fields.new.len(),
+    }
+}
+
+fn shared_fields(fields: OldNew<&[FieldKey]>) -> impl Iterator<Item = FieldKey> {
+    fields
+        .old
+        .iter()
+        .copied()
+        .filter(move |field| fields.new.binary_search(field).is_ok())
+}
+
+/// Returns the possible renames among the `unpaired` types, the most likely first.
+pub(super) fn find<'a>(
+    types: &'a OldNew<Vec<VersionedType<'a>>>,
+    unpaired: &OldNew<Vec<TypeRef<'a>>>,
+) -> Vec<OldNew<TypeRef<'a>>> {
+    if unpaired.old.is_empty() || unpaired.new.is_empty() {
+        return Vec::new();
+    }
+
+    let exclusive = exclusive_names(types);
+    let candidates = unpaired
+        .as_ref()
+        .zip(exclusive.as_ref())
+        .map(|(types, names)| {
+            types
+                .iter()
+                .copied()
+                .filter(move |it| !it.is_nested && is_among(it, names))
+        });
+    let mut search = RenameSearch {
+        added: candidates.new.collect(),
+        surviving: index_by_field(
+            types
+                .old
+                .iter()
+                .filter(|old| !is_among(old, &exclusive.old)),
+        ),
+        steps: 0,
+    };
+
+    let mut pairs = Vec::new();
+    for old in candidates.old {
+        pairs.extend(search.successors(old));
+    }
+    pairs.sort_by_cached_key(|pair| rank(*pair));
+    pairs
+}
+
+fn is_among(avro_type: &VersionedType<'_>, names: &HashSet<&str>) -> bool {
+    avro_type.name.is_some_and(|name| names.contains(name))
+}
+
+fn index_by_field<'a>(
+    types: impl Iterator<Item = TypeRef<'a>>,
+) -> HashMap<FieldKey, Vec<TypeRef<'a>>> {
+    let mut index: HashMap<_, Vec<_>> = HashMap::default();
+    for record in types {
+        for &field in record.fields() {
+            index.entry(field).or_default().push(record);
+        }
+    }
+    index
+}
+
+struct RenameSearch<'a> {
+    added: Vec<TypeRef<'a>>,
+    /// The records that both versions have.
+    surviving: HashMap<FieldKey, Vec<TypeRef<'a>>>,
+    steps: usize,
+}
+
+impl<'a> RenameSearch<'a> {
+    fn successors(&mut self, old: TypeRef<'a>) -> Vec<OldNew<TypeRef<'a>>> {
+        let mut pairs = Vec::new();
+        for index in 0..self.added.len() {
+            self.steps += 1 + old.fields().len();
+            if self.steps > MAX_STEPS {
+                break;
+            }
+            let pair = OldNew {
+                old,
+                new: self.added[index],
+            };
+            if self.is_rename(pair) {
+                pairs.push(pair);
+            }
+        }
+        pairs.sort_by_cached_key(|pair| rank(*pair));
+        pairs.truncate(MAX_CANDIDATES);
+        pairs
+    }
+
+    fn is_rename(&mut self, pair: OldNew<TypeRef<'a>>) -> bool {
+        let fields = pair.map(VersionedType::fields);
+        if !keeps_most_fields(fields) {
+            return false;
+        }
+        let is_test = pair.map(|it| it.to_source_file().is_test_or_third_party());
+        let shared: Vec<_> = shared_fields(fields).collect();
+        is_test.old == is_test.new && (shared == fields.old || !self.is_boilerplate(&shared))
+    }
+
+    /// Whether another record has all of these fields too, as with the header of an event.
+    fn is_boilerplate(&mut self, fields: &[FieldKey]) -> bool {
+        let Some(others) = fields.first().and_then(|field| self.surviving.get(field)) else {
+            return false;
+        };
+        self.steps += others.len() * fields.len();
+        others
+            .iter()
+            .any(|other| shared_fields([fields, other.fields()].into()).count() == fields.len())
+    }
+}
+
+/// Returns a key that sorts the most similar pair first.
+fn rank(pair: OldNew<TypeRef<'_>>) -> impl Ord + use<> {
+    let OldNew { old, new } = pair;
+    let shared = shared_fields(pair.map(VersionedType::fields)).count();
+    let differing = (old.fields().len() + new.fields().len()).saturating_sub(2 * shared);
+    (
+        old.simple_name() != new.simple_name(),
+        differing,
+        Reverse(shared_parts(old.path, new.path)),
+    )
+}
