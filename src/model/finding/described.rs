@@ -222,8 +222,7 @@ impl UsedBy {
 }
 
 /// The kind of declarations in a [`UsedBy`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UserKind {
     Message,
     Method,
@@ -231,6 +230,14 @@ pub enum UserKind {
 }
 
 impl UserKind {
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Message => "message",
+            Self::Method => "method",
+            Self::Record => "record",
+        }
+    }
+
     /// How many users a finding lists in text.
     pub fn max_shown(self) -> usize {
         match self {

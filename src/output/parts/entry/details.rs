@@ -95,7 +95,7 @@ fn list_users(users: Option<&UsedBy>) -> Option<String> {
         max_items
     };
     let names = users.first.iter().take(limit).cloned();
-    Some(words::abridged_list(names, users.count, users.kind.into()))
+    Some(words::abridged_list(names, users.count, users.kind.noun()))
 }
 
 /// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
