@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::sync::Arc;
 
+use super::users::TypeUsers;
 use crate::lang::Language;
 use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::example::ExampleSource;
@@ -11,10 +12,10 @@ use crate::lang::avro::resolve::AvroEncoding;
 use crate::lang::avro::rules::avro_default_missing;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::violation::AvroNode;
-use crate::lang::node::{AnyViolation, Element, Fixable, Node};
+use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::model::{
     Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Signature, SourceFile,
-    Violation,
+    UsedBy, UserKind, Violation,
 };
 
 /// A valid schema that is compared on its own.
@@ -63,7 +64,7 @@ impl TopLevelSchema {
         Some(self.schema.describe(field.type_id))
     }
 
-    fn locate(&self, offset: usize) -> Option<Location> {
+    pub(super) fn locate(&self, offset: usize) -> Option<Location> {
         self.document.as_ref()?.locate(offset)
     }
 }
@@ -72,6 +73,8 @@ impl TopLevelSchema {
 pub struct SchemaPair {
     pub old: Option<TopLevelSchema>,
     pub new: TopLevelSchema,
+    /// `None` if the proposed version is a single schema.
+    pub(super) users: Option<Arc<TypeUsers>>,
 }
 
 impl SchemaPair {
@@ -177,8 +180,10 @@ impl Node for EngineNode {
 
     fn describe(&self, violation: &AnyViolation) -> Description {
         match self.missing_default().and_then(|missing| missing.help()) {
-            Some(help) => avro_default_missing::describe_new_field(&self.element, &help),
-            None => self.node.describe(violation),
+            Some(help) if !self.node.is_about_rename() => {
+                avro_default_missing::describe_new_field(&self.element, &help)
+            }
+            _ => self.node.describe(violation),
         }
     }
 
@@ -225,6 +230,20 @@ impl Node for EngineNode {
         Some(Signature {
             noun,
             field_type: self.pair.new.field_type(&self.element),
+        })
+    }
+
+    fn usage(&self) -> Option<Usage> {
+        let users = self.pair.users.as_ref()?;
+        let names = [&*self.element, namespace_of(&self.element)];
+        let owner = names
+            .into_iter()
+            .find(|name| self.pair.find_type(name).is_some())?;
+        Some(Usage {
+            used_by: users.of(owner)?,
+            methods: UsedBy::none(UserKind::Method),
+            responses: UsedBy::none(UserKind::Method),
+            is_in_request: false,
         })
     }
 

@@ -10,7 +10,9 @@ use super::rename_help::RenameHelp;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::resolve::{AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
+use crate::lang::avro::resolve::{
+    AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind, Trigger,
+};
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 

@@ -33,6 +33,11 @@ enum AvroWords {
 }
 
 impl AvroNode {
+    /// Whether the field seems renamed, in which case the help covers the whole rename.
+    pub fn is_about_rename(&self) -> bool {
+        self.rename_help.is_some()
+    }
+
     /// Makes the node of a violation that is already put into words.
     pub fn described(offsets: OldNew<Option<usize>>, description: Description) -> Self {
         let words = AvroWords::Given(Box::new(description));
