@@ -78,7 +78,7 @@ consume\t'A consumer connects, and must be able to read the topic\'s data'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l staged -d 'Check staged files instead of the working tree'
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l fix -d 'Reserve removed numbers and names, and check again'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l fix -d 'Add missing reservations and null defaults, and check again'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s q -l quiet -d 'Print only problems'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s v -l verbose -d 'List all changes, and the inputs that were read'
@@ -127,7 +127,7 @@ consume\t'A consumer connects, and must be able to read the topic\'s data'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l checker -d 'The broker\'s checker: advanced (default) or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l staged -d 'Check staged files instead of the working tree'
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l fix -d 'Reserve removed numbers and names, and check again'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l fix -d 'Add missing reservations and null defaults, and check again'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s q -l quiet -d 'Print only problems'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
