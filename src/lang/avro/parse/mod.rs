@@ -62,13 +62,6 @@ impl AvroSchema {
         Ok(schema)
     }
 
-    /// Parses a text without its imports. Types from other files stay unresolved references.
-    pub(super) fn parse_standalone(text: AvroText<'_>) -> Result<Self, ParseError> {
-        let mut schema = parser::parse_unlinked(&[text])?.schema;
-        schema.resolve_references(|name| name);
-        Ok(schema)
-    }
-
     /// Fails if a union has two members with the same label, such as two arrays.
     fn check_unions(&self) -> Result<(), ParseError> {
         for avro_type in &self.types {

@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use foldhash::HashMap;
 use strum::VariantArray as _;
 
-use super::types::{AvroKind, AvroSchema, Primitive, TypeId};
-use crate::wording::simple_name;
+use super::types::{AvroSchema, Primitive, TypeId};
 
 impl AvroSchema {
     /// Returns the schema that has the type with this full name at its top level, if there is one.
@@ -41,35 +40,6 @@ impl AvroSchema {
         };
         extracted.replace_ids(|id| new_ids[&id]);
         extracted
-    }
-
-    /// Resolves the remaining references to the types of `other` that have the same simple name.
-    pub(in crate::lang::avro) fn complete_with(&mut self, mut other: Self) {
-        other.replace_ids(|id| id + self.types.len());
-        self.types.extend(other.types);
-        self.resolve_references(simple_name);
-    }
-
-    /// Resolves each reference to the last type whose name has the same key, if there is one.
-    pub(in crate::lang::avro) fn resolve_references(&mut self, key: fn(&str) -> &str) {
-        let definitions: HashMap<_, _> = self
-            .named_types()
-            .map(|(name, id)| (key(name), id))
-            .collect();
-        let mut targets = Vec::with_capacity(self.types.len());
-        for (id, avro_type) in self.types.iter().enumerate() {
-            targets.push(match &avro_type.kind {
-                AvroKind::Reference(name) => definitions.get(key(name)).copied().unwrap_or(id),
-                _ => id,
-            });
-        }
-        self.replace_ids(|id| targets[id]);
-    }
-
-    /// Returns the full name and the id of each named type.
-    pub(in crate::lang::avro) fn named_types(&self) -> impl Iterator<Item = (&str, TypeId)> {
-        let types = self.types.iter().enumerate();
-        types.filter_map(|(id, avro_type)| Some((avro_type.full_name()?, id)))
     }
 
     /// Returns how many types and members it has, which is a measure of its memory.

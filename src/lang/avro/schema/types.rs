@@ -59,7 +59,6 @@ impl AvroSchema {
         match &avro_type.kind {
             AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
             AvroKind::Map(values) => format!("map<{}>", self.describe(*values)),
-            AvroKind::Reference(name) => name.to_string(),
             AvroKind::Union(members) if members.is_empty() => "empty union".to_owned(),
             AvroKind::Union(members) => members
                 .iter()

@@ -12,7 +12,7 @@ use itertools::Itertools;
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::load::is_avro;
 use crate::lang::avro::pairing::keeps_most_fields;
-use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroShape, AvroText};
+use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroShape, AvroText, Linking};
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{Archive, ChangedFile, LoggedCommit, ReadPurpose, Repository};
@@ -171,7 +171,7 @@ impl<'a> Walk<'a, '_> {
         };
         let bytes = &text.bytes;
         let form = AvroForm::detect(Path::new(path), bytes);
-        Ok(AvroSchema::parse_standalone(AvroText { form, bytes }).ok())
+        Ok(AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok())
     }
 
     /// Continues with the previous file and name of each record that a commit added at a path.

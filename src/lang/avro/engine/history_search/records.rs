@@ -113,9 +113,16 @@ pub(super) struct EarlierSchema<'a> {
 
 impl<'a> EarlierSchema<'a> {
     pub fn new(schema: &'a AvroSchema, when: String) -> Self {
+        let defined = schema
+            .types
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| !it.is_unresolved());
         Self {
             schema,
-            by_name: schema.named_types().collect(),
+            by_name: defined
+                .filter_map(|(id, it)| Some((it.full_name()?, id)))
+                .collect(),
             when,
         }
     }
@@ -151,9 +158,10 @@ impl ReusedNames {
             }
 
             let reader = record.pair.new.schema.rooted_at(field.type_id);
-            let mut writer = earlier.schema.rooted_at(old_field.type_id);
-            writer.complete_with(reader.clone());
-            self.budget.spend_steps(writer.size());
+            let writer = earlier.schema.rooted_at(old_field.type_id);
+            let reader = reader.unresolved_like(&writer).unwrap_or(reader);
+            let writer = writer.unresolved_like(&reader).unwrap_or(writer);
+            self.budget.spend_steps(writer.size() + reader.size());
 
             let types = OldNew {
                 old: &writer,
