@@ -121,7 +121,7 @@ fn later_version_keys(version: &Version) -> impl Serialize {
 
 /// Converts a finding, with all its occurrences.
 fn finding(finding: &Finding) -> impl Serialize {
-    let help = &finding.description.help;
+    let help = finding.description.full_help();
     let accepted = finding.accepted();
     let accepted_in = accepted.and_then(|accepted| accepted.file.as_deref());
 

@@ -333,15 +333,14 @@ impl SuppressionStatus<'_> {
     }
 }
 
-/// Appends the `[[allow]]` entry to a help, if teams make the change routinely.
-pub fn suggest_allow_entry(group: &ViolationGroup<'_>, help: String) -> String {
-    match group.change_class() {
-        Some(class @ ChangeClass::EnumValueAdded) => format!(
-            "{help}; to allow all new values, add `[[allow]]` with `change = \"{class}\"` and a \
-             `reason` to protoward.toml"
-        ),
-        _ => help,
-    }
+/// Returns the `[[allow]]` entry to suggest, if teams make the change routinely.
+pub fn suggest_allow_entry(group: &ViolationGroup<'_>) -> Option<String> {
+    let class = group
+        .change_class()
+        .filter(|class| *class == ChangeClass::EnumValueAdded)?;
+    Some(format!(
+        "add `[[allow]]` with `change = \"{class}\"` and a `reason` to protoward.toml"
+    ))
 }
 
 fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {

@@ -175,21 +175,25 @@ impl<'a> Describer<'a> {
         shown: LeveledViolation<'_>,
         remedy: Remedy<'_>,
     ) -> Description {
-        let words = shown.violation.node.describe(shown.violation);
-        let help = self.help(group, &words.help);
-        let help = match remedy {
-            Remedy::FromRule {
-                alternative: Some(alternative),
-            } => format!("{help}; or {alternative}"),
-            Remedy::FromRule { alternative: None } => help,
-            Remedy::AcceptUndo(release) => format!(
-                "this restores what the latest release, {release}, has; if no later version is in use, \
- run `protoward accept {} --reason TEXT` with the same arguments",
-                shell_quote(&shown.violation.element)
-            ),
-        };
-        let help = acceptance::suggest_allow_entry(group, help);
-        Description { help, ..words }
+        let mut description = shown.violation.node.describe(shown.violation);
+        match remedy {
+            Remedy::FromRule { alternative } => {
+                description.help = self.help(group, &description.help);
+                description.alternatives.extend(alternative);
+                description
+                    .alternatives
+                    .extend(acceptance::suggest_allow_entry(group));
+            }
+            Remedy::AcceptUndo(release) => {
+                description.help = format!(
+                    "this restores what the latest release, {release}, has; if no later version is in use, \
+                     run `protoward accept {} --reason TEXT` with the same arguments",
+                    shell_quote(&shown.violation.element)
+                );
+                description.alternatives.clear();
+            }
+        }
+        description
     }
 
     /// Says what to do. A rule says how to correct the proposed version, which does not help if the

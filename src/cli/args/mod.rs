@@ -126,7 +126,7 @@ pub struct CheckArgs {
     #[arg(long)]
     pub staged: bool,
 
-    /// Add missing reservations and null defaults, and check again.
+    /// Add missing reservations and null defaults.
     #[arg(long)]
     pub fix: bool,
 

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::acceptance::{Acceptance, SuppressionKey};
 use super::change::{Change, ChangeKind};
 use super::fix::Fix;
@@ -143,6 +145,8 @@ pub struct Description {
     pub consequence: Option<String>,
     /// What to do about it.
     pub help: String,
+    /// Other actions that resolve it. Each is printed on its own line, after `or`.
+    pub alternatives: Vec<String>,
 }
 
 impl Description {
@@ -176,6 +180,19 @@ impl Description {
             }
         };
         Self::new(message, help)
+    }
+
+    /// Adds another action that resolves the finding.
+    pub(crate) fn or(mut self, alternative: impl Into<String>) -> Self {
+        self.alternatives.push(alternative.into());
+        self
+    }
+
+    /// Returns the help and its alternatives as one sentence.
+    pub fn full_help(&self) -> String {
+        std::iter::once(&self.help)
+            .chain(&self.alternatives)
+            .join("; or ")
     }
 
     /// Sets the texts beside the old and the new line.

@@ -16,10 +16,10 @@ pub struct TranslationNotes {
 }
 
 impl TranslationNotes {
-    /// Adds a remark, which may quote anything from the files of buf.
-    pub fn add(&mut self, remark: &str) {
+    /// Adds a note, which may quote anything from the files of buf.
+    pub fn add(&mut self, note: &str) {
         // It becomes a comment in the settings, which a line break would end.
-        let line = remark.replace(char::is_control, " ");
+        let line = note.replace(char::is_control, " ");
         self.remarks.insert(wording::shorten(line));
     }
 
@@ -31,7 +31,7 @@ impl TranslationNotes {
     /// Returns the lines for the terminal, and for the top of the settings.
     pub fn lines(&self) -> Vec<String> {
         let remarks = self.remarks.iter();
-        let mut lines: Vec<String> = remarks.map(|remark| format!("note: {remark}")).collect();
+        let mut lines: Vec<String> = remarks.map(|note| format!("note: {note}")).collect();
 
         let Some(width) = self.new_checks.iter().map(|rule| rule.id.len()).max() else {
             return lines;

@@ -31,7 +31,7 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     let AvroType {
         offset: _,
         properties,
-        remarks,
+        annotations,
         is_error,
         name,
         kind,
@@ -56,7 +56,7 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
 
     let mut attributes = AttributeChanges::default();
     attributes.compare_declared(properties, &new.properties);
-    attributes.compare_declared(remarks, &new.remarks);
+    attributes.compare_declared(annotations, &new.annotations);
     changes.extend(attributes.into_changes());
     changes
 }
@@ -118,7 +118,7 @@ pub(super) fn of_field(
         default,
         order,
         properties,
-        remarks,
+        annotations,
     } = old;
     let mut changes = Vec::new();
 
@@ -146,7 +146,7 @@ pub(super) fn of_field(
 
     let mut attributes = AttributeChanges::default();
     attributes.compare_declared(properties, &new.properties);
-    attributes.compare_declared(remarks, &new.remarks);
+    attributes.compare_declared(annotations, &new.annotations);
     compare_parts(matching, parts, &mut attributes);
     changes.extend(attributes.into_changes());
     changes
@@ -162,7 +162,7 @@ fn compare_parts<'a>(
         let types = matching.schemas.types(ids);
         let place = AttributePlace::Part(types.map(|part| part.kind.keyword()));
         attributes.compare(place, types.map(|part| &*part.properties));
-        attributes.compare(place, types.map(|part| &*part.remarks));
+        attributes.compare(place, types.map(|part| &*part.annotations));
     }
 }
 

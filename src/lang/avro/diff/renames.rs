@@ -61,6 +61,8 @@ pub(super) fn unpaired_fields(
 enum Evidence {
     /// The names differ only in case and underscores.
     Spelling,
+    /// One name starts or ends with the other.
+    ExtendedName,
     Position,
     /// See [`Candidate::resembles`].
     Resemblance,
@@ -84,18 +86,15 @@ impl Candidate<'_> {
         match evidence {
             Evidence::Spelling => (&self.name, None),
             Evidence::Position => (&self.type_family, self.previous_pair),
-            Evidence::Resemblance => (&self.type_family, None),
+            Evidence::ExtendedName | Evidence::Resemblance => (&self.type_family, None),
         }
     }
 
-    /// Whether two fields of one type family have a named type, a `doc` or part of a name in common.
+    /// Whether two fields of one type family have a named type or a `doc` in common.
     fn resembles(&self, other: &Self) -> bool {
         let has_same_doc =
-            !self.field.remarks.is_empty() && self.field.remarks == other.field.remarks;
-        has_same_doc
-            || !self.named_types.is_empty()
-            || self.is_named_after(other)
-            || other.is_named_after(self)
+            !self.field.annotations.is_empty() && self.field.annotations == other.field.annotations;
+        has_same_doc || !self.named_types.is_empty()
     }
 
     fn is_named_after(&self, other: &Self) -> bool {
@@ -148,6 +147,7 @@ impl<'a> AvroRenameGuesser<'a> {
         let mut guesses = Vec::new();
         for evidence in [
             Evidence::Spelling,
+            Evidence::ExtendedName,
             Evidence::Position,
             Evidence::Resemblance,
         ] {
@@ -207,6 +207,10 @@ impl<'a> AvroRenameGuesser<'a> {
             let mut tried = queue.iter().take(MAX_CANDIDATES);
             let found = tried.position(|(_, added)| match evidence {
                 Evidence::Spelling => true,
+                Evidence::ExtendedName => {
+                    (removed.is_named_after(added) || added.is_named_after(removed))
+                        && self.have_related_types(removed, added, budget)
+                }
                 Evidence::Position => self.have_related_types(removed, added, budget),
                 Evidence::Resemblance => {
                     removed.resembles(added) && self.have_related_types(removed, added, budget)

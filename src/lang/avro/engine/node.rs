@@ -192,7 +192,7 @@ impl Node for EngineNode {
     }
 
     fn fixable(&self) -> Option<&dyn Fixable> {
-        if self.missing_default()?.accepts_null() {
+        if self.missing_default()?.accepts_null() && !self.node.is_about_rename() {
             Some(self)
         } else {
             None

@@ -18,10 +18,10 @@ use crate::lang::avro::pairing::{
     exclusive_names, has_other_statements, header_violations, list_types, moved_to_excluded_paths,
     pair_collections, paired_files,
 };
-use crate::lang::avro::schema::AvroType;
+use crate::lang::avro::schema::{AvroSchema, AvroType};
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
-use crate::model::rules::{added, message_removed, schema_reconstruction_failed};
+use crate::model::rules::{added, message_removed, not_compared, schema_reconstruction_failed};
 use crate::model::{
     Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile,
     Property, Result, Rule, SourceFile, with_slashes,
@@ -256,6 +256,14 @@ impl Planner<'_> {
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
+            if old.as_ref().is_some_and(|old| {
+                loses_definition(OldNew {
+                    old: &old.schema,
+                    new: &new.schema,
+                })
+            }) {
+                self.plan.violations.push(lost_definition(types.new));
+            }
             let old = old.map(|old| old.unresolved_like(Some(&new)));
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
@@ -414,6 +422,29 @@ impl Planner<'_> {
             self.plan.errors.push(error);
         }
     }
+}
+
+fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
+    let unresolved: HashSet<_> = schemas
+        .new
+        .types
+        .iter()
+        .filter(|new| new.is_unresolved())
+        .map(AvroType::full_name)
+        .collect();
+    schemas
+        .old
+        .types
+        .iter()
+        .any(|old| !old.is_unresolved() && unresolved.contains(&old.full_name()))
+}
+
+/// Reports a schema that uses a type whose definition only the baseline resolves.
+fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
+    let name = user.element();
+    let message = format!("`{name}` uses a type that no longer resolves to one definition");
+    not_compared::change(&name, message, "select the imported file with `-I DIR`")
+        .affecting([user.to_source_file()])
 }
 
 /// If each version has exactly one schema, returns both, whatever their names. In a repository,

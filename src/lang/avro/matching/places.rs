@@ -82,7 +82,7 @@ impl AvroMatching<'_> {
 }
 
 fn has_attributes(avro_type: &AvroType) -> bool {
-    !avro_type.properties.is_empty() || !avro_type.remarks.is_empty()
+    !avro_type.properties.is_empty() || !avro_type.annotations.is_empty()
 }
 
 /// Returns whether two unions have the same labels in the same order, as most do.

@@ -23,7 +23,7 @@ pub use types::{
     PairedFile, UnionFiles, VersionedType, list_types, moved_to_excluded_paths, paired_files,
 };
 
-use crate::model::{Exclusions, OldNew, Origin, Result};
+use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result};
 
 /// The checked types that differ between two versions.
 #[derive(Default)]
@@ -48,7 +48,7 @@ impl<'a> TypeChanges<'a> {
             mut pairs,
             mut left,
             ..
-        } = AvroPairing::new(types);
+        } = AvroPairing::new(types).ok_or_else(|| too_many_renames(origin))?;
         pairs.retain(|pair| is_checked(pair.old) || is_checked(pair.new));
         for unpaired in [&mut left.old, &mut left.new] {
             unpaired.retain(|avro_type| is_checked(avro_type) && !avro_type.is_nested);
@@ -93,6 +93,15 @@ fn drop_surviving(removed: &mut Vec<&VersionedType<'_>>, new_types: &[VersionedT
             .iter()
             .any(|copy| nested.contains(copy) || (is_file_deleted && checked.contains(copy)))
     });
+}
+
+fn too_many_renames(origin: &Origin) -> InputError {
+    InputError::new(
+        ErrorKind::TooLarge,
+        origin,
+        "too many Avro records were added and removed to detect renames",
+    )
+    .help("split the change into smaller ones")
 }
 
 /// Selects the pairs whose outlines differ.

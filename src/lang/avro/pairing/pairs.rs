@@ -28,7 +28,8 @@ pub(super) struct AvroPairing<'a> {
 }
 
 impl<'a> AvroPairing<'a> {
-    pub(super) fn new(types: &'a OldNew<Vec<VersionedType<'a>>>) -> Self {
+    /// Returns `None` if the search for renames exceeds its limit.
+    pub(super) fn new(types: &'a OldNew<Vec<VersionedType<'a>>>) -> Option<Self> {
         let mut pairing = Self {
             pairs: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
@@ -36,11 +37,11 @@ impl<'a> AvroPairing<'a> {
         };
         pairing.pair_by_full_name();
         pairing.pair_renamed();
-        for pair in renames::find(types, &pairing.left) {
+        for pair in renames::find(types, &pairing.left)? {
             pairing.add(pair);
         }
         pairing.pair_in_renamed_namespaces();
-        pairing
+        Some(pairing)
     }
 
     /// Pairs the types that kept their full name, starting with those that also kept their place.

@@ -10,14 +10,14 @@ use super::types::VersionedType;
 use crate::lang::avro::parse::FieldKey;
 use crate::model::{OldNew, shared_parts};
 
-/// Limits the comparisons of fields. The remaining records are reported as removed.
+/// Limits the comparisons of fields.
 const MAX_STEPS: usize = 20_000_000;
 
 /// How many possible new versions of one record are kept.
 const MAX_CANDIDATES: usize = 16;
 
-/// Unrelated records often consist of two of these fields.
-const GENERIC_FIELDS: [&str; 8] = [
+/// Unrelated records often share these fields.
+const GENERIC_FIELDS: [&str; 10] = [
     "id",
     "name",
     "key",
@@ -26,6 +26,8 @@ const GENERIC_FIELDS: [&str; 8] = [
     "timestamp",
     "createdAt",
     "created_at",
+    "updatedAt",
+    "updated_at",
 ];
 
 type TypeRef<'a> = &'a VersionedType<'a>;
@@ -43,13 +45,16 @@ pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<Has
 
 /// Whether two records share enough of their sorted fields to be versions of each other.
 pub fn keeps_most_fields(fields: OldNew<&[FieldKey]>) -> bool {
-    match shared_fields(fields).count() {
-        0 | 1 => false,
-        2 => {
-            let generic = GENERIC_FIELDS.map(FieldKey::new);
-            fields.old == fields.new && fields.old.iter().any(|field| !generic.contains(field))
-        }
-        kept => 2 * kept > fields.old.len() && 3 * kept > fields.new.len(),
+    let kept = shared_fields(fields).count();
+    if kept < 2 || 2 * kept <= fields.old.len() || 3 * kept <= fields.new.len() {
+        return false;
+    }
+    let generic = GENERIC_FIELDS.map(FieldKey::new);
+    let is_distinctive = shared_fields(fields).any(|field| !generic.contains(&field));
+    if kept == 2 {
+        is_distinctive && fields.new.len() <= 3
+    } else {
+        is_distinctive || fields.old == fields.new
     }
 }
 
@@ -61,13 +66,14 @@ fn shared_fields(fields: OldNew<&[FieldKey]>) -> impl Iterator<Item = FieldKey> 
         .filter(move |field| fields.new.binary_search(field).is_ok())
 }
 
-/// Returns the possible renames among the `unpaired` types, the most likely first.
+/// Returns the possible renames among the `unpaired` types, the most likely first, or `None` if there
+/// are too many types to compare.
 pub(super) fn find<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
     unpaired: &OldNew<Vec<TypeRef<'a>>>,
-) -> Vec<OldNew<TypeRef<'a>>> {
+) -> Option<Vec<OldNew<TypeRef<'a>>>> {
     if unpaired.old.is_empty() || unpaired.new.is_empty() {
-        return Vec::new();
+        return Some(Vec::new());
     }
 
     let exclusive = exclusive_names(types);
@@ -96,7 +102,7 @@ pub(super) fn find<'a>(
         pairs.extend(search.successors(old));
     }
     pairs.sort_by_cached_key(|pair| rank(*pair));
-    pairs
+    (search.steps <= MAX_STEPS).then_some(pairs)
 }
 
 fn is_among(avro_type: &VersionedType<'_>, names: &HashSet<&str>) -> bool {
@@ -170,8 +176,11 @@ fn rank(pair: OldNew<TypeRef<'_>>) -> impl Ord + use<> {
     let OldNew { old, new } = pair;
     let shared = shared_fields(pair.map(VersionedType::fields)).count();
     let differing = (old.fields().len() + new.fields().len()).saturating_sub(2 * shared);
+    let names = pair.map(|record| record.simple_name().unwrap_or_default());
+    let extends_name = names.new.contains(names.old) || names.old.contains(names.new);
     (
-        old.simple_name() != new.simple_name(),
+        names.old != names.new,
+        !extends_name,
         differing,
         Reverse(shared_parts(old.path, new.path)),
     )

@@ -231,7 +231,7 @@ impl<'a> ShapeBuilder<'a> {
         let AvroType {
             offset: _,
             properties,
-            remarks,
+            annotations,
             is_error,
             name,
             kind,
@@ -240,7 +240,7 @@ impl<'a> ShapeBuilder<'a> {
         self.add(name.as_ref().map(|name| (&name.full, &name.aliases)));
         self.add(is_error);
         self.add_members(properties);
-        self.add_members(remarks);
+        self.add_members(annotations);
 
         self.add(kind.keyword());
         self.add(kind.fixed_size());
@@ -265,7 +265,7 @@ impl<'a> ShapeBuilder<'a> {
             default,
             order,
             properties,
-            remarks,
+            annotations,
         } = field;
 
         self.add(name);
@@ -273,7 +273,7 @@ impl<'a> ShapeBuilder<'a> {
         self.add(default.as_ref().map(|default| default.value.to_string()));
         self.add(mem::discriminant(order));
         self.add_members(properties);
-        self.add_members(remarks);
+        self.add_members(annotations);
     }
 
     fn add_members(&mut self, members: &[JsonMember]) {

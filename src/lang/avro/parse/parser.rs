@@ -219,7 +219,7 @@ impl AvroParser {
 
         Ok(self.add_type(AvroType {
             offset: object.offset,
-            remarks: object.take_all(&TYPE_KEYS),
+            annotations: object.take_all(&TYPE_KEYS),
             properties: object.into_properties(),
             is_error: false,
             name: None,
@@ -246,7 +246,7 @@ impl AvroParser {
 
         let id = self.add_type(AvroType {
             offset: written_name.offset,
-            remarks: object.take_all(&TYPE_KEYS),
+            annotations: object.take_all(&TYPE_KEYS),
             properties: object.into_properties(),
             is_error: keyword == "error",
             name: Some(name),
@@ -378,7 +378,7 @@ impl AvroParser {
             type_id,
             default,
             order,
-            remarks: object.take_all(&["doc"]),
+            annotations: object.take_all(&["doc"]),
             properties: object.into_properties(),
         })
     }
@@ -429,7 +429,7 @@ impl AvroParser {
     fn add_plain_type(&mut self, offset: usize, kind: AvroKind) -> TypeId {
         self.add_type(AvroType {
             offset,
-            remarks: Box::default(),
+            annotations: Box::default(),
             properties: Box::default(),
             is_error: false,
             name: None,
@@ -547,7 +547,7 @@ impl AvroParser {
         let mut parameters = Vec::new();
         for written in object.take_array("request")? {
             let mut parameter = self.parse_field(written, namespace)?;
-            docs.extend(mem::take(&mut parameter.remarks));
+            docs.extend(mem::take(&mut parameter.annotations));
             parameters.push(self.schema.field_to_json(&parameter));
         }
         let response = self.parse_type(object.take_required("response")?, namespace)?;

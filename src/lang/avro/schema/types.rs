@@ -162,7 +162,7 @@ pub(in crate::lang::avro) struct AvroType {
     pub properties: Box<[JsonMember]>,
     /// The keys that Avro reserves, but does not compare: `doc`, and those that this kind of type
     /// has no use for. Two types are equal whatever they have here.
-    pub remarks: Box<[JsonMember]>,
+    pub annotations: Box<[JsonMember]>,
     /// Whether it is a record that is written as `error`. Equal types can differ in that, too.
     pub is_error: bool,
     /// Only records, enums and fixed types have a name.
@@ -393,7 +393,7 @@ pub(in crate::lang::avro) struct AvroField {
     /// The keys that mean nothing to the parser.
     pub properties: Box<[JsonMember]>,
     /// Its `doc`, if it has one. Two fields are equal whatever they have here.
-    pub remarks: Box<[JsonMember]>,
+    pub annotations: Box<[JsonMember]>,
 }
 
 /// How a field affects the sort order of records.

@@ -9,7 +9,7 @@ impl AvroType {
         Self {
             offset,
             properties: Box::default(),
-            remarks: Box::default(),
+            annotations: Box::default(),
             is_error: false,
             name: Some(DeclaredName {
                 full: full_name.into(),

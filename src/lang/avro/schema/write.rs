@@ -65,7 +65,7 @@ fn type_pieces(avro_type: &AvroType) -> Vec<JsonPiece<'_>> {
             return list("", members.iter().map(|&member| JsonPiece::Type(member)));
         }
         AvroKind::Primitive(primitive) => {
-            if avro_type.properties.is_empty() && avro_type.remarks.is_empty() {
+            if avro_type.properties.is_empty() && avro_type.annotations.is_empty() {
                 return vec![text(quoted(primitive.name()))];
             }
             Vec::new()
@@ -85,7 +85,7 @@ fn type_pieces(avro_type: &AvroType) -> Vec<JsonPiece<'_>> {
 
     let mut pieces = vec![text(opening(avro_type))];
     pieces.extend(contents);
-    pieces.push(text(closing(&avro_type.remarks, &avro_type.properties)));
+    pieces.push(text(closing(&avro_type.annotations, &avro_type.properties)));
     pieces
 }
 
@@ -131,7 +131,7 @@ fn field_pieces(field: &AvroField) -> Vec<JsonPiece<'_>> {
     if !field.aliases.is_empty() {
         rest += &member("aliases", strings(&field.aliases));
     }
-    rest += &closing(&field.remarks, &field.properties);
+    rest += &closing(&field.annotations, &field.properties);
 
     let opening = format!("{{\"name\":{},\"type\":", quoted(&field.name));
     vec![text(opening), JsonPiece::Type(field.type_id), text(rest)]
@@ -151,9 +151,9 @@ fn default_json(value: &JsonValue) -> String {
 }
 
 /// Returns the end of an object: the members that mean nothing to the parser.
-fn closing(remarks: &[JsonMember], properties: &[JsonMember]) -> String {
+fn closing(annotations: &[JsonMember], properties: &[JsonMember]) -> String {
     let mut json = String::new();
-    for JsonMember { key, node } in remarks.iter().chain(properties) {
+    for JsonMember { key, node } in annotations.iter().chain(properties) {
         json += &member(key, &node.value);
     }
     json + "}"

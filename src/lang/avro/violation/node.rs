@@ -67,10 +67,7 @@ impl AvroNode {
             AvroCause::Reading(problem) => {
                 let description = (rule_for(problem.kind).describe)(problem);
                 match &self.rename_help {
-                    Some(help) => Description {
-                        help: help.to_string(),
-                        ..description
-                    },
+                    Some(help) => help.apply(description),
                     None => description,
                 }
             }

@@ -2,10 +2,9 @@
 //!
 //! A rename can cause several violations. They share one help, which resolves all of them.
 
-use std::fmt;
-
 use crate::lang::avro::diff::AvroFieldRename;
 use crate::lang::avro::resolve::AvroEncoding;
+use crate::model::Description;
 
 #[derive(Clone, Debug)]
 pub(super) enum RenameHelp {
@@ -24,21 +23,21 @@ impl RenameHelp {
             None => Self::RestoreNameOrAddAlias(name),
         }
     }
-}
 
-impl fmt::Display for RenameHelp {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// Replaces the help of a rule.
+    pub(super) fn apply(&self, mut description: Description) -> Description {
+        description.alternatives.clear();
+        description.help = match self {
+            Self::RestoreName(name) | Self::RestoreNameOrAddAlias(name) => {
+                format!("restore the name `{name}`")
+            }
+            Self::RestoreNameAndType { name, old_type } => {
+                format!("restore the name `{name}` and the type {old_type}")
+            }
+        };
         match self {
-            Self::RestoreName(name) => write!(formatter, "restore the name `{name}`"),
-            Self::RestoreNameOrAddAlias(name) => write!(
-                formatter,
-                "restore the name `{name}`; or add `[\"{name}\"]` as the field's `aliases`, \
-                 upgrade all readers first, and use `--strategy BACKWARD`"
-            ),
-            Self::RestoreNameAndType { name, old_type } => write!(
-                formatter,
-                "restore the name `{name}` and the type {old_type}"
-            ),
-        }
+Self::RestoreNameOrAddAlias(name) => description.or(format!("add `[\"{name}\"]` as the field's `aliases`, upgrade all readers first, and use `--strategy BACKWARD`")),
+_ => description,
+}
     }
 }

@@ -217,6 +217,11 @@ impl<'a> Entry<'a> {
         details.extend(self.related_details());
         if let Some(help) = self.help {
             details.push(Detail::new("help", help));
+            let alternatives = self
+                .finding()
+                .into_iter()
+                .flat_map(|finding| &finding.description.alternatives);
+            details.extend(alternatives.map(|action| Detail::new("help", format!("or {action}"))));
         }
         details
     }

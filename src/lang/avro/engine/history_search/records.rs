@@ -47,13 +47,22 @@ impl<'a> TrackedRecord<'a> {
         let mut records = Vec::new();
         for matched in &matching.types {
             let types = schemas.types(matched.ids);
-            let old_names: HashSet<_> = types.old.kind.member_names().collect();
-            let fields = types
-                .new
+            let old_aliases = types
+                .old
                 .kind
                 .fields()
                 .iter()
-                .map(|field| (&*field.name, field));
+                .flat_map(|field| &field.aliases)
+                .map(|alias| &**alias);
+            let old_names: HashSet<_> = types.old.kind.member_names().chain(old_aliases).collect();
+            let fields = types.new.kind.fields().iter().flat_map(|field| {
+                field
+                    .aliases
+                    .iter()
+                    .map(|alias| &**alias)
+                    .chain([&*field.name])
+                    .map(move |name| (name, field))
+            });
             let pending: HashMap<_, _> = fields
                 .filter(|(name, _)| !old_names.contains(name))
                 .collect();
