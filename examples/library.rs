@@ -6,7 +6,7 @@ use protoward::{Format, Impact, Source, Subject, check};
 
 const ORDER: &str = "syntax = 'proto3'; import 'money.proto'; message Order { Money total = 1; }";
 
-/// Makes a version of two files in memory, whose `Money` has these fields.
+/// Creates an in-memory version of both files, with the given `Money` fields.
 fn version(name: &str, fields: &str) -> Source {
     let money = format!("syntax = 'proto3'; message Money {{ {fields} }}");
     Source::directory(name, [("order.proto", ORDER), ("money.proto", &money)])

@@ -1,7 +1,7 @@
 //! Decodes base64 like the broker (contract, section 7).
 //!
-//! Its decoder differs from the usual ones: white space is allowed, but only between groups of four
-//! characters. Padding is required, and text after the padding is decoded too.
+//! The broker's decoder is unusual: it allows whitespace, but only between groups of four
+//! characters. Padding is required, and decoding continues after it.
 
 use base64::Engine;
 use base64::alphabet::STANDARD;
@@ -13,20 +13,18 @@ const ENGINE: GeneralPurpose = GeneralPurpose::new(
     GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true),
 );
 
-/// The number of characters in a group.
 const GROUP_LENGTH: usize = 4;
 
 /// The number of bytes that a group without padding encodes.
 const BYTES_PER_GROUP: usize = 3;
 
-/// Decodes base64. The error says which character is wrong, counted from 1.
+/// Decodes base64. Errors include the 1-based position of the invalid character.
 pub fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
-    // Most texts are plain base64, and can be decoded at once. If that fails, the text may only
-    // have white space, so try again group by group. That also locates a real error.
+    // Fast path for plain base64. The fallback handles whitespace and locates errors.
     ENGINE.decode(text).or_else(|_| decode_by_groups(text))
 }
 
-/// Decodes each group of four characters on its own, and skips the white space between groups.
+/// Decodes four characters at a time, skipping whitespace between groups.
 fn decode_by_groups(text: &[u8]) -> Result<Vec<u8>, String> {
     let mut decoded = Vec::with_capacity(text.len() / GROUP_LENGTH * BYTES_PER_GROUP);
     let mut offset = 0;
@@ -49,16 +47,16 @@ fn decode_by_groups(text: &[u8]) -> Result<Vec<u8>, String> {
     }
 }
 
-/// Counts the white space at the start of a text. Every byte up to the space, 0x20, counts.
+/// Treats every byte up to and including 0x20 as whitespace.
 fn count_leading_white_space(text: &[u8]) -> usize {
     text.iter().take_while(|byte| **byte <= b' ').count()
 }
 
-/// Says what is wrong with a group that cannot be decoded. `offset` is where it starts in the text.
+/// Builds the error message for an invalid group that starts at `offset`.
 fn describe_invalid_group(group: &[u8], offset: usize) -> String {
     let Some(index) = group.iter().position(|byte| !is_in_alphabet(*byte)) else {
-        // All characters are valid, so there are too few of them.
-        return "the padding `=` at the end is missing".to_owned();
+        // All characters are valid, so the group must be too short.
+        return "missing `=` padding at the end".to_owned();
     };
 
     let unexpected = char::from(group[index]);
@@ -100,9 +98,9 @@ mod tests {
     #[test]
     fn invalid() {
         for (text, expected) in [
-            ("A", "the padding `=` at the end is missing"),
-            ("AQIDAQ", "the padding `=` at the end is missing"),
-            ("AQI", "the padding `=` at the end is missing"),
+            ("A", "missing `=` padding at the end"),
+            ("AQIDAQ", "missing `=` padding at the end"),
+            ("AQI", "missing `=` padding at the end"),
             (
                 "AQID-__-",
                 "unexpected `-` at character 5 (the URL alphabet",

@@ -1,8 +1,8 @@
 //! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
-//! A [`Subject`] says what to compare, and how. [`check()`] compares a proposed schema with its
-//! earlier versions, and [`audit()`] each version of a history with the others. They return a
-//! [`CheckReport`] or an [`AuditReport`] with a [`Verdict`], and a [`Finding`] for each edit.
+//! A [`Subject`] holds the schemas and settings. [`check()`] compares a proposed schema with its
+//! earlier versions, and [`audit()`] compares all versions of a history. They return a
+//! [`CheckReport`] or an [`AuditReport`] with a [`Verdict`] and one [`Finding`] per change.
 //!
 //! ```
 //! use protoward::{Format, Impact, Source, Strategy, Subject, Verdict, check};
@@ -17,7 +17,7 @@
 //! let mut subject = Subject::new(new, [old]);
 //! subject.profile = Some("wire".parse()?);
 //!
-//! // Old readers cut off large numbers.
+//! // Old readers truncate large numbers.
 //! let report = check(&subject);
 //! assert_eq!(report.verdict(), Verdict::Incompatible);
 //! assert_eq!(report.verdict().to_string(), "incompatible");
@@ -32,25 +32,25 @@
 //! # Ok::<(), protoward::UnknownName>(())
 //! ```
 //!
-//! Avro schemas work in the same way: [`Source::text`] and [`Source::directory`] tell the language
-//! from the names and contents of the files.
+//! Avro schemas work the same way. [`Source::text`] and [`Source::directory`] detect the language
+//! from file names and contents.
 //!
-//! Always look at the [verdict](CheckReport::verdict). An input that cannot be read has no
-//! findings, but an [error](CheckReport::all_errors).
+//! Always check the [verdict](CheckReport::verdict): an unreadable input produces an
+//! [error](CheckReport::all_errors) rather than a finding.
 //!
-//! # What it touches
+//! # Side effects
 //!
-//! Only what a subject names is read. With [`Source::text`] and [`Source::directory`], that is
-//! nothing but memory. The library does not read `protoward.toml` or environment variables of its
-//! own, and writes no file. Large inputs use a pool of threads that is its own.
+//! The library only reads the subject's inputs, and [`Source::text`] and [`Source::directory`] are
+//! entirely in memory. It does not read `protoward.toml` or any environment variables of its own,
+//! and never writes files. Large inputs are processed on a private thread pool.
 //!
 //! # Features
 //!
-//! With `default-features = false`, none of these is compiled:
+//! Set `default-features = false` to disable all of these:
 //!
 //! - `registries`: live registries as sources, over HTTP and TLS.
 //! - `html`: `AuditReport::render_html`.
-//! - `cli`: both of them, and the program `protoward`. This is the default.
+//! - `cli`: both of the above, plus the `protoward` binary. Enabled by default.
 //!
 //! The README describes the command line, and `ARCHITECTURE.md` the code.
 
@@ -59,11 +59,11 @@
     allow(
         dead_code,
         unused_imports,
-        reason = "the modules that the library shares with the program have parts for the latter"
+        reason = "shared modules contain items that only the binary uses"
     )
 )]
 
-// A module uses only those above it.
+// Each module depends only on the modules listed above it.
 mod parallel;
 mod wording;
 mod base_64;
@@ -84,7 +84,7 @@ mod output;
 #[cfg(feature = "cli")]
 mod cli;
 
-// The tests that need private items. `fuzz/` runs some of them.
+// Tests that need private items. Some also serve as fuzz targets in `fuzz/`.
 #[cfg(all(feature = "cli", any(test, fuzzing)))]
 #[path = "../tests/unit/mod.rs"]
 pub mod tests;

@@ -1,8 +1,8 @@
-//! Runs large tasks on all processors.
+//! Parallelism helpers.
 //!
-//! The rest of the crate does not call `rayon` itself, for two reasons: small tasks are not worth
-//! starting threads for, and some containers allow no threads at all. In both cases, the functions
-//! here do the work on the calling thread, with the same result.
+//! The rest of the crate does not call `rayon` directly, because small tasks are not worth spawning
+//! threads for and some containers forbid threads entirely. In both cases, these functions fall
+//! back to the calling thread.
 
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -12,22 +12,18 @@ use rayon::{ThreadPool, ThreadPoolBuilder};
 /// How many requests [`map_requests`] sends at a time.
 pub const CONCURRENT_REQUESTS: usize = 8;
 
-/// The threads for computing, or `None` if they cannot be started. It is unset until they are
-/// first needed.
+/// The lazily created pool for CPU-bound work, or `None` if threads cannot be spawned.
 ///
-/// The global pool of `rayon` is left to the program that uses this library.
+/// The global `rayon` pool is left to the host application.
 static WORKERS: OnceLock<Option<ThreadPool>> = OnceLock::new();
 
-/// Starts the threads unless that was tried before, and returns them if they are running.
 fn workers() -> Option<&'static ThreadPool> {
     WORKERS
         .get_or_init(|| ThreadPoolBuilder::new().build().ok())
         .as_ref()
 }
 
-/// Applies `work` to all items, in parallel if there are at least `threshold` of them.
-///
-/// The results are in the order of the items.
+/// Maps `work` over `items`, in parallel if there are at least `threshold`. Preserves order.
 pub fn map<T: Send, R: Send>(
     items: Vec<T>,
     threshold: usize,
@@ -44,9 +40,7 @@ pub fn map<T: Send, R: Send>(
     items.into_iter().map(work).collect()
 }
 
-/// Changes all items in place, in parallel if there are at least `threshold` of them.
-///
-/// `work` gets the index of an item, and the item.
+/// Calls `work` with each index and item, in parallel if there are at least `threshold` items.
 pub fn for_each<T: Send>(
     items: &mut [T],
     threshold: usize,
@@ -81,7 +75,7 @@ pub fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl FnOnce() 
     (first_result, second_result)
 }
 
-/// Runs two tasks like [`join`] if they are large, and otherwise one after the other.
+/// Like [`join`], but runs the tasks sequentially unless `are_large` is true.
 #[expect(
     clippy::fn_params_excessive_bools,
     reason = "callers pass a condition, not a mode"
@@ -98,9 +92,7 @@ pub fn join_if<A: Send, B>(
     }
 }
 
-/// Applies `work`, which mostly waits for a server, to [`CONCURRENT_REQUESTS`] items at a time.
-///
-/// The results are in the order of the items.
+/// Maps I/O-bound `work` over `items`, [`CONCURRENT_REQUESTS`] at a time. Preserves order.
 pub fn map_requests<T: Send, R: Send>(
     items: Vec<T>,
     work: impl Fn(T) -> R + Send + Sync,
@@ -113,9 +105,9 @@ pub fn map_requests<T: Send, R: Send>(
     items.into_iter().map(work).collect()
 }
 
-/// Returns the threads that wait for servers, or `None` if they cannot be started.
+/// Returns the pool for network requests, or `None` if threads cannot be spawned.
 ///
-/// They are a separate pool, because their number does not depend on the number of processors.
+/// It is separate from the worker pool because its size does not depend on the CPU count.
 fn request_pool() -> Option<&'static ThreadPool> {
     static POOL: OnceLock<Option<ThreadPool>> = OnceLock::new();
 
@@ -126,16 +118,16 @@ fn request_pool() -> Option<&'static ThreadPool> {
     pool.as_ref()
 }
 
-/// Frees a value on another thread, so that a process that ends soon need not wait for it.
+/// Drops a value in the background, so that the process can exit without waiting.
 ///
-/// If no work was large enough to start the threads, the value is freed right here.
+/// Drops it immediately if the worker pool was never started.
 pub fn drop_later(value: impl Send + 'static) {
     if let Some(Some(pool)) = WORKERS.get() {
         pool.spawn(move || drop(value));
     }
 }
 
-/// Locks a cache. Its contents stay valid even if another thread has panicked.
+/// Locks a cache, ignoring poisoning. Cache contents stay valid after a panic.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -9,7 +9,7 @@ use crate::model::{Rule, UnknownName};
 use crate::registry::pulsar;
 use crate::wording;
 
-/// Returns all rules, starting with those for Protobuf.
+/// Returns all rules, Protobuf rules first.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
     Language::all()
         .flat_map(Language::rules)
@@ -24,11 +24,11 @@ impl Rule {
         all()
     }
 
-    /// Returns the rule with this id. Case does not matter, and `-` is the same as `_`.
+    /// Looks up a rule by ID, ignoring case and treating `-` as `_`.
     ///
     /// # Errors
     ///
-    /// Fails if there is no such rule. The message suggests one with a similar id, if there is any.
+    /// Fails if the rule does not exist. The error suggests a similar ID if possible.
     pub fn named(name: &str) -> Result<&'static Self, UnknownName> {
         if let Some(rule) = all().find(|rule| wording::is_same_name(rule.id, name)) {
             return Ok(rule);

@@ -1,16 +1,13 @@
-//! Helpers for texts that users read or write: suggestions for misspelled names, lists, patterns
-//! with `*`, and short forms of long texts.
+//! Text helpers: spelling suggestions, lists, wildcard patterns and truncation.
 //!
-//! Names come from the input, so they can be very long and very many. Messages that quote them use
-//! these functions to stay short.
+//! Inputs can contain arbitrarily many names of any length. Messages that quote them use these
+//! functions to stay short.
 
 use sha2::{Digest as _, Sha256};
 
-/// Returns the name that is most similar to `wanted`, if one is similar enough to suggest it.
-///
-/// Of several names that are equally similar, the first one wins.
+/// Returns the name closest to `wanted`, if it is similar enough to suggest. The first name wins
+/// ties.
 pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    /// At most this many names are compared.
     const MAX_NAMES: usize = 10_000;
     /// A name must be closer than this to be suggested.
     const TOO_DISTANT: f64 = 0.4;
@@ -27,9 +24,9 @@ pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option
     nearest
 }
 
-/// Returns how different two names are, from 0 to 1. Upper and lower case count as the same.
+/// Returns the case-insensitive distance between two names, from 0 to 1.
 fn name_distance(wanted: &str, name: &str) -> f64 {
-    /// This is small, because a wrong or missing package is more likely than a misspelling.
+    /// Small, because a wrong or missing package is more likely than a typo.
     const DISTANCE_OF_OTHER_PACKAGE: f64 = 0.05;
 
     let has_package = name.contains('.');
@@ -50,16 +47,15 @@ pub fn simple_name(full_name: &str) -> &str {
     }
 }
 
-/// Returns the start of a name, in lowercase.
 fn lowercase_start(name: &str) -> String {
-    /// The time to compare names grows with the square of their length.
+    /// Edit distance takes quadratic time.
     const MAX_CHARS: usize = 200;
 
     let start = name.chars().take(MAX_CHARS);
     start.flat_map(char::to_lowercase).collect()
 }
 
-/// Whether two names are the same, except for case, and for `-` instead of `_`.
+/// Compares two names, ignoring case and treating `-` as `_`.
 pub fn is_same_name(one: &str, other: &str) -> bool {
     let one = one.replace('-', "_");
     let other = other.replace('-', "_");
@@ -92,7 +88,7 @@ pub fn join_with_and(items: &[String]) -> String {
     }
 }
 
-/// Joins items with a separator. If there are no items, the result is the word `none`.
+/// Joins items with `separator`, or returns `none` if there are no items.
 pub fn join_or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     if items.is_empty() {
@@ -102,7 +98,7 @@ pub fn join_or_none(items: impl IntoIterator<Item = impl ToString>, separator: &
     }
 }
 
-/// Whether a whole text matches a pattern, in which `*` stands for any text.
+/// Whether all of `text` matches `pattern`, where `*` matches any substring.
 pub fn matches(pattern: &str, text: &str) -> bool {
     // The pattern `a*b*c*d` has the prefix `a`, the middle `b*c` and the suffix `d`.
     let Some((prefix, after_first_star)) = pattern.split_once('*') else {
@@ -119,8 +115,8 @@ pub fn matches(pattern: &str, text: &str) -> bool {
         return false;
     };
 
-    // Taking the first occurrence of each part leaves the most text for the next ones, so there is
-    // no need to go back and try another.
+    // Matching each part as early as possible leaves the most text for the rest, so no backtracking
+    // is needed.
     for part in middle.split('*') {
         let Some((_, after_part)) = rest.split_once(part) else {
             return false;
@@ -130,7 +126,7 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     true
 }
 
-/// Cuts the end off a name or a value that is too long to be quoted in a message.
+/// Truncates a name or value for quoting in a message.
 pub fn cut(text: &str) -> String {
     const MAX_CHARS: usize = 120;
 
@@ -140,9 +136,9 @@ pub fn cut(text: &str) -> String {
     }
 }
 
-/// Cuts two values like [`cut`], but keeps the place at which they start to differ in sight.
+/// Truncates two values like [`cut`], but keeps their first difference visible.
 pub fn cut_alike(one: &str, other: &str) -> [String; 2] {
-    /// How much of what both values start with is shown.
+    /// How much of the common prefix to show.
     const CONTEXT_CHARS: usize = 40;
 
     let pairs = one.chars().zip(other.chars());
@@ -158,15 +154,15 @@ pub fn cut_alike(one: &str, other: &str) -> [String; 2] {
     })
 }
 
-/// Cuts a text to `max_units` UTF-16 units, as the broker does (contract, section 3).
+/// Truncates `text` to `max_units` UTF-16 code units, like the broker (contract, section 3).
 ///
-/// A text that is too long ends in `...`, which counts towards the limit. If the cut leaves half of
-/// a surrogate pair, that half becomes `?`.
+/// Truncated text ends in `...`, which counts towards the limit. A split surrogate pair becomes
+/// `?`.
 pub fn cut_utf16(text: &str, max_units: usize) -> String {
     const ELLIPSIS: &str = "...";
     const MAX_BYTES_PER_UNIT: usize = 3;
 
-    // No text has more units than bytes, so most texts need no counting.
+    // The byte length is an upper bound, which usually avoids counting code units.
     if text.len() <= max_units || text.encode_utf16().count() <= max_units {
         return text.to_owned();
     }
@@ -187,12 +183,12 @@ pub fn cut_utf16(text: &str, max_units: usize) -> String {
     kept + ELLIPSIS
 }
 
-/// Cuts the middle out of a long message. A message can quote the input, which can be large.
+/// Elides the middle of a long message, such as one that quotes a large input.
 pub fn shorten(text: String) -> String {
     const HEAD_CHARS: usize = 600;
     const TAIL_CHARS: usize = 300;
 
-    // No text has more characters than bytes, so most texts need no counting.
+    // The byte length is an upper bound, which usually avoids counting characters.
     if text.len() <= HEAD_CHARS + TAIL_CHARS {
         return text;
     }
@@ -207,8 +203,8 @@ pub fn shorten(text: String) -> String {
     }
 }
 
-/// Cuts a long value of a property, and appends a hash of all of it. So different values stay
-/// different, and accepting one does not accept another.
+/// Truncates a long property value and appends a hash of the full value, so that accepting one
+/// value does not accept others with the same prefix.
 pub fn shorten_value(value: String) -> String {
     const SHOWN_CHARS: usize = 1_000;
 
@@ -218,7 +214,7 @@ pub fn shorten_value(value: String) -> String {
     }
 }
 
-/// Returns the first 16 hex digits of the SHA-256 of a text.
+/// Returns the first 16 hex digits of the SHA-256 hash of `text`.
 pub fn short_hash(text: &str) -> String {
     let digest = Sha256::digest(text);
     let mut start = [0; 8];

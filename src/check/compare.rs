@@ -8,8 +8,8 @@ use crate::model::rules::{always_incompatible, unknown_strategy};
 use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, Strategy};
 use crate::registry::{CheckRequest, Comparisons, Scope, compare_language};
 
-/// Compares the proposed version with the existing ones. On a topic, the registry selects them.
-/// Otherwise, the strategy does.
+/// Compares the proposed version with the existing versions, which are selected by the registry for
+/// a topic and by the strategy otherwise.
 pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> Comparisons {
     let engines = match context.scope() {
         Scope::Topic(topic) => return topic.compare(request),

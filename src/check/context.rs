@@ -111,7 +111,7 @@ impl<'a> CheckContext<'a> {
         CheckRequest::new(self.options.strategy, broker, proposed)
     }
 
-    /// Returns the strategy of the live registry, unless the user has chosen one.
+    /// Returns the live registry's strategy, unless the user overrides it.
     pub fn inherited_strategy(&self) -> Option<Strategy> {
         self.history
             .live
@@ -157,12 +157,12 @@ impl<'a> CheckContext<'a> {
         }
     }
 
-    /// Returns the line that the broker logs for a violation, if the subject is a topic.
+    /// Returns the broker's log line for a violation, if the subject is a topic.
     pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
         self.scope().topic()?.broker_line(pair, violation)
     }
 
-    /// Returns the fingerprint of the existing version of a pair, if a topic stores it.
+    /// Returns the fingerprint of the pair's existing version, if it is stored on a topic.
     pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
         self.scope().topic()?.fingerprint(pair)
     }

@@ -1,7 +1,7 @@
 //! Reports the parts of a history that were not compared.
 //!
-//! A check must not pass because it skipped something. So each skipped part is an error if the user
-//! can correct it, and otherwise a finding. A note is enough if no break can be hidden.
+//! A check must not pass because it skipped something. Each skipped part becomes an error if the
+//! user can fix it, and a finding otherwise. A note is enough if it cannot hide a break.
 
 use std::sync::Arc;
 
@@ -15,12 +15,12 @@ use crate::model::{
 use crate::registry::CheckRequest;
 use crate::source::Baseline;
 
-/// How many errors of the files of one audited version are reported.
+/// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
 
-/// Returns the diagnostics from loading. Versions before `first_compared` need not have the root.
+/// Returns the load diagnostics. Versions before `first_compared` need not contain the root.
 pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnostics {
-    // If no version has the root, that is only one error.
+    // If no version contains the root, report a single error.
     let has_readable = (0..context.version_count()).any(|index| context.is_readable(index));
     let first_needed = if has_readable {
         first_compared
@@ -48,25 +48,24 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
             ErrorKind::Usage,
             "every input specifies its own root message",
         );
-        diagnostics.push(error.help("leave out `--root`, or `root` in the settings"));
+        diagnostics.push(error.help("remove `--root`, or `root` in the settings"));
     }
     diagnostics.extend(all_excluded(context));
     diagnostics
 }
 
-/// Returns the diagnostics that a check has before it compares anything.
+/// Returns the diagnostics for a check that are known before comparing.
 pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnostics {
     let mut diagnostics = of_history(context, request.compared().start);
     match context.history.baseline() {
-        // A registry has an answer for a first version, too.
+        // A registry operation is meaningful even for the first version.
         Baseline::Missing if request.broker.operation.is_none() && !diagnostics.has_errors() => {
             let error = error(
                 context,
                 ErrorKind::NothingToCompare,
                 "there is no version to compare with",
             );
-            let help =
-                "for a first version, leave out `--against` or `against` to compare with git";
+            let help = "for a first version, omit `--against` or `against` to compare with git";
             diagnostics.push(error.help(help));
         }
         Baseline::Versions([only])
@@ -74,7 +73,7 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         {
             let name = only.version.name();
             diagnostics.note(format!(
-                "`_TRANSITIVE` has no effect, because only {name} is compared: name more versions \
+                "`_TRANSITIVE` has no effect, because only {name} is compared: pass more versions \
                  with `--against`"
             ));
         }
@@ -94,8 +93,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
     diagnostics
 }
 
-/// Returns the diagnostics that an audit has before it compares anything. Each version counts as
-/// proposed, so the errors of all files are reported.
+/// Returns the diagnostics for an audit that are known before comparing. Every version is treated
+/// as proposed, so errors in all files are reported.
 pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     let mut diagnostics = of_history(context, 0);
     for index in 0..context.version_count() {
@@ -115,7 +114,7 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     diagnostics
 }
 
-/// Returns the file-level violations of a proposed version, and adds the errors of its files.
+/// Returns the proposed version's file-level violations, and adds its file errors to `diagnostics`.
 pub fn validate(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -136,14 +135,14 @@ pub fn validate(
         } in validation.invalid_files
         {
             if version != proposed {
-                // If this were an error too, the correction could never be merged.
+                // Failing on an invalid baseline would prevent the fix from being merged.
                 pairs.push(Pair::file_level(
                     Some(version),
                     proposed,
                     file_skipped::had_errors(&name, &errors[0]),
                 ));
             } else if is_test_only {
-                // Tests often need invalid files, and vendored ones cannot be corrected.
+                // Test files are often invalid on purpose, and vendored files cannot be fixed.
                 pairs.push(Pair::file_level(
                     None,
                     proposed,
@@ -168,7 +167,7 @@ pub fn enforce_denied_rules(
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
-        // No fetch lifts a limit, so an error would block every later addition to the type.
+        // Fetching cannot lift the limit, so an error would block every later addition to the type.
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }
@@ -194,8 +193,8 @@ pub fn error(context: &CheckContext<'_>, kind: ErrorKind, message: &str) -> Inpu
     InputError::new(kind, &context.version(context.last()).origin, message)
 }
 
-/// Reports that the exclusions leave no file in any version. That is normal in a check of a project
-/// whose packages are all unstable, but an audit would have no result.
+/// Reports that every file in every version is excluded. This is normal when checking a project
+/// whose packages are all unstable, but leaves an audit with no result.
 fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
     if context.subject.inputs.exclude.is_empty() {
         return None;
@@ -218,17 +217,17 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
             ErrorKind::NothingToCompare,
             "all files are excluded",
         )
-        .help("correct `--exclude` or `exclude` in the settings, or remove the subject")
+        .help("fix `--exclude` or `exclude` in the settings, or remove the subject")
         .into(),
     })
 }
 
-/// Returns the rules that can find nothing without some part of a repository.
+/// Returns the rules that cannot run without the missing data.
 fn rules_that_need(part: &MissingData) -> Vec<&'static Rule> {
     match part {
         MissingData::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
         MissingData::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
-        // All rules still look at the rest.
+        // All rules still run on the remaining data.
         MissingData::Commits(_)
         | MissingData::Tags
         | MissingData::AcceptedBreaks
@@ -236,8 +235,8 @@ fn rules_that_need(part: &MissingData) -> Vec<&'static Rule> {
     }
 }
 
-/// Returns a pair for each violation that was made while the versions were read, such as one about
-/// a submodule, if it concerns the proposed version.
+/// Returns a pair for each load-time violation, such as a changed submodule, that applies to the
+/// proposed version.
 fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<Pair> {
     let mut pairs = Vec::new();
     for violation in &context.history.violations {
@@ -246,7 +245,7 @@ fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) ->
 
         let counts = match (existing, context.options.mode) {
             (Some(index), Mode::Check) => request.compared().contains(&index),
-            // Each change belongs to the version that made it.
+            // Attribute each change to the version that introduced it.
             (Some(index), Mode::Audit) => index + 1 == request.proposed,
             (None, _) => counts_without_existing(context, request, violation),
         };
@@ -261,12 +260,13 @@ fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) ->
     pairs
 }
 
-/// Finds a version among those before the last one.
+/// Returns the index of `version`, excluding the last version.
 fn existing_index(context: &CheckContext<'_>, version: &Arc<Version>) -> Option<usize> {
     (0..context.last()).find(|&index| context.version(index) == version)
 }
 
-/// Whether a violation that is about none of the existing versions concerns the proposed one.
+/// Whether a violation that is not tied to a loaded existing version applies to the proposed
+/// version.
 fn counts_without_existing(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -276,7 +276,7 @@ fn counts_without_existing(
         return false;
     }
     match &violation.node.existing {
-        // This version was left out of the history, which never happens to the latest one.
+        // This version was omitted from the history, so it cannot be the latest.
         Some(version) if version != context.version(request.proposed) => {
             context.options.mode == Mode::Audit || request.strategy.is_transitive()
         }

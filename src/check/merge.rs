@@ -1,7 +1,7 @@
 //! Deduplicates violations, so that each edit becomes one finding.
 //!
-//! A single edit is seen in several versions, in two directions, through many fields, and by more
-//! than one rule. Users want to hear about it once, at the highest level of all these.
+//! A single edit can show up in several versions, in both directions, through many fields, and
+//! under more than one rule. It is reported once, at the highest of those levels.
 
 use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
@@ -16,10 +16,9 @@ use crate::model::{
     Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Levels, Location,
 };
 
-/// Groups the violations that are not turned off.
+/// Groups the violations whose level is not `off`.
 ///
-/// The groups with the highest level come first. Within a level, they are ordered by the kind of
-/// their rule, and then as they were found.
+/// Groups are ordered by descending level, then by rule kind, then by discovery order.
 pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<'a>> {
     let mut violations = Vec::new();
     for pair in pairs {
@@ -59,12 +58,11 @@ pub struct GroupKey<'a> {
     /// The part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
     pub dedup_key: &'a DedupKey,
-    /// Their element, unless they belong together whatever it is.
+    /// `None` if the violations are grouped regardless of element.
     pub element: Option<&'a str>,
 }
 
 impl<'a> GroupKey<'a> {
-    /// Returns the key of one of the violations of a pair.
     pub fn new(pair: &Pair, violation: &'a AnyViolation) -> Self {
         let (language, element) = match violation.dedup_key {
             DedupKey::Root => (None, None),
@@ -79,26 +77,26 @@ impl<'a> GroupKey<'a> {
     }
 }
 
-/// A violation with its level, and the comparison that made it.
+/// A violation with its level and the comparison that produced it.
 #[derive(Clone, Copy)]
 pub struct LeveledViolation<'a> {
     pub pair: &'a Pair,
     pub violation: &'a AnyViolation,
-    /// Its level, with the settings.
+    /// The level after applying the settings.
     pub level: Level,
     blocks_deployment: bool,
 }
 
 impl LeveledViolation<'_> {
-    /// Returns a key that sorts the violations that matter most to the front.
+    /// Sort key that puts the most important violations first.
     fn priority(&self) -> (Reverse<Level>, bool, Levels) {
-        // The broker stops at a break or at what it cannot compare, whichever it meets first. So
-        // those two keep their order. `NOT_COMPARED` is our own rule, and yields to definite errors.
+        // The broker stops at the first break or undecided comparison, so preserve their relative
+        // order. `NOT_COMPARED` is our own rule, and ranks below definite errors.
         let rank = match self.violation.levels {
             Levels::Undecided if *self.violation.rule != not_compared::RULE => Levels::Break,
             levels => levels,
         };
-        // Our own rules say more about an edit than that a registry rejects it.
+        // Our own rules are more informative than a registry rejection.
         let is_rejection = self.violation.registry_rejection.is_some();
         (Reverse(self.level), is_rejection, rank)
     }
@@ -108,7 +106,7 @@ impl LeveledViolation<'_> {
 #[derive(Clone, Copy)]
 pub struct ShownViolation<'a> {
     pub leveled: LeveledViolation<'a>,
-    /// The one with the worst impact, of that violation and those that repeat it.
+    /// The violation with the worst impact among `leveled` and its duplicates.
     pub worst: &'a AnyViolation,
 }
 
@@ -120,8 +118,8 @@ impl<'a> ShownViolation<'a> {
         }
     }
 
-    /// Whether another violation of the same comparison adds nothing for users. For example, the
-    /// edit of an enum is seen through each field that uses it.
+    /// Whether `other`, from the same comparison, is a duplicate. For example, an enum change shows
+    /// up through every field that uses the enum.
     fn is_repeated_by(&self, other: &AnyViolation) -> bool {
         let violation = self.leveled.violation;
         let adds_direction = other.direction.is_some() && other.direction != violation.direction;
@@ -133,10 +131,9 @@ impl<'a> ShownViolation<'a> {
 
 /// The violations that become one finding.
 pub struct ViolationGroup<'a> {
-    /// The violations with the highest priority, in the order in which they were found. There is at
-    /// least one.
+    /// The highest-priority violations, in discovery order. Never empty.
     pub shown: Vec<ShownViolation<'a>>,
-    /// The violations that only repeat one of them, or have a lower priority.
+    /// Duplicates and lower-priority violations.
     hidden: Vec<LeveledViolation<'a>>,
 }
 
@@ -148,14 +145,14 @@ impl<'a> ViolationGroup<'a> {
         }
     }
 
-    /// Adds a violation. It must not have a higher priority than the earlier ones.
+    /// Adds a violation. Violations must be added in priority order.
     fn add(&mut self, next: LeveledViolation<'a>) {
         if next.priority() != self.shown[0].leveled.priority() {
             self.hidden.push(next);
             return;
         }
 
-        // The violations of one comparison arrive in a row.
+        // Violations from the same comparison are consecutive.
         let repeated = self
             .shown
             .iter_mut()
@@ -173,7 +170,6 @@ impl<'a> ViolationGroup<'a> {
         self.hidden.push(next);
     }
 
-    /// Returns the level of the finding.
     pub fn level(&self) -> Level {
         self.shown[0].leveled.level
     }
@@ -208,15 +204,15 @@ impl<'a> ViolationGroup<'a> {
         self.shown_violations().chain(self.hidden.iter().copied())
     }
 
-    /// Returns the errors and warnings among all violations. Only those need to be accepted.
+    /// Returns the errors and warnings, which are the only violations that need to be accepted.
     pub fn errors_and_warnings(&self) -> impl Iterator<Item = LeveledViolation<'a>> {
         self.violations()
             .filter(|leveled| leveled.level >= Level::Warning)
     }
 
-    /// Returns the violation that names the rule and is put into words: the one against the newest
-    /// version. If any violation is about reading, it has the rule of the first such violation,
-    /// which is the one that the broker would report.
+    /// Returns the violation against the newest version, which supplies the finding's rule and
+    /// message. If there are directional violations, only the first one's rule is considered, since
+    /// that is the rule the broker would report.
     pub fn main(&self) -> LeveledViolation<'a> {
         let rule = self
             .shown_violations()
@@ -229,14 +225,15 @@ impl<'a> ViolationGroup<'a> {
             .unwrap_or(self.shown[0].leveled)
     }
 
-    /// Returns the position of the main violation in the proposed version, or else that of another.
+    /// Returns the main violation's location in the proposed version, falling back to the other
+    /// shown violations.
     pub fn location(&self) -> Option<Location> {
         std::iter::once(self.main())
             .chain(self.shown_violations())
             .find_map(|leveled| leveled.violation.node.new_location())
     }
 
-    /// Returns a registry's names for what it rejects, each once.
+    /// Returns the registry's own names for its rejections, deduplicated.
     pub fn registry_reasons(&self) -> Vec<String> {
         let rejections = self
             .violations()
@@ -247,8 +244,8 @@ impl<'a> ViolationGroup<'a> {
             .collect()
     }
 
-    /// Returns the changes of all violations against the version of the main violation, starting
-    /// with its own, and each once.
+    /// Returns the deduplicated changes against the main violation's existing version, starting
+    /// with the main violation's own.
     pub fn changes(&self) -> Vec<Change> {
         let main = self.main();
         let others = self

@@ -1,4 +1,4 @@
-//! The pipeline from a subject to its report. It names no schema language and no registry vendor.
+//! The pipeline from a subject to its report. It is independent of languages and registries.
 //!
 //! | stage | module | job |
 //! |---|---|---|

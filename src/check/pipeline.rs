@@ -26,20 +26,19 @@ use crate::source::{Loaded, load_accept_files};
 use crate::vfs::SnapshotId;
 use crate::{parallel, source};
 
-/// How many findings one version can have. More would not be useful, and hostile input could fill
-/// the memory.
+/// Maximum findings per version. More would not be useful, and malicious input could exhaust
+/// memory.
 const MAX_FINDINGS: usize = 20_000;
 
-/// Checks whether the proposed schemas of a subject are compatible with their earlier versions.
+/// Checks whether a subject's proposed schemas are compatible with their earlier versions.
 ///
-/// This does not fail: an input that cannot be read is an error in the report, and part of its
-/// verdict.
+/// Never fails. Unreadable inputs are recorded as errors in the report and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
     let mut loaded = source::load(&subject.checked_inputs(), subject.load_options());
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
             .diagnostics
-            .note("nothing to check: there is no schema");
+            .note("nothing to check: no schemas found");
     }
 
     let subjects = run(subject, &loaded, Mode::Check, check_latest);
@@ -55,10 +54,11 @@ pub fn check(subject: &Subject) -> CheckReport {
     }
 }
 
-/// Checks each version in `against` as if it were proposed after the earlier ones, and finds out
-/// which versions can read which others. The subject's proposed schemas are ignored.
+/// Checks each version in `against` as if it were proposed after its predecessors, and builds the
+/// compatibility matrix. The subject's proposed schemas are ignored.
 ///
-/// A change is reported once, with the version that made it. Like [`check`], this does not fail.
+/// Each change is reported once, for the version that introduced it. Like [`check`], this never
+/// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
     let loaded = source::load_history(&subject.inputs, subject.load_options());
     let histories = run(subject, &loaded, Mode::Audit, check_every_version);
@@ -73,8 +73,8 @@ pub fn audit(subject: &Subject) -> AuditReport {
     }
 }
 
-/// Reports violations that belong to no subject, such as edited settings, with the levels and
-/// suppressions of `subject`. `base` is the commit that the branch builds on.
+/// Reports violations that belong to no subject, such as changed settings, using the levels and
+/// suppressions of `subject`. `base` is the branch's base commit.
 pub fn check_branch(
     subject: &Subject,
     base: &SnapshotId,
@@ -109,7 +109,7 @@ pub fn check_branch(
     }
 }
 
-/// Reports that the clone lacks the commit that [`check_branch`] needs.
+/// Reports that the commit needed by [`check_branch`] is missing from the clone.
 pub fn report_incomplete_branch(subject: &Subject, incomplete: Incomplete) -> CheckReport {
     let levels = subject.level_policy(Profile::default());
     let diagnostics = coverage::enforce_denied_rules(
@@ -211,7 +211,7 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
     let audit = Audit::new(context);
     let mut diagnostics = coverage::of_audit(context);
     if audit.matrix.is_none() {
-        diagnostics.note("the history is too large to show who can read whom: name fewer versions");
+        diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
     }
 
     let mut describer = Describer::new(context);
@@ -273,13 +273,13 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
     }
 }
 
-/// Returns the clients that the broker rejects, if the audit is about a topic.
+/// Returns the clients that the broker rejects, when auditing a topic.
 fn rejected_clients(
     context: &CheckContext<'_>,
     matrix: Option<&Matrix>,
     findings: &[Finding],
 ) -> Option<RejectedClients> {
-    // A topic without a schema rejects nobody. One that does not exist has a violation instead.
+    // A topic without a schema accepts all clients. A missing topic has a violation instead.
     let history = context.history;
     if context.levels().profile.mirrors_broker()
         && history.has_no_schema()

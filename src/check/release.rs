@@ -1,7 +1,7 @@
-//! Recognizes a change that restores the latest release, such as the revert of an unreleased break.
+//! Detects changes that restore the latest release, such as reverting an unreleased break.
 //!
-//! Such a change still differs from the baseline, so it keeps its level. But the usual help would
-//! restore the break.
+//! The change still differs from the baseline, so it keeps its level. Only the help is replaced,
+//! since following the usual help would reintroduce the break.
 
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ use crate::model::{ChangeKind, DedupKey, Level, Origin, Profile};
 use crate::source::{self, Source};
 use crate::vfs::{GitPath, Repositories, Revision};
 
-/// Each file is loaded twice more, with its imports.
+/// Limits the cost: each file is loaded two more times, with its imports.
 const MAX_FILES: usize = 10;
 
 /// The differences between the latest release and some proposed files.
@@ -30,7 +30,7 @@ pub struct LatestRelease {
 #[derive(Default)]
 struct Differences {
     edited: HashSet<String>,
-    /// Those that were added, removed or renamed, which also affects their members.
+    /// Added, removed or renamed declarations, whose members are also affected.
     replaced: HashSet<String>,
 }
 
@@ -67,7 +67,7 @@ impl LatestRelease {
         Some(Self { tag, by_file })
     }
 
-    /// Whether the declaration of a finding is the same as in the release.
+    /// Whether the finding's declaration is identical to the released version.
     pub fn is_restored_by(&self, group: &ViolationGroup<'_>) -> bool {
         let location = may_restore(group).then(|| group.location()).flatten();
         let differences = location.and_then(|location| self.by_file.get(&location.file));
@@ -110,7 +110,7 @@ impl Differences {
     }
 }
 
-/// Whether a finding is about an edit for which `accept` can be the best advice.
+/// Whether `accept` could be the best advice for this finding.
 fn may_restore(group: &ViolationGroup<'_>) -> bool {
     let main = group.main().violation;
     let needs_acceptance = match group.level() {

@@ -11,42 +11,42 @@ use crate::source::{Extent, Inputs, LoadOptions, Source};
 pub struct Subject {
     /// A name for reports.
     pub name: Option<String>,
-    /// What is read, and how.
+    /// The schemas to read, and the options for reading them.
     pub inputs: Inputs,
-    /// Only these messages are compared, each with what it reaches. If there are none, all messages
-    /// and services are.
+    /// Restricts the comparison to these messages and the types they use. If empty, all messages
+    /// and services are compared.
     pub roots: Vec<String>,
-    /// Which readers must understand which writers. By default, it is the strategy of a live
-    /// registry, or else [that of the profile](Profile::default_strategy).
+    /// The compatibility strategy. Defaults to the live registry's strategy, if any, and otherwise
+    /// to [the profile's default](Profile::default_strategy).
     pub strategy: Option<Strategy>,
-    /// Sets the levels of all rules. By default, it is the profile of the registry if the subject
-    /// has a root or a registry as its baseline, and otherwise [`Profile::Standard`].
+    /// Sets the default level of every rule. Defaults to the registry's profile if the subject has
+    /// a root or a registry baseline, and to [`Profile::Standard`] otherwise.
     pub profile: Option<Profile>,
-    /// Changes the levels of single rules. The last entry for a rule counts. Undecided findings are
-    /// errors whatever this says.
+    /// Overrides the levels of individual rules. The last entry for a rule wins. Undecided findings
+    /// are always errors.
     pub levels: Vec<(&'static Rule, Level)>,
     /// Whether warnings become errors.
     pub denies_warnings: bool,
-    /// Acts as a broker. This needs one root message, and the broker's profile.
+    /// Emulates a Pulsar broker. Requires a single root message and the `pulsar` profile.
     pub broker: Option<Broker>,
-    /// Whether harmless additions may be counted instead of listed. That is much faster if
-    /// there are thousands.
+    /// Whether harmless additions can be counted instead of listed, which is much faster when there
+    /// are thousands.
     pub is_brief: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
-    /// In an audit, for how many of the latest versions the matrix also lists why they cannot read
-    /// each other.
+    /// The number of most recent versions for which an audit's matrix also lists the
+    /// incompatibilities.
     pub explained_versions: usize,
-    /// The kinds of errors and warnings that do not count. Accept files about single changes are in
+    /// Suppresses matching errors and warnings. To accept individual changes, use
     /// [`Inputs::accept_files`].
     pub allow_entries: Vec<AllowEntry>,
 }
 
 impl Subject {
-    /// Compares a proposed schema with its earlier versions, oldest first, with the default
-    /// settings.
+    /// Creates a subject with default settings from a proposed schema and its earlier versions,
+    /// oldest first.
     ///
-    /// Without earlier versions, a schema in memory is only checked for errors. One on disk is
+    /// If `against` is empty, an in-memory schema is only validated, and a schema on disk is
     /// compared with [its version in git](Inputs::against).
     pub fn new(proposed: Source, against: impl IntoIterator<Item = Source>) -> Self {
         let inputs = Inputs {
@@ -60,10 +60,10 @@ impl Subject {
         }
     }
 
-    /// Overrides the settings that would hide a difference from the latest version. The others
-    /// still decide which changes are breaking.
+    /// Overrides the settings that would hide differences from the latest version. The remaining
+    /// settings still determine which changes are breaking.
     pub(crate) fn for_changelog(mut self) -> Self {
-        // A live registry may have a strategy that compares nothing.
+        // A live registry's strategy may disable comparison.
         let fallback = self.inputs.live().map(|_| Strategy::Full);
         self.strategy = match self.strategy.map(Strategy::directions) {
             Some([Direction::Backward]) => Some(Strategy::Backward),
@@ -79,18 +79,19 @@ impl Subject {
         self
     }
 
-    /// Whether the user asks about root messages, whatever the inputs are.
+    /// Whether the settings request a root message comparison, regardless of the inputs.
     pub(crate) fn has_root(&self) -> bool {
         !self.roots.is_empty() || self.broker.is_some()
     }
 
-    /// Whether the subject names a live registry, or an operation of a broker.
+    /// Whether the subject uses a live registry or a broker operation.
     pub(super) fn is_deployment(&self) -> bool {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 
-    /// Returns the inputs of a check. Exclusions must not hide a schema from the registry, so a
-    /// deployment only keeps them for a topic with a named root, which is found in any file.
+    /// Returns the inputs to check. Deployments ignore exclusions, which must not hide a schema
+    /// from the registry. The exception is a topic with an explicit root, which is found even in
+    /// excluded files.
     pub(super) fn checked_inputs(&self) -> Inputs {
         let mut inputs = self.inputs.clone();
         let names_root_of_topic = self.broker.is_some() && !self.roots.is_empty();
@@ -115,7 +116,7 @@ impl Subject {
         }
     }
 
-    /// Returns the root of each result. If the user names none, there is one result without.
+    /// Returns the root for each result, or a single `None` if no roots are given.
     pub(super) fn scopes(&self) -> Vec<Option<&str>> {
         if self.roots.is_empty() {
             return vec![None];

@@ -1,6 +1,6 @@
 //! Chooses the summary of a compatible result.
 //!
-//! People act on the last line of a report. So it promises an upgrade order only if everything was
+//! Users act on the last line of a report, so it only promises an upgrade order if everything was
 //! compared, nothing was removed, and nothing needs attention.
 
 use super::context::CheckContext;
@@ -19,7 +19,7 @@ pub fn for_check(
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    // The settings can let a check pass, but they cannot change the answer of a server.
+    // The settings can make a check pass, but cannot change the server's response.
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
@@ -39,7 +39,7 @@ pub fn for_check(
     for_clean_check(context, pairs, diagnostics)
 }
 
-/// Returns the summary for a check that has found nothing that needs attention.
+/// Returns the summary for a check without warnings or breaks.
 fn for_clean_check(
     context: &CheckContext<'_>,
     pairs: &[Pair],
@@ -100,7 +100,7 @@ fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<Upgrade
     }
 }
 
-/// Returns a summary if the user has set no strategy, and that of the registry compares nothing.
+/// Returns a summary if the strategy inherited from the registry accepts every schema.
 pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
     match context.inherited_strategy() {
         Some(Strategy::AlwaysCompatible) => Some(Summary::RegistryAcceptsAll),
@@ -108,7 +108,7 @@ pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
     }
 }
 
-/// Returns the line for the first violation that the broker rejects, which is where it stops.
+/// Returns the broker's log line for the first violation it rejects. The broker stops there.
 pub fn broker_line(context: &CheckContext<'_>, pairs: &[Pair]) -> Option<String> {
     for pair in pairs {
         for violation in &pair.violations {
@@ -120,7 +120,7 @@ pub fn broker_line(context: &CheckContext<'_>, pairs: &[Pair]) -> Option<String>
     None
 }
 
-/// Whether there is a warning or a break. A break is still one if the settings lower or accept it.
+/// Whether there are any warnings or breaks, including lowered or accepted breaks.
 fn needs_attention(context: &CheckContext<'_>, pairs: &[Pair], findings: &[Finding]) -> bool {
     findings
         .iter()

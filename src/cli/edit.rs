@@ -12,12 +12,12 @@ use crate::lang::Language;
 use crate::model::{CheckReport, Fix};
 use crate::vfs::{is_in_git_directory, relative_to_here};
 
-/// Applies all fixes, and returns whether any file was edited. A file is left alone if a compiler
-/// objects to the result.
+/// Applies all fixes and returns whether any file was edited. Skips files that would no longer
+/// compile.
 ///
 /// Only files at or below the canonical paths in `writable` are edited.
 pub fn fix_schemas(report: &CheckReport, writable: &[PathBuf]) -> anyhow::Result<bool> {
-    // Subjects may share files, and name them differently.
+    // Subjects can refer to the same file by different paths.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
     for finding in report.findings() {
         let Some(fix) = finding.fix.as_deref() else {
@@ -46,7 +46,7 @@ pub fn fix_schemas(report: &CheckReport, writable: &[PathBuf]) -> anyhow::Result
     Ok(has_edited)
 }
 
-/// Applies fixes that all belong to one file, and returns whether it was edited.
+/// Applies the fixes for one file and returns whether it was edited.
 fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let Some(&first) = fixes.first() else {
         return Ok(false);
@@ -68,8 +68,7 @@ fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     Ok(true)
 }
 
-/// Returns a text with the fixes. If several have the same part at the same place, it is inserted
-/// once.
+/// Applies `fixes` to `text`, deduplicating identical insertions at the same offset.
 pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     fixes.sort_by_key(|fix| fix.offset);
 

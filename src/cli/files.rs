@@ -1,5 +1,4 @@
-//! Writes files. A file is either replaced completely or stays as it was, and a report never
-//! replaces an input.
+//! File output. Writes are atomic, and a report never overwrites an input.
 
 use std::fs;
 use std::io::{self, ErrorKind, Write};
@@ -12,8 +11,8 @@ use super::terminal::print;
 use crate::lang::is_schema;
 use crate::vfs::reject_tracked_symlinks;
 
-/// Fails if two outputs are the same file, or if one of them is an input or must not be written.
-/// That is checked before the first one is written.
+/// Fails if two outputs are the same file, or an output is an input or goes through a tracked
+/// symlink. Call this before writing any output.
 pub fn reject_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
     for (index, output) in outputs.iter().enumerate() {
         ensure_no_tracked_symlink(output)?;
@@ -42,21 +41,21 @@ fn is_same_output(one: &Path, other: &Path) -> bool {
     }
 }
 
-/// The absolute path of a file, with the links to its directory resolved. `None` if the directory
-/// does not exist.
+/// Makes `path` absolute and resolves symlinks in its parent directory. Returns `None` if the
+/// directory does not exist.
 fn with_real_directory(path: &Path) -> Option<PathBuf> {
     let absolute_path = absolute(path).ok()?;
     let directory = dunce::canonicalize(absolute_path.parent()?).ok()?;
     Some(directory.join(path.file_name()?))
 }
 
-/// Whether writing to `output` would destroy something that the user may have meant as an input.
+/// Whether writing to `output` could overwrite an input.
 fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
     // Most outputs do not exist yet.
     let Ok(output) = dunce::canonicalize(output) else {
         return false;
     };
-    // A run may have ended before it found all of its inputs, so every schema counts as one.
+    // The run may have stopped before discovering all inputs, so protect every schema file.
     if is_schema(&output) {
         return true;
     }
@@ -66,7 +65,7 @@ fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
         .any(|input| input == output)
 }
 
-/// Writes a result to a file, or else to standard output.
+/// Writes `text` to `path`, or to standard output if `path` is `None`.
 pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
     match path {
         Some(path) => replace(path, text.as_bytes()),
@@ -74,7 +73,7 @@ pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
     }
 }
 
-/// Writes a file that does not exist yet, and fails if it does.
+/// Creates a file, failing if it already exists.
 pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
     ensure_no_tracked_symlink(path)?;
     try_to_create(path, text.as_bytes()).with_context(|| format!("cannot write {}", path.display()))
@@ -89,12 +88,12 @@ fn try_to_create(path: &Path, text: &[u8]) -> io::Result<()> {
     Ok(())
 }
 
-/// Writes a new version of a file, unless someone else has changed it since it was read.
+/// Replaces a file's contents, failing if it was modified since it was read.
 pub fn update(path: &Path, old_text: &[u8], new_text: &[u8]) -> anyhow::Result<()> {
     let is_unchanged = fs::read(path).is_ok_and(|text| text == old_text);
     if !is_unchanged {
         let path = path.display();
-        bail!("`{path}` was changed while it was checked: try again");
+        bail!("`{path}` was modified during the check: try again");
     }
     replace(path, new_text)
 }
@@ -104,7 +103,7 @@ fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
 }
 
-/// Fails if a pull request could have chosen the file that is written, by committing a symlink.
+/// Prevents a pull request from redirecting the write by committing a symlink.
 fn ensure_no_tracked_symlink(path: &Path) -> anyhow::Result<()> {
     let Err(error) = reject_tracked_symlinks(path) else {
         return Ok(());
@@ -118,8 +117,8 @@ fn ensure_no_tracked_symlink(path: &Path) -> anyhow::Result<()> {
     )
 }
 
-/// Creates or replaces a file in one step, by renaming a temporary file over it. A device or a pipe
-/// cannot be replaced, so the text is appended to it.
+/// Atomically creates or replaces a file by renaming a temporary file over it. Appends to devices
+/// and pipes, which cannot be replaced.
 fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let existing = fs::metadata(path).ok();
     if let Some(metadata) = &existing
@@ -129,15 +128,15 @@ fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
         return stream.write_all(text);
     }
 
-    // Create missing directories, but not for a path like `new/../order.proto`. That path only
-    // leads to a file once `new` exists, so `reject_overwrite` could not see that it is an input.
+    // Create missing directories, except for a path like `new/../order.proto`. It only resolves
+    // once `new` exists, so `reject_overwrite` could not have recognized it as an input.
     if let Some(directory) = path.parent()
         && !has_inner_parent_step(directory)
     {
         fs::create_dir_all(directory)?;
     }
 
-    // If the path is a symlink, replace its target, so that the link stays.
+    // Preserve a symlink by replacing its target.
     let target = dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let temporary = write_temporary_file(&target, text)?;
 
@@ -168,10 +167,10 @@ fn has_inner_parent_step(path: &Path) -> bool {
         .any(|component| component == Component::ParentDir)
 }
 
-/// Writes a file with a random name next to a path. It is deleted unless it is persisted.
+/// Writes a temporary file next to `path`. The file is deleted on drop unless persisted.
 fn write_temporary_file(path: &Path, text: &[u8]) -> io::Result<NamedTempFile> {
     let directory = Path::new(".").join(path.parent().unwrap_or(path));
-    // Unlike other temporary files, it gets the usual permissions.
+    // Use the default permissions rather than `tempfile`'s restrictive ones.
     let mut file =
         tempfile::Builder::new().make_in(directory, |path| fs::File::create_new(path))?;
     file.as_file_mut().write_all(text)?;

@@ -1,8 +1,9 @@
-//! The command line. Only this module reads the environment, writes files and chooses the exit
-//! code.
+//! The command-line interface. Only this module reads the environment, writes files and chooses the
+//! exit code.
 //!
-//! Start with `commands`. `args` defines their options, and `run` checks or audits what these
-//! select. `edit` applies fixes, `files` writes files safely, and `terminal` writes to the streams.
+//! Start with `commands`. `args` defines the options, and `run` checks or audits the selected
+//! subjects. `edit` applies fixes, `files` writes files safely, and `terminal` writes to the
+//! standard streams.
 
 mod examples;
 mod terminal;
@@ -24,7 +25,7 @@ use terminal::{Stream, print, print_details};
 use crate::model::Verdict;
 use crate::output::{self, Verbosity};
 
-/// Runs the `protoward` command with the arguments, the environment and the streams of the process.
+/// Runs `protoward` with the process's arguments, environment and standard streams.
 pub fn main() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
@@ -42,7 +43,7 @@ pub fn main() -> ExitCode {
     ExitCode::from(verdict.exit_code())
 }
 
-/// Prints a corrected command line if there is one. Otherwise, clap prints its message and exits.
+/// Suggests a corrected command line if possible. Otherwise, clap prints its error and exits.
 fn usage_error(error: &clap::Error) -> ExitCode {
     let Some(message) = suggestions::for_error(error) else {
         error.exit()
@@ -70,7 +71,7 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
     }
 }
 
-/// Prints the result of a command that checks nothing, and so always exits with 0.
+/// Prints the output of an informational command, which always exits with 0.
 fn succeed_with(text: &str) -> anyhow::Result<Verdict> {
     print(text)?;
     Ok(Verdict::Compatible)

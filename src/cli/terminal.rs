@@ -1,4 +1,4 @@
-//! The standard streams: what they can show, and how to write to them.
+//! Terminal detection and output to the standard streams.
 
 use std::env;
 use std::io::{self, ErrorKind, IsTerminal, Write};
@@ -8,7 +8,7 @@ use clap::ColorChoice;
 
 use crate::output::{Style, Verbosity, escape};
 
-/// Where a text goes.
+/// An output destination.
 #[derive(Clone, Copy)]
 pub enum Stream {
     Stdout,
@@ -17,8 +17,7 @@ pub enum Stream {
 }
 
 impl Stream {
-    /// How text looks in this stream. Colors and wrapped lines are for terminals, unless the user
-    /// asks for colors.
+    /// Returns the style for this stream. Only terminals get line wrapping and, by default, colors.
     pub fn style(self, choice: ColorChoice, verbosity: Verbosity) -> Style {
         let is_terminal = self.is_terminal();
         let color = match choice {
@@ -50,7 +49,7 @@ fn environment_disables_colors() -> bool {
     has_no_color || is_dumb_terminal
 }
 
-/// The number of columns. `COLUMNS` takes precedence over what the terminal reports.
+/// Returns the width in columns. `COLUMNS` overrides the detected size.
 fn terminal_width() -> Option<usize> {
     if let Ok(columns) = env::var("COLUMNS")
         && let Ok(columns) = columns.parse()
@@ -63,7 +62,7 @@ fn terminal_width() -> Option<usize> {
     Some(width.0.into())
 }
 
-/// Writes a result to standard output. A closed pipe, as after `| head`, is no error.
+/// Writes to standard output, ignoring a broken pipe (as with `| head`).
 pub fn print(text: &str) -> anyhow::Result<()> {
     match write_and_flush(io::stdout().lock(), text) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
@@ -76,13 +75,12 @@ fn write_and_flush(mut stream: impl Write, text: &str) -> io::Result<()> {
     stream.flush()
 }
 
-/// Writes to standard error. If that is closed, nobody can be told.
+/// Writes to standard error. Failures are ignored, since there is nowhere to report them.
 pub fn print_details(text: &str) {
     let _ = io::stderr().write_all(text.as_bytes());
 }
 
-/// Writes a note to standard error. Unlike a note in a report, it is seen even if a later step
-/// fails.
+/// Writes a note to standard error immediately, so that it appears even if a later step fails.
 pub fn print_note(text: &str) {
     print_details(&format!("note: {}\n", escape(text)));
 }

@@ -1,4 +1,4 @@
-//! The interface through which the pipeline compares versions.
+//! The interface the pipeline uses to compare versions.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -11,21 +11,21 @@ use crate::model::{
 };
 use crate::vfs::{Environment, MaxSize};
 
-/// Compares the versions of one history in one language. Versions are identified by index, oldest
-/// first. A version that has no files in the language counts as empty.
+/// Compares the versions of a history in one language. Versions are identified by index, oldest
+/// first. A version with no files in the language is treated as empty.
 pub trait Engine: Sync {
     /// Compares two readable versions.
     fn compare(&self, job: &ComparisonJob<'_>) -> Pair;
 
-    /// Finds the problems that keep parts of the `proposed` version from being compared with the
-    /// `existing` ones. Invalid files that have not changed are left out.
+    /// Finds problems that prevent parts of the `proposed` version from being compared with the
+    /// `existing` versions. Unchanged invalid files are ignored.
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation;
 
-    /// Counts the files and declarations of a version. `None` if it has no set of files in this
+    /// Counts a version's files and declarations. Returns `None` if it has no file set in this
     /// language.
     fn size(&self, index: usize) -> Option<SchemaSize>;
 
-    /// Estimates the cost of comparing a version, which limits the matrix of an audit.
+    /// Estimates the cost of comparing a version. Used to limit the size of the audit matrix.
     fn declaration_count(&self, index: usize) -> usize;
 }
 
@@ -33,7 +33,7 @@ pub trait Engine: Sync {
 #[derive(Default)]
 pub struct Validation {
     pub invalid_files: Vec<InvalidFile>,
-    /// Violations that no comparison finds, such as a type that can no longer be resolved.
+    /// Violations found outside a comparison, such as a type that no longer resolves.
     pub pairs: Vec<Pair>,
     pub diagnostics: Diagnostics,
 }
@@ -41,16 +41,16 @@ pub struct Validation {
 /// A source file with errors.
 #[derive(Clone)]
 pub struct InvalidFile {
-    /// The index of its version.
+    /// The index of the version containing the file.
     pub version: usize,
     pub name: String,
     /// Never empty.
     pub errors: Vec<InputError>,
-    /// Whether it is in a test or vendor directory, and no production file depends on it.
+    /// Whether the file is in a test or vendor directory and no production file depends on it.
     pub is_test_only: bool,
 }
 
-/// Settings for all comparisons of one history.
+/// Settings shared by all comparisons in a history.
 #[derive(Clone)]
 pub struct EngineOptions {
     /// Oldest first.
@@ -59,7 +59,7 @@ pub struct EngineOptions {
     pub strategy: Strategy,
     pub mode: Mode,
     pub exclusions: Arc<Exclusions>,
-    /// Whether harmless additions may be counted instead of listed.
+    /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,
     /// The repository to search for previously used numbers and names, if the baseline is in git.
     pub repository: Option<PathBuf>,
@@ -67,7 +67,7 @@ pub struct EngineOptions {
     pub max_size: MaxSize,
 }
 
-/// Selects the versions that count as proposed.
+/// Which versions are treated as proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     /// Only the last version.
@@ -77,7 +77,8 @@ pub enum Mode {
 }
 
 impl EngineOptions {
-    /// Returns a proposed version in an audit, whose report has to name it. `None` in a check.
+    /// Returns the proposed version so that an audit report can name it. Returns `None` in check
+    /// mode.
     pub fn later_version(&self, index: usize) -> Option<Arc<Version>> {
         match self.mode {
             Mode::Check => None,

@@ -4,31 +4,30 @@ use super::node::AnyViolation;
 use super::pair::Pair;
 use crate::model::{Component, Direction, Level, LevelPolicy, Levels, OldNew, Rule, Strategy};
 
-/// A comparison that is about to be made.
+/// The parameters of a single comparison.
 pub struct ComparisonJob<'a> {
     pub levels: &'a LevelPolicy,
-    /// Whether to apply all rules, and not only those about reading.
+    /// Whether to apply all rules, not just the readability rules.
     pub is_about_edits: bool,
     /// The indices of the two versions.
     pub indices: OldNew<usize>,
-    /// The part of a `KEY_VALUE` schema.
+    /// The `KEY_VALUE` component being compared, if any.
     pub component: Option<Component>,
-    /// Who must read whom.
     pub strategy: Strategy,
 }
 
 impl ComparisonJob<'_> {
-    /// Returns the directions that the strategy asks about.
+    /// Returns the directions required by the strategy.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.directions()
     }
 
-    /// Whether the existing version is the one right before the proposed one.
+    /// Whether the existing version immediately precedes the proposed version.
     pub fn is_latest(&self) -> bool {
         self.indices.old + 1 == self.indices.new
     }
 
-    /// Whether to look for a rule about JSON or about an edit. The others always apply.
+    /// Whether to run a JSON or edit rule. All other rules always run.
     pub fn is_wanted(&self, rule: &Rule) -> bool {
         let level = self.levels.highest_level(rule);
         if matches!(rule.levels, Levels::Json | Levels::Loss) {
@@ -38,7 +37,7 @@ impl ComparisonJob<'_> {
             return false;
         }
 
-        // Warnings are about the step from the latest version, but errors count against all.
+        // Warnings are only reported against the latest version, but errors against every version.
         if self.is_latest() {
             level > Level::Off
         } else {
@@ -46,7 +45,7 @@ impl ComparisonJob<'_> {
         }
     }
 
-    /// Returns the result of a comparison that has found these violations, in either direction.
+    /// Builds the comparison result from violations in either direction.
     pub fn pair(&self, violations: impl IntoIterator<Item = AnyViolation>) -> Pair {
         let (violations, opposite) = violations
             .into_iter()
@@ -60,7 +59,7 @@ impl ComparisonJob<'_> {
         }
     }
 
-    /// Returns the result of a comparison that finds nothing.
+    /// Builds a comparison result with no violations.
     pub fn empty_pair(&self) -> Pair {
         Pair {
             existing: Some(self.indices.old),

@@ -1,4 +1,4 @@
-//! The options and caches with which languages load files.
+//! Options and caches for loading schema files.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -40,11 +40,11 @@ pub struct FileInput<'a> {
     pub bytes: Vec<u8>,
 }
 
-/// The files of one language in a directory.
+/// A directory's files in one language.
 pub struct DirectoryInput<'a> {
     pub version: &'a Arc<Version>,
     pub tree: &'a FileTree,
-    /// With [`SearchScope::Repository`], this may also be a file, or may not exist.
+    /// With [`SearchScope::Repository`], this can also be a file or a nonexistent path.
     pub path: &'a Path,
     /// Sorted by name.
     pub files: Vec<&'a DirectoryFile>,
@@ -52,25 +52,26 @@ pub struct DirectoryInput<'a> {
     pub selection: Option<&'a LoadSelection>,
 }
 
-/// Where to look for the other versions of the types in a directory.
+/// Where to search for other versions of a directory's types.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchScope {
     Directory,
-    /// The versions are states of one repository, so a type may have moved anywhere in it.
+    /// The versions come from the same repository, so a type may have moved anywhere within it.
     Repository,
 }
 
-/// The files of a directory, before any is parsed.
+/// The unparsed files in a directory.
 #[derive(Default)]
 pub struct DirectoryListing {
     pub path: PathBuf,
     pub files: Vec<DirectoryFile>,
-    /// Whether there are files, and all are excluded or in test or vendor directories.
+    /// Whether the listing is non-empty and every file is excluded or in a test or vendor
+    /// directory.
     pub has_only_tests: bool,
 }
 
 impl DirectoryListing {
-    /// Removes and returns the files of a language.
+    /// Removes and returns the files belonging to `language`.
     pub(super) fn take_files(&mut self, language: Language) -> Vec<DirectoryFile> {
         let others = self
             .files
@@ -80,7 +81,7 @@ impl DirectoryListing {
     }
 }
 
-/// A file in a directory or below it.
+/// A file in a directory tree.
 pub struct DirectoryFile {
     /// The path relative to the directory, with `/` as the separator.
     pub name: String,
@@ -98,7 +99,7 @@ impl Loader {
         }
     }
 
-    /// Returns the schema files of a snapshot or, for `None`, of the work tree.
+    /// Returns the schema files in `snapshot`, or in the working tree if it is `None`.
     pub fn file_index(
         &self,
         repository: &Rc<Repository>,
@@ -114,8 +115,8 @@ impl Loader {
         })
     }
 
-    /// Finds the repository of a path, if it has one. Symlinks to a directory are resolved, because
-    /// git knows its files only by their real paths.
+    /// Finds the repository containing `path`, if any. Directory symlinks are resolved, because git
+    /// only knows files by their real paths.
     pub fn locate(&self, tree: &FileTree, path: &Path) -> Result<Option<LocatedPath>> {
         let real = if tree.is_dir(path)? {
             tree.real_path(path)?
@@ -139,8 +140,8 @@ impl Loader {
         }
     }
 
-    /// Lists the schema files that git knows below a directory, sorted by name. If there are none,
-    /// as in an ignored directory, lists all files that match `fallback`.
+    /// Lists the schema files known to git under a directory, sorted by name. If there are none, as
+    /// in an ignored directory, lists all files matching `fallback`.
     pub fn list(
         &self,
         tree: &FileTree,
@@ -178,7 +179,7 @@ impl Loader {
             return true;
         }
 
-        // A read error is reported if the file is compared.
+        // Read errors are reported later, if the file is compared.
         let text = tree.read(&path, self.options.max_size).unwrap_or_default();
         let namespace = language.scan_namespace(&path, &text);
         !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
@@ -194,7 +195,7 @@ impl Loader {
             let index = self.file_index(&repository, tree.snapshot())?;
             let known = index.below(&with_slashes(&path));
 
-            // The top of a repository is never ignored.
+            // The repository root is never ignored.
             if known.is_some() || path.as_os_str().is_empty() {
                 let files = known.into_iter().flatten().map(|file| DirectoryFile {
                     name: file.name.to_owned(),
@@ -214,10 +215,10 @@ impl Loader {
     }
 }
 
-/// Returns the highest directory whose files an input in `directory` can import.
+/// Returns the outermost directory that an input in `directory` can import from.
 ///
-/// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
-/// the directory of the settings file, and `directory` itself.
+/// This is the first of the following that contains `directory`: the repository root, the outermost
+/// `-I` directory, the directory of the settings file, or `directory` itself.
 pub(super) fn highest_importable_directory(directory: &Path, options: &FileOptions) -> PathBuf {
     if let Some(top) = repository_top(directory) {
         return top;

@@ -1,8 +1,8 @@
 //! The boundary between the pipeline and the schema languages.
 //!
-//! A language loads the files of one version into a [`SchemaSet`], and provides an [`Engine`] that
-//! compares two sets. Its violations point at a `Node`, from which the pipeline learns all that
-//! it needs for its policies. This file has the enums that dispatch on the language.
+//! Each language loads a version's files into a [`SchemaSet`] and provides an [`Engine`] to compare
+//! two sets. Violations point at a `Node`, which exposes everything the pipeline needs to apply its
+//! policies. This file defines the enums that dispatch on the language.
 
 mod node;
 mod pair;
@@ -46,7 +46,7 @@ impl Language {
         Self::VARIANTS.iter().copied()
     }
 
-    /// Returns the language of a source file, by its extension.
+    /// Detects the language of a source file from its extension.
     pub fn of(path: &Path) -> Option<Self> {
         Self::all().find(|language| language.owns(path))
     }
@@ -88,7 +88,7 @@ impl Language {
         }
     }
 
-    /// Returns the error that fixes would introduce into a file.
+    /// Returns the error that applying fixes would introduce, if any.
     #[cfg(feature = "cli")]
     pub fn error_after_fixes(self, path: &Path, original: &[u8], edited: &[u8]) -> Option<String> {
         match self {
@@ -97,7 +97,7 @@ impl Language {
         }
     }
 
-    /// Names the text that fixes add, in the plural.
+    /// A plural noun describing the text that fixes insert.
     #[cfg(feature = "cli")]
     pub fn fix_noun(self) -> &'static str {
         match self {
@@ -118,7 +118,7 @@ impl Language {
         })
     }
 
-    /// Loads the language's files in a directory. Invalid files are part of the result.
+    /// Loads this language's files from a directory. Invalid files are included in the result.
     pub fn load_directory(
         self,
         loader: &Loader,
@@ -131,12 +131,12 @@ impl Language {
     }
 }
 
-/// Whether a file is a source in any language, by its extension.
+/// Whether `path` has the extension of any supported language.
 pub fn is_schema(path: &Path) -> bool {
     Language::of(path).is_some()
 }
 
-/// Whether a file may be imported although git does not track it.
+/// Whether a file can be imported even if git does not track it.
 fn is_importable(path: &Path) -> bool {
     is_schema(path) || has_suffix(path, ".json")
 }
@@ -180,18 +180,18 @@ impl Schemas {
     }
 }
 
-/// Narrows or widens the files that are loaded for one side of a check.
+/// Controls which files are loaded for one side of a check.
 #[derive(Default)]
 pub struct LoadSelection {
     /// The languages to load with [`SearchScope::Repository`].
     pub repository_wide: Vec<Language>,
     /// Files that are checked separately, relative to the directory. They can still be imported.
     pub omitted: BTreeSet<PathBuf>,
-    /// The files that `affected` does not cover, if the directory has been listed already.
+    /// The files not covered by `affected`, if the directory has already been listed.
     pub listing: Option<DirectoryListing>,
-    /// The Protobuf files that the change can affect. `None` loads all.
+    /// The Protobuf files that the change can affect. `None` loads all files.
     pub affected: Option<protobuf::ChosenFiles>,
-    /// Set if a partial clone lacks files that may be affected.
+    /// Set if a partial clone is missing potentially affected files.
     pub incomplete: Option<Incomplete>,
 }
 
@@ -222,7 +222,7 @@ impl LoadSelection {
         Ok(Some(selections))
     }
 
-    /// Whether a language is loaded at a path, even if the listing has none of its files.
+    /// Whether `language` must be loaded at `path` even if the listing contains none of its files.
     pub fn includes(&self, language: Language, path: &Path) -> bool {
         let has_affected = self
             .affected
@@ -232,7 +232,7 @@ impl LoadSelection {
     }
 }
 
-/// Data that languages share between the versions that one [`Loader`] reads.
+/// Per-language data shared across all versions read by a [`Loader`].
 #[derive(Default)]
 struct LanguageCaches {
     avro: avro::AvroCache,
@@ -268,11 +268,11 @@ impl Engines {
         Language::all().map(|language| self.get(language))
     }
 
-    /// Returns the languages in which two versions are compared.
+    /// Returns the languages in which to compare two versions.
     ///
     /// # Errors
     ///
-    /// Returns a violation if a schema has changed its language.
+    /// Returns a violation if the schema switched to a different language.
     pub fn languages(&self, indices: OldNew<usize>) -> Result<Vec<Language>, FileViolation> {
         let Some(schemas) = indices.map(|index| self.versions[index].as_ref()).both() else {
             return Ok(Vec::new());
@@ -286,8 +286,9 @@ fn language_change(proposed: &Version, languages: OldNew<Language>) -> FileViola
     let OldNew { old, new } = languages;
     let description = Description::new(
         format!("the schema changed from {old} to {new}, so neither can read the other's data"),
-        format!("keep the schema in {old}, or check that these are versions of the same schema"),
-    );
+        format!("keep the schema in {old}"),
+    )
+    .or("check that both inputs are versions of the same schema");
     let rule = &avro::rules::avro_type_not_readable::RULE;
     let mut violation = FileViolation::file_level(rule, proposed.origin.to_string(), description);
     violation

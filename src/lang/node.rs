@@ -1,4 +1,4 @@
-//! The language-neutral view of the declaration that a violation is about.
+//! A language-neutral view of the declaration a violation refers to.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -14,10 +14,10 @@ pub type AnyViolation = Violation<Box<dyn Node>>;
 
 /// A declaration in two versions.
 ///
-/// These methods may parse a file again, so they are called only for violations that are reported.
-/// They never run git.
+/// These methods can reparse a file, so they are only called for reported violations. They never
+/// run git.
 pub trait Node: Any + Send + Sync {
-    /// Returns the message and the help for the violation that has this node.
+    /// Returns the message and help text for this node's violation.
     fn describe(&self, violation: &AnyViolation) -> Description;
 
     fn element(&self) -> Element;
@@ -38,8 +38,8 @@ pub trait Node: Any + Send + Sync {
     /// Returns the position in the proposed version.
     fn new_location(&self) -> Option<Location>;
 
-    /// Returns the files that declare or use the element, starting with those that declare it. The
-    /// list may stop at the first production file. It is empty if the users are unknown.
+    /// Returns the files that declare the element, followed by the files that use it. The list may
+    /// stop at the first production file, and is empty if the users are unknown.
     fn affected_files(&self) -> Vec<SourceFile>;
 
     /// Whether the element is a service or a method.
@@ -47,7 +47,7 @@ pub trait Node: Any + Send + Sync {
         false
     }
 
-    /// For a removed method or service, returns the full names of the first types that it used.
+    /// For a removed method or service, returns the full names of the types it used, up to a limit.
     fn types_of_removed_call(&self) -> Vec<String> {
         Vec::new()
     }
@@ -57,7 +57,7 @@ pub trait Node: Any + Send + Sync {
         None
     }
 
-    /// Classifies the violation that has this node, for `[[allow]]` entries.
+    /// Classifies this node's violation for matching against `[[allow]]` entries.
     fn change_class(&self, _violation: &AnyViolation) -> Option<ChangeClass> {
         None
     }
@@ -67,25 +67,25 @@ pub trait Node: Any + Send + Sync {
         None
     }
 
-    /// Returns `None` unless the violation has a kind of fix.
+    /// Returns `None` if the violation does not support automatic fixes.
     fn fixable(&self) -> Option<&dyn Fixable> {
         None
     }
 }
 
-/// A violation that an edit of the proposed file can correct.
+/// A violation that can be fixed by editing the proposed file.
 pub trait Fixable {
     /// Returns the edit, or `None` if it cannot be made in this file.
     fn fix(&self, effect: FixEffect) -> Option<Fix>;
 
-    /// Whether the same edit corrects the violation at another node.
+    /// Whether the same edit also fixes the violation at `other`.
     fn also_fixes(&self, other: &dyn Node) -> bool;
 
     /// Whether the baseline may have added the member that the branch seems to remove.
     fn may_be_from_other_branch(&self) -> bool;
 }
 
-/// The properties of a declaration that suppression and reports use.
+/// The properties of a declaration needed for suppression and reporting.
 #[derive(Default)]
 pub struct Element {
     pub kind: Option<ElementKind>,
@@ -93,19 +93,19 @@ pub struct Element {
     pub namespace: Option<Arc<str>>,
     /// The full name in the existing version, if it is known.
     pub old_name: Option<String>,
-    /// Whether the violation is about a whole file or schema.
+    /// Whether the violation applies to a whole file or schema.
     pub is_file_level: bool,
 }
 
 /// The users of one declaration.
 pub struct Usage {
-    /// The messages that contain it, directly or indirectly.
+    /// The messages that transitively contain the declaration.
     pub used_by: UsedBy,
-    /// The methods whose requests or responses contain it.
+    /// The methods whose request or response contains the declaration.
     pub methods: UsedBy,
-    /// The methods whose responses contain it.
+    /// The methods whose response contains the declaration.
     pub responses: UsedBy,
-    /// Whether the request of any method contains it.
+    /// Whether any method's request contains the declaration.
     pub is_in_request: bool,
 }
 

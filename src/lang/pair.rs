@@ -8,16 +8,17 @@ use crate::model::{
     Strategy, Verdict, Work,
 };
 
-/// The changes that restrict the upgrade order even if they pass, or their rules are turned off.
+/// Changes that restrict the upgrade order, even if they pass the check or their rules are
+/// disabled.
 #[derive(Clone, Copy, Default)]
 pub struct Rollout {
     /// Whether a declaration was removed. Old programs may rely on it, so no order is safe.
     pub has_removals: bool,
-    /// Whether there are methods or HTTP routes that old servers lack.
+    /// Whether methods or HTTP routes were added that old servers do not support.
     pub adds_endpoints: bool,
-    /// Whether old JSON readers may get a field or an enum value that they do not know.
+    /// Whether old JSON readers can receive an unknown field or enum value.
     pub adds_json_names: bool,
-    /// Whether old readers may get a new enum value, and replace it with a default.
+    /// Whether old readers can receive a new enum value and replace it with a default.
     pub adds_defaulted_values: bool,
 }
 
@@ -40,38 +41,37 @@ impl Rollout {
     }
 }
 
-/// Two versions, and the violations about them.
+/// A pair of versions and the violations found between them.
 #[derive(Default)]
 pub struct Pair {
-    /// The index of the existing version. `None` if the proposed one is rejected whatever exists.
+    /// The index of the existing version. `None` if the proposed version is rejected on its own.
     pub existing: Option<usize>,
     /// The index of the proposed version.
     pub proposed: usize,
-    /// The part of a `KEY_VALUE` schema.
+    /// The `KEY_VALUE` component that was compared, if any.
     pub component: Option<Component>,
-    /// The strategy of the comparison. `None` if the violations do not come from one.
+    /// `None` if the violations did not come from a comparison.
     pub strategy: Option<Strategy>,
-    /// Whether both schemas are identical, so that no engine was needed.
+    /// Whether the schemas are identical, making a full comparison unnecessary.
     pub is_identical: bool,
     /// Whether some declarations could not be compared.
     pub is_incomplete: bool,
     pub diagnostics: Diagnostics,
-    /// The broker's work in each direction in which it finishes.
+    /// The broker's work for each direction it completes.
     pub work: Vec<(Direction, Work)>,
-    /// The violations that count for the strategy, in the broker's order.
+    /// The violations that apply under the strategy, in the broker's order.
     pub violations: Vec<AnyViolation>,
-    /// The violations about the direction that the strategy does not ask about. They are only for
-    /// advice.
+    /// Violations in the direction the strategy does not check. Used only for advice.
     pub opposite: Vec<AnyViolation>,
-    /// How many additions were only counted.
+    /// The number of additions that were counted but not listed.
     pub unlisted: usize,
     pub rollout: Rollout,
-    /// Whether rules or options were skipped, so that a change may have no violation.
+    /// Whether rules or options were skipped, so some changes may be unreported.
     pub skips_changes: bool,
 }
 
 impl Pair {
-    /// Makes a pair for a violation that no comparison makes.
+    /// Creates a pair for a violation found outside a comparison.
     pub fn file_level(existing: Option<usize>, proposed: usize, violation: FileViolation) -> Self {
         Self {
             existing,
@@ -107,13 +107,13 @@ impl Pair {
         self.strategy.map_or(&[], Strategy::directions)
     }
 
-    /// Whether the existing version is the one right before the proposed one.
+    /// Whether the existing version immediately precedes the proposed version.
     pub fn is_latest(&self) -> bool {
         self.existing
             .is_some_and(|existing| existing + 1 == self.proposed)
     }
 
-    /// Whether nothing was found, of any level and in any direction, and nothing was left out.
+    /// Whether nothing was skipped and nothing was found, at any level or in any direction.
     pub fn is_unchanged(&self) -> bool {
         self.violations.is_empty()
             && self.opposite.is_empty()
@@ -122,21 +122,22 @@ impl Pair {
             && !self.skips_changes
     }
 
-    /// Returns the level of one of the violations that count.
+    /// Resolves the level of a violation in `violations`.
     pub fn level(&self, levels: &LevelPolicy, violation: &AnyViolation) -> Level {
         levels.level_for(violation, self.directions())
     }
 
-    /// Whether the profile makes any of the violations an error, whatever the settings say.
+    /// Whether the profile treats any violation as an error, regardless of the settings.
     pub fn has_break(&self, levels: &LevelPolicy) -> bool {
         self.violations
             .iter()
             .any(|violation| levels.is_break(violation, self.directions()))
     }
 
-    /// Returns whether the reader of one direction can read the writer, by the profile alone.
+    /// Returns the compatibility verdict for `direction`, based only on the profile.
     pub fn cell(&self, levels: &LevelPolicy, direction: Direction) -> Cell {
-        // What is certain to hurt explains the verdict best, and what hurts data even better.
+        // Pick the violation that best explains the verdict: prefer definite harm, then data over
+        // calls.
         let worst = self
             .incompatibilities(levels, direction)
             .min_by_key(|violation| {
@@ -171,8 +172,7 @@ impl Pair {
         }
     }
 
-    /// Returns the violations for which the profile says that the reader of one direction cannot
-    /// read the writer.
+    /// Returns the violations that make `direction` incompatible under the profile.
     pub fn incompatibilities(
         &self,
         levels: &LevelPolicy,
@@ -182,8 +182,8 @@ impl Pair {
             .filter(move |violation| levels.is_break(violation, slice::from_ref(&direction)))
     }
 
-    /// Returns the violations about what the reader of one direction gets. If it is a server, they
-    /// include what its clients get in responses.
+    /// Returns the violations that affect the reader in `direction`. For a server, this includes
+    /// the responses its clients receive.
     fn violations_about_reading(
         &self,
         direction: Direction,
@@ -196,7 +196,7 @@ impl Pair {
             .filter(move |violation| violation.counts_for(direction))
     }
 
-    /// Returns the broker's work in one direction, if it has finished.
+    /// Returns the broker's work in `direction`, if it ran to completion.
     pub fn work_in(&self, direction: Direction) -> Option<Work> {
         let (_, work) = self.work.iter().find(|(known, _)| *known == direction)?;
         Some(*work)

@@ -7,21 +7,21 @@ use super::{Language, SchemaSet};
 use crate::model::{DeclaredNames, InputError, OldNew, Origin, Result};
 use crate::vfs::FileTreeId;
 
-/// The parts of a [`SchemaSet`] that are needed before it is compared.
+/// The parts of a [`SchemaSet`] needed before comparison.
 pub trait SetContents {
     /// Returns the origins of all files that were read, including imports.
     fn file_origins(&self) -> Vec<&Origin>;
 
-    /// Returns the full names of the types that the set declares, once for each declaration.
+    /// Returns the full names of all declared types, with duplicates.
     fn declared_names(&self) -> Vec<&str>;
 
     /// Returns the packages or namespaces of the files that were read, with duplicates.
     fn namespaces(&self) -> Vec<&str>;
 
-    /// Returns the paths that the files import, to tell whether they depend on a submodule.
+    /// Returns the imported paths, used to detect dependencies on submodules.
     fn dependencies(&self) -> Vec<Dependency<'_>>;
 
-    /// Returns the errors of a set that is known to have no valid file.
+    /// Returns the set's errors if it is known to contain no valid file.
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
         None
     }
@@ -29,14 +29,15 @@ pub trait SetContents {
 
 /// An import of one file by another.
 pub struct Dependency<'a> {
-    /// The end of the imported file's path. `None` for a missing type, which any file may define.
+    /// A suffix of the imported file's path. `None` for a missing type, which any file could
+    /// define.
     pub path: Option<&'a str>,
     pub is_missing: bool,
     /// Whether the importing file is in a test or vendor directory.
     pub is_from_tests: bool,
 }
 
-/// The schemas of one version. The default has none, like a deleted directory. Cheap to clone.
+/// The schemas of one version. The default is empty, like a deleted directory. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct Schemas {
     /// At most one set for each language.
@@ -50,7 +51,7 @@ pub struct Schemas {
 pub struct SchemaDirectory {
     pub tree: FileTreeId,
     pub path: PathBuf,
-    /// Whether it has schemas, and all are in test or vendor directories. This comes from the
+    /// Whether the directory has schemas, but only in test or vendor directories. Derived from the
     /// listing, so it does not depend on which files were parsed.
     pub has_only_tests: bool,
 }
@@ -77,8 +78,9 @@ impl Schemas {
         }
     }
 
-    /// Returns the languages in which two versions are compared: all of them for directories, and
-    /// only its own for a single file. Fails if both have schemas, but no language in common.
+    /// Returns the languages in which to compare two versions: every language present for
+    /// directories, or the file's language for a single file. Fails if both versions have schemas
+    /// but share no language.
     pub(super) fn compared_languages(
         schemas: OldNew<&Self>,
     ) -> Result<Vec<Language>, OldNew<Language>> {
@@ -98,7 +100,7 @@ impl Schemas {
     }
 }
 
-/// Wraps the set of a single file.
+/// Wraps a set loaded from a single file.
 impl From<SchemaSet> for Schemas {
     fn from(set: SchemaSet) -> Self {
         Self {

@@ -1,7 +1,7 @@
-//! Why an input cannot be checked.
+//! Errors that prevent an input from being checked.
 //!
-//! An error is no finding: it says nothing about compatibility. But it is never dropped either, so
-//! that a check cannot pass because it could not read something.
+//! Unlike a finding, an error says nothing about compatibility. Errors are never discarded, so a
+//! check cannot pass merely because an input was unreadable.
 
 use std::fmt;
 
@@ -12,14 +12,14 @@ use crate::wording;
 /// The result of reading an input.
 pub(crate) type Result<T, E = InputError> = std::result::Result<T, E>;
 
-/// What went wrong, as far as a program needs to tell.
+/// The machine-readable category of an input error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum ErrorKind {
     /// An error in `protoward.toml`.
     Config,
-    /// The sources do not fit together, or do not fit an option.
+    /// The sources conflict with each other or with an option.
     Usage,
     /// A file or directory does not exist.
     NotFound,
@@ -32,16 +32,15 @@ pub enum ErrorKind {
     /// A descriptor set, a registry response or a directory of versions is malformed, or the format
     /// is not supported.
     InvalidInput,
-    /// The path is in no repository that can be used, or git is not installed.
+    /// The path is not in a usable repository, or git is not installed.
     NoRepository,
-    /// The revision to compare with is unknown, or was not fetched.
+    /// The baseline revision is unknown or has not been fetched.
     NoRevision,
     /// A git command failed.
     Git,
-    /// A live registry cannot be reached, rejects a request, or gives an answer that cannot be
-    /// used.
+    /// A live registry is unreachable, rejected a request or returned an unusable response.
     Registry,
-    /// No root message was named, and there is not exactly one.
+    /// No root message was specified, and there is no unique candidate.
     NoRoot,
     /// The root message does not exist.
     UnknownRoot,
@@ -51,24 +50,24 @@ pub enum ErrorKind {
     TooLarge,
 }
 
-/// An input that cannot be checked.
+/// An error that prevents an input from being checked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct InputError {
-    /// What went wrong.
+    /// The category of the error.
     pub kind: ErrorKind,
-    /// What happened. Lowercase, without a period.
+    /// The error message, in lowercase and without a trailing period.
     pub message: String,
-    /// What to do about it.
+    /// A suggestion for fixing the error.
     pub help: Option<String>,
     /// The file or directory that cannot be checked.
     pub input: Origin,
-    /// The position of the error in a file, if it is known.
+    /// The location of the error, if known.
     pub location: Option<Location>,
 }
 
 impl InputError {
-    /// Makes an error without a help text or a position. A very long message is shortened.
+    /// Creates an error with no help text or location. Very long messages are truncated.
     pub(crate) fn new(kind: ErrorKind, input: &Origin, message: impl Into<String>) -> Self {
         Self {
             kind,
@@ -79,19 +78,19 @@ impl InputError {
         }
     }
 
-    /// Adds what to do about the error. A very long text is shortened.
+    /// Sets the help text, truncating it if it is very long.
     pub(crate) fn help(mut self, help: impl Into<String>) -> Self {
         self.help = Some(wording::shorten(help.into()));
         self
     }
 }
 
-/// The error for a text that is no source, topic or size. It says what is expected instead.
+/// An error from parsing a source, topic or size. The message describes the expected format.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct InvalidValue(pub(crate) String);
 
-/// Lets `?` fail with one error where there can be several.
+/// Lets `?` propagate a single error from a function that returns several.
 impl From<InputError> for Vec<InputError> {
     fn from(error: InputError) -> Self {
         vec![error]

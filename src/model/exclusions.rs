@@ -8,15 +8,16 @@ use regex_lite::Regex;
 use super::error::InvalidValue;
 use crate::wording;
 
-/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
+/// The `--exclude` pattern that matches alpha, beta and test packages.
 pub const UNSTABLE: &str = "@unstable";
 
-/// Globs with gitignore's `*` and `**`. A glob that matches a directory matches all files below it.
+/// A set of gitignore-style globs. A glob that matches a directory also matches every file below
+/// it.
 #[derive(Clone, Debug, Default)]
 pub struct PathPatterns(GlobSet);
 
 impl PathPatterns {
-    /// Compiles the patterns. Fails if one is not a valid glob.
+    /// Compiles the patterns. Fails on an invalid glob.
     pub fn new<'p>(patterns: impl IntoIterator<Item = &'p String>) -> Result<Self, InvalidValue> {
         let invalid = |error: globset::Error| InvalidValue(error.to_string());
 
@@ -47,10 +48,10 @@ impl PathPatterns {
     }
 }
 
-/// Files that are compared only where other files use their types.
+/// Excluded files, which are compared only where other files use their types.
 ///
-/// A pattern with a `/` is a path. Any other is a package or namespace, and includes those below
-/// it.
+/// A pattern containing `/` matches paths. Any other pattern matches a package or namespace,
+/// including nested ones.
 #[derive(Clone, Debug, Default)]
 pub struct Exclusions {
     paths: PathPatterns,

@@ -1,23 +1,23 @@
-//! Conventions for the layout of repositories: test and vendor directories, and similar paths.
+//! Repository layout heuristics: test and vendor directories, and path similarity.
 
 use std::ffi::OsStr;
 use std::path::Path;
 
-/// The usual names of directories for tests.
+/// Conventional names for test directories.
 const TEST_DIRECTORIES: [&str; 3] = ["test", "tests", "testdata"];
 
-/// The usual names of directories for third-party code.
+/// Conventional names for directories of third-party code.
 const THIRD_PARTY_DIRECTORIES: [&str; 2] = ["vendor", "third_party"];
 
-/// How many parts at the end of two paths are compared. It keeps very deep paths from taking long.
+/// The maximum number of trailing path components to compare. Bounds the cost of very deep paths.
 const MAX_COMPARED_PARTS: usize = 16;
 
-/// Whether a file is in a directory for tests or third-party code.
+/// Whether a file is in a test or third-party directory.
 ///
-/// A directory that is named after a part of the package does not count. For example,
-/// `shop/test/v1` is just the usual place for the package `shop.test.v1`.
+/// Directories named after a package component are ignored. For example, `shop/test/v1` is just the
+/// conventional location of the package `shop.test.v1`.
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
-    // In the layout of Maven and Gradle, the directories of packages start further down.
+    // In Maven and Gradle projects, package directories start below `src/test/`.
     if path.starts_with("src/test/") || path.contains("/src/test/") {
         return true;
     }
@@ -28,8 +28,8 @@ pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
         .any(|directory| !package.split('.').any(|part| part == directory))
 }
 
-/// Whether a path leads into a directory for tests. Such a file is often a copy of a real one, and
-/// must not take its place for those outside.
+/// Whether a path is inside a test directory. Test files are often copies of real files, and must
+/// not shadow the originals for code outside the tests.
 pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
     let mut names = path.as_ref().iter().filter_map(OsStr::to_str);
     names.any(|name| TEST_DIRECTORIES.contains(&name))
@@ -38,13 +38,13 @@ pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
 /// How similar two paths are. A greater value means more similar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SharedParts {
-    /// How many parts of the first path also occur in the second one.
+    /// The number of components of the first path that also occur in the second.
     anywhere: usize,
-    /// How many parts at the end of both paths are equal. This breaks ties in `anywhere`.
+    /// The number of equal trailing components. Breaks ties in `anywhere`.
     at_end: usize,
 }
 
-/// Counts the parts that two paths share. A file that is moved usually keeps most of them.
+/// Counts the components that two paths share. A moved file usually keeps most of them.
 pub fn shared_parts(first: &Path, second: &Path) -> SharedParts {
     let first_parts = last_parts(first);
     let second_parts = last_parts(second);
@@ -60,7 +60,7 @@ pub fn shared_parts(first: &Path, second: &Path) -> SharedParts {
     SharedParts { anywhere, at_end }
 }
 
-/// The name of a file, followed by those of the directories around it, from the inside out.
+/// Returns the trailing components of a path in reverse order, starting with the file name.
 fn last_parts(path: &Path) -> Vec<&OsStr> {
     path.iter().rev().take(MAX_COMPARED_PARTS).collect()
 }

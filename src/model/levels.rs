@@ -6,10 +6,11 @@ use crate::model::{Direction, Impact, Level, Profile, Rule, Violation};
 #[derive(Clone, Debug)]
 pub struct LevelPolicy {
     pub profile: Profile,
-    /// Levels for single rules. The last entry for a rule applies.
+    /// Per-rule level overrides. The last entry for a rule wins.
     pub overrides: Vec<(&'static Rule, Level)>,
     pub denies_warnings: bool,
-    /// Whether the check gates a deployment, so that no setting can pass a registry's rejection.
+    /// Whether the check gates a deployment, in which case no setting can override a registry
+    /// rejection.
     pub gates_deployment: bool,
 }
 
@@ -27,12 +28,12 @@ impl LevelPolicy {
             .any(|(rule, _)| self.level_of(rule) == Some(Level::Off))
     }
 
-    /// Returns the level of a violation if both directions are asked about.
+    /// Returns the level of a violation when both directions are checked.
     pub fn level<S>(&self, violation: &Violation<S>) -> Level {
         self.level_for(violation, &Direction::BOTH)
     }
 
-    /// Returns the level of a violation that counts for the directions that are asked about.
+    /// Returns the level of a violation that applies to the checked directions.
     pub fn level_for<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
         // An unfinished comparison is never lowered to a pass.
         if violation.is_undecided || self.blocks_deployment(violation, asked) {
@@ -46,7 +47,7 @@ impl LevelPolicy {
         self.gates_deployment && is_rejected(violation, asked)
     }
 
-    /// Whether the profile makes a violation an error, whatever the settings say about its rule.
+    /// Whether the profile treats a violation as an error, ignoring per-rule overrides.
     pub fn is_break<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> bool {
         violation.is_undecided || self.level_in_profile(violation, asked) == Level::Error
     }
@@ -77,8 +78,8 @@ impl LevelPolicy {
     }
 }
 
-/// Whether a registry rejects a violation. Pulsar's broker knows nothing about responses, so it
-/// never sees a violation that only counts because of them.
+/// Whether a registry rejects a violation. Pulsar's broker has no concept of responses, so it
+/// ignores violations that apply only through a response.
 fn is_rejected<S>(violation: &Violation<S>, asked: &[Direction]) -> bool {
     violation.registry_rejection.is_some()
         || (violation.broker_rejection.is_some() && violation.is_asked_directly(asked))

@@ -1,7 +1,7 @@
 //! Positions in files.
 //!
-//! Parsers only remember byte offsets. This module turns them into the lines and columns that
-//! people need, for the few offsets that end up in a finding or an error.
+//! Parsers record only byte offsets. This module converts the few offsets that end up in a finding
+//! or error to lines and columns.
 
 use std::ops::Range;
 
@@ -9,10 +9,11 @@ use memchr::{memchr_iter, memchr2, memrchr};
 
 use super::origin::Origin;
 
-/// The least distance between two checkpoints of [`Lines`], in bytes.
+/// The minimum distance between two [`Lines`] checkpoints, in bytes.
 const CHECKPOINT_DISTANCE: usize = 4096;
 
-/// The longest line whose text a [`Location`] keeps, in bytes. Each error in a line copies it.
+/// The maximum length in bytes of the line stored in a [`Location`], since every error on a line
+/// copies it.
 const MAX_QUOTED_LINE: usize = 4096;
 
 /// The byte order mark, in UTF-8.
@@ -30,16 +31,16 @@ pub struct Location {
     pub column: u32,
     /// The last line.
     pub end_line: u32,
-    /// The column after the range.
+    /// The end column, exclusive.
     pub end_column: u32,
-    /// The text of the first line, if it is known.
+    /// The text of the first line, if known.
     pub text: Option<Box<str>>,
 }
 
 impl Location {
-    /// Finds the lines and columns of a range of bytes in the text of a file.
+    /// Converts a byte range in `text` to lines and columns.
     ///
-    /// This reads the whole text, so it is too slow for many positions in one file.
+    /// This scans the whole text, so avoid calling it repeatedly for the same file.
     pub(crate) fn in_text(file: &Origin, text: &[u8], range: Range<usize>) -> Self {
         Lines::new(text).locate(file, text, range)
     }
@@ -54,9 +55,9 @@ pub struct Position {
     pub column: usize,
 }
 
-/// Finds the position of the byte at an offset, or of the end if the text is shorter.
+/// Returns the position of a byte offset, clamped to the end of the text.
 ///
-/// This reads the text from its start; use [`Lines`] for many positions.
+/// This scans from the start of the text. Use [`Lines`] for repeated lookups.
 pub fn position(text: &[u8], offset: u32) -> Position {
     let end = text.len().min(offset as usize);
     Position::START.after(&text[..end])
@@ -65,7 +66,7 @@ pub fn position(text: &[u8], offset: u32) -> Position {
 impl Position {
     const START: Self = Self { line: 1, column: 1 };
 
-    /// Returns the position after a text that starts at this one.
+    /// Advances this position past `text`.
     fn after(self, text: &[u8]) -> Self {
         match memrchr(b'\n', text) {
             Some(last_line_feed) => Self {
@@ -80,14 +81,14 @@ impl Position {
     }
 }
 
-/// Finds many positions in one text, without counting from its start each time.
+/// An index for looking up positions without rescanning the text from the start.
 #[derive(Clone, Debug)]
 pub struct Lines {
-    /// The positions to count from, in ascending order. The first one is the start of the text.
+    /// Checkpoints in ascending order. The first is always the start of the text.
     checkpoints: Vec<KnownPosition>,
 }
 
-/// A byte offset whose position has been counted already.
+/// A byte offset with its precomputed position.
 #[derive(Clone, Copy, Debug)]
 struct KnownPosition {
     offset: usize,
@@ -95,7 +96,7 @@ struct KnownPosition {
 }
 
 impl Lines {
-    /// Reads a text once, and remembers a position every few thousand bytes.
+    /// Scans `text` once, recording a checkpoint every few thousand bytes.
     pub fn new(text: &[u8]) -> Self {
         let mut last = KnownPosition {
             offset: 0,
@@ -111,7 +112,7 @@ impl Lines {
         Self { checkpoints }
     }
 
-    /// Does the same as [`Location::in_text`]. The text must be the one that was passed to
+    /// Like [`Location::in_text`], but uses the index. `text` must be the text passed to
     /// [`Lines::new`].
     pub fn locate(&self, file: &Origin, text: &[u8], range: Range<usize>) -> Location {
         let start = self.position(text, range.start);
@@ -126,9 +127,9 @@ impl Lines {
         }
     }
 
-    /// Finds the position of an offset by counting from the last checkpoint up to it.
+    /// Returns the position of `offset`, scanning from the nearest preceding checkpoint.
     fn position(&self, text: &[u8], offset: usize) -> Position {
-        // There is at least one, because the first checkpoint has the offset 0.
+        // This is never zero, because the first checkpoint is at offset 0.
         let checkpoints_up_to_offset = self
             .checkpoints
             .partition_point(|checkpoint| checkpoint.offset <= offset);
@@ -139,10 +140,9 @@ impl Lines {
     }
 }
 
-/// Returns the offset for the checkpoint after the `previous` one, or `None` if the text ends
-/// first.
+/// Returns the offset of the checkpoint after `previous`, or `None` if the text ends first.
 fn next_checkpoint_offset(text: &[u8], previous: usize) -> Option<usize> {
-    // A checkpoint must not split a character, and an ASCII byte never continues one.
+    // Checkpoints must be on character boundaries, and ASCII bytes always are.
     let mut candidates = previous + CHECKPOINT_DISTANCE..text.len();
     candidates.find(|offset| text[*offset].is_ascii())
 }
@@ -158,7 +158,6 @@ fn line_around(text: &[u8], offset: usize) -> Option<Box<str>> {
     let before = &before[before.len().saturating_sub(WINDOW)..];
     let after = &after[..after.len().min(WINDOW)];
 
-    // These are the parts of the line before the offset, and from it on.
     let head = match memrchr(b'\n', before) {
         Some(line_feed) => &before[line_feed + 1..],
         None => before,
@@ -175,14 +174,14 @@ fn line_around(text: &[u8], offset: usize) -> Option<Box<str>> {
     Some(String::from_utf8_lossy(&line).into())
 }
 
-/// Counts the characters in UTF-8, except for a byte order mark at the start.
+/// Counts UTF-8 characters, ignoring a leading byte order mark.
 fn count_characters(bytes: &[u8]) -> usize {
     let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
     String::from_utf8_lossy(bytes).chars().count()
 }
 
-/// Converts an offset, a length or an index to the `u32` that most types store. The limits on input
-/// are far below the maximum, which is returned for anything larger.
+/// Converts an offset, length or index to `u32`, saturating on overflow. Input limits keep real
+/// values far below the maximum.
 pub fn to_u32(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
@@ -191,7 +190,7 @@ pub fn to_u32(number: usize) -> u32 {
 mod tests {
     use super::*;
 
-    /// Checks that counting from a checkpoint gives the same as counting from the start.
+    /// Asserts that an indexed lookup agrees with a scan from the start.
     #[track_caller]
     fn assert_same_position(lines: &Lines, text: &[u8], offset: usize) {
         let expected = position(text, to_u32(offset));

@@ -1,7 +1,7 @@
-//! The words that all other modules share: what is asked (a strategy, a profile), and what is
-//! answered (findings, reports).
+//! Types shared by all other modules: check options (strategies, profiles) and results (findings,
+//! reports).
 //!
-//! Nothing here knows Protobuf or Avro, reads a file, or prints.
+//! This module is independent of Protobuf and Avro, and performs no I/O.
 
 mod old_new;
 mod origin;

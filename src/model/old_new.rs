@@ -1,19 +1,19 @@
-//! Two versions of something.
+//! Pairs of old and new values.
 //!
-//! Either version can be the writer or the reader. Those roles have a type of their own,
-//! [`WriterReader`](super::WriterReader), so that the two orders cannot be confused.
+//! Either version can be the writer or the reader. Those roles have their own type,
+//! [`WriterReader`](super::WriterReader), so that the two orderings cannot be confused.
 
-/// Something in the existing and in the proposed version.
+/// A pair of values from the existing and proposed versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct OldNew<T> {
-    /// In the existing version.
+    /// The value in the existing version.
     pub old: T,
-    /// In the proposed version.
+    /// The value in the proposed version.
     pub new: T,
 }
 
 impl<T> OldNew<T> {
-    /// Exchanges the old and the new value.
+    /// Swaps the old and new values.
     pub(crate) fn swapped(self) -> Self {
         Self {
             old: self.new,
@@ -29,7 +29,7 @@ impl<T> OldNew<T> {
         }
     }
 
-    /// Pairs the two old values, and the two new ones.
+    /// Zips two pairs, matching old with old and new with new.
     pub fn zip<U>(self, other: OldNew<U>) -> OldNew<(T, U)> {
         OldNew {
             old: (self.old, other.old),
@@ -47,7 +47,7 @@ impl<T> OldNew<T> {
 }
 
 impl<T> OldNew<Option<T>> {
-    /// Makes a pair for something that only the old version has.
+    /// Creates a pair with only an old value.
     pub fn only_old(old: T) -> Self {
         Self {
             old: Some(old),
@@ -55,7 +55,7 @@ impl<T> OldNew<Option<T>> {
         }
     }
 
-    /// Makes a pair for something that only the new version has.
+    /// Creates a pair with only a new value.
     pub fn only_new(new: T) -> Self {
         Self {
             old: None,
@@ -63,7 +63,7 @@ impl<T> OldNew<Option<T>> {
         }
     }
 
-    /// Returns both values, or `None` if one of them is missing.
+    /// Returns both values, or `None` if either is missing.
     pub fn both(self) -> Option<OldNew<T>> {
         Some(OldNew {
             old: self.old?,

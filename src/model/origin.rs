@@ -1,25 +1,24 @@
-//! Where files and versions come from, and what users call them.
+//! The origins and display names of files and versions.
 
 use std::fmt;
 use std::path::Path;
 
-/// Where a file or directory was read. An empty path is the whole repository.
+/// The place a file or directory was read from. An empty path denotes the whole repository.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Origin {
     /// Standard input.
     Stdin,
-    /// A path on disk, relative to the working directory unless it is absolute, or the name of a
-    /// text in memory.
+    /// A path on disk, absolute or relative to the working directory, or the name of an in-memory
+    /// file.
     Path(String),
-    /// A path in the index of git, from the top of the repository.
+    /// A path in the git index, relative to the repository root.
     Staged(String),
-    /// A path from the top of the repository in a commit, which is named by a branch, a tag or the
-    /// start of its id.
+    /// A path in a git commit.
     Commit {
-        /// The name of the commit.
+        /// A branch, tag or abbreviated commit id.
         revision: String,
-        /// The path.
+        /// The path, relative to the repository root.
         path: String,
     },
     /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
@@ -27,7 +26,7 @@ pub enum Origin {
 }
 
 impl Origin {
-    /// Returns the command-line argument that names it: `-`, `order.proto`, `git:main:order.proto`.
+    /// Returns the equivalent command-line argument: `-`, `order.proto`, `git:main:order.proto`.
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),
@@ -45,13 +44,13 @@ impl Origin {
         }
     }
 
-    /// Whether it was read from a commit or from the index.
+    /// Whether the origin is a commit or the git index.
     pub fn is_in_git(&self) -> bool {
         matches!(self, Self::Staged(_) | Self::Commit { .. })
     }
 
-    /// Appends a suffix, to name one of several texts in a file: `schemas.json#order.proto`,
-    /// `schemas.json (item 2)`.
+    /// Appends a suffix that identifies one of several schemas in a file:
+    /// `schemas.json#order.proto`, `schemas.json (item 2)`.
     pub(crate) fn with_suffix(&self, suffix: &str) -> Self {
         match self {
             Self::Stdin => Self::Path(format!("{self}{suffix}")),
@@ -72,7 +71,7 @@ impl From<&Path> for Origin {
     }
 }
 
-/// Shows an origin as people write it: `standard input`, `staged order.proto`, `main:order.proto`.
+/// Formats the origin for messages: `standard input`, `staged order.proto`, `main:order.proto`.
 impl fmt::Display for Origin {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -90,11 +89,12 @@ impl fmt::Display for Origin {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Version {
-    /// Where it was read.
+    /// Where the version was read from.
     pub origin: Origin,
-    /// Its number in a registry, or in the name of its file.
+    /// The version number, from a registry or the file name.
     pub number: Option<u64>,
-    /// Its path in a history directory, such as `7/1`, unless its number identifies it.
+    /// The path within a history directory, such as `7/1`, if the number alone does not identify
+    /// the version.
     pub(crate) entry: Option<String>,
 }
 
@@ -131,7 +131,7 @@ impl Version {
         }
     }
 
-    /// Whether the name of the file contains the number of the version, as in `v3.proto`.
+    /// Whether the file name contains the version number, as in `v3.proto`.
     pub fn has_number_in_name(&self) -> bool {
         let Some(number) = self.number else {
             return false;
@@ -145,9 +145,9 @@ impl Version {
         digit_runs.any(|digits| digits.parse() == Ok(number))
     }
 
-    /// Says where something was, in words that fit into a sentence: `on main`, `in v3.proto`.
+    /// Returns a phrase for use in a sentence: `on main`, `in v3.proto`.
     ///
-    /// Returns `None` for a file whose name includes directories, which is too long for a sentence.
+    /// Returns `None` if the name includes directories, which would make the sentence too long.
     pub fn place(&self) -> Option<String> {
         let name = self.name();
         match self.origin {
@@ -162,10 +162,11 @@ impl Version {
     }
 }
 
-/// Whether a file may be named after a topic, so that a number in its name is no version number.
+/// Whether a file might be named after a topic, in which case digits in its name are not a version
+/// number.
 ///
-/// That is true of JSON files such as `orders-1.json`, unless they start with the number, as
-/// `v1.json` and `1.json` do.
+/// This applies to JSON files such as `orders-1.json`, but not to those that start with the number,
+/// such as `v1.json` and `1.json`.
 fn may_be_named_after_topic(file_name: &str) -> bool {
     let extension = Path::new(file_name).extension();
     let is_json = extension.is_some_and(|extension| extension.eq_ignore_ascii_case("json"));

@@ -1,22 +1,23 @@
-//! Two of a thing: one for the schema that wrote the data, and one for the schema that reads it.
+//! Pairs of values for the schema that writes data and the schema that reads it.
 //!
-//! A comparison only cares about who writes and who reads, whereas people think of an old and a new
-//! version. The direction of a comparison translates between the two.
+//! Comparisons work with writers and readers, while users think of old and new versions. The
+//! direction of a comparison maps between the two.
 
 use super::old_new::OldNew;
 use crate::model::{Direction, Side};
 
-/// Something of the writer's schema, and its counterpart in the reader's.
+/// A value from the writer's schema and its counterpart in the reader's schema.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct WriterReader<T> {
-    /// In the schema that wrote the data.
+    /// The value in the schema that wrote the data.
     pub writer: T,
-    /// In the schema that reads it.
+    /// The value in the schema that reads the data.
     pub reader: T,
 }
 
 impl<T> WriterReader<T> {
-    /// Assigns the roles: going backward, the new version reads what the old one wrote.
+    /// Assigns roles by direction. In the backward direction, the old version writes and the new
+    /// version reads.
     pub fn from_versions(versions: OldNew<T>, direction: Direction) -> Self {
         match direction {
             Direction::Backward => Self {
@@ -30,7 +31,7 @@ impl<T> WriterReader<T> {
         }
     }
 
-    /// The opposite of [`Self::from_versions`].
+    /// The inverse of [`Self::from_versions`].
     pub fn versions(self, direction: Direction) -> OldNew<T> {
         match direction {
             Direction::Backward => OldNew {
@@ -44,12 +45,12 @@ impl<T> WriterReader<T> {
         }
     }
 
-    /// Returns the one that belongs to the new version.
+    /// Returns the value for the new version.
     pub fn in_new_version(self, direction: Direction) -> T {
         self.versions(direction).new
     }
 
-    /// Returns the one of a side.
+    /// Returns the value for `side`.
     pub fn of(self, side: Side) -> T {
         match side {
             Side::Writer => self.writer,
@@ -57,7 +58,7 @@ impl<T> WriterReader<T> {
         }
     }
 
-    /// Pairs the two values of the writer, and the two of the reader.
+    /// Zips two pairs, matching writer with writer and reader with reader.
     pub fn zip<U>(self, other: WriterReader<U>) -> WriterReader<(T, U)> {
         WriterReader {
             writer: (self.writer, other.writer),
@@ -65,7 +66,7 @@ impl<T> WriterReader<T> {
         }
     }
 
-    /// Converts both, the writer's first.
+    /// Applies a function to the writer's value and then to the reader's.
     pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> WriterReader<U> {
         WriterReader {
             writer: convert(self.writer),
@@ -75,7 +76,7 @@ impl<T> WriterReader<T> {
 }
 
 impl<T> WriterReader<Option<T>> {
-    /// Returns both values, or `None` if one of them is missing.
+    /// Returns both values, or `None` if either is missing.
     pub fn both(self) -> Option<WriterReader<T>> {
         Some(WriterReader {
             writer: self.writer?,

@@ -1,6 +1,6 @@
 //! The lines that Pulsar's broker logs when it rejects a schema.
 //!
-//! The result has only those lines. What else people need to know goes to standard error.
+//! The output contains only these lines. Everything else goes to standard error.
 
 use super::text;
 use crate::output::parts::printer::Printer;
@@ -16,8 +16,8 @@ pub(super) fn print(out: &mut Printer, report: ReportView<'_>) {
     }
 }
 
-/// Prints what the broker's lines leave out: the findings that the broker would not log, the
-/// notices and, if there are several topics, a summary of each.
+/// Prints the information missing from the broker's log: unlogged findings, notes and, for multiple
+/// topics, a summary of each.
 pub(super) fn print_details(out: &mut Printer, report: ReportView<'_>) {
     let mut unlogged = entry::distinct_findings(report);
     unlogged.retain(|entry| {

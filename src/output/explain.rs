@@ -9,15 +9,14 @@ use crate::rules;
 
 /// The maximum width of prose, even on wider terminals.
 const MAX_WIDTH: usize = 100;
-/// What starts and ends a block of code in Markdown.
 const CODE_FENCE: &str = "```";
 
 /// A section of the list of rules.
 struct RuleSection {
     title: &'static str,
-    /// The level that its rules have in the default profile.
+    /// The level of the section's rules in the default profile.
     level: Level,
-    /// Whether its rules report that something cannot be compared.
+    /// Whether the section's rules report incomplete comparisons.
     is_undecided: bool,
 }
 
@@ -57,9 +56,9 @@ const SECTIONS: [RuleSection; 5] = [
     },
 ];
 
-/// Lists all rules with their summaries, by their level in the default profile.
+/// Lists all rules with their summaries, grouped by level in the default profile.
 ///
-/// Outside a terminal, each rule takes one line, which is easier to search.
+/// When not writing to a terminal, each rule stays on one line for easy searching.
 pub fn list(style: Style) -> String {
     let id_width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
 
@@ -72,13 +71,13 @@ pub fn list(style: Style) -> String {
             }
             out.end_line();
         }
-        out.line("Run `protoward explain RULE` to show a page.");
+        out.line("Run `protoward explain RULE` for details on a rule.");
     })
 }
 
-/// Returns the page of a rule, followed by its level in each profile.
+/// Returns a rule's page, followed by its level in each profile.
 ///
-/// On a terminal, the page is formatted. Elsewhere, it is Markdown.
+/// The page is formatted for terminals, and left as Markdown otherwise.
 pub fn page(rule: &Rule, style: Style) -> String {
     let page = rule.page.trim_end();
     let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
@@ -100,10 +99,10 @@ pub fn page(rule: &Rule, style: Style) -> String {
     page_style.render(|out| print_markdown(out, &markdown))
 }
 
-/// Says which level a rule has in a profile, and when it has another one: `off, but an error behind
-/// an HTTP route`.
+/// Describes a rule's level in a profile, including any exception: `off, but an error behind an
+/// HTTP route`.
 fn describe_level(levels: Levels, profile: Profile) -> String {
-    let allow_entry = match (levels, profile) {
+    let exception = match (levels, profile) {
         (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
         (Levels::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
@@ -118,11 +117,11 @@ fn describe_level(levels: Levels, profile: Profile) -> String {
         ) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{allow_entry}", levels.in_profile(profile))
+    format!("{}{exception}", levels.in_profile(profile))
 }
 
-/// Formats Markdown for a terminal. It knows only what the pages of rules use: headings,
-/// paragraphs, lists, code, and tables of two columns.
+/// Formats Markdown for a terminal. Supports only the syntax used in rule pages: headings,
+/// paragraphs, lists, code and two-column tables.
 fn print_markdown(out: &mut Printer, markdown: &str) {
     let mut lines = markdown.lines().peekable();
     while let Some(line) = lines.next() {
@@ -141,10 +140,10 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
     }
 }
 
-/// Prints a block of code, and consumes its lines up to and including the closing fence. `tag` is
-/// what followed the opening fence.
+/// Prints a code block, consuming lines through the closing fence. `tag` is the opening fence's
+/// info string.
 fn print_code_block(out: &mut Printer, tag: &str, lines: &mut Peekable<Lines<'_>>) {
-    // In `proto writer`, the language is obvious, and the rest is a caption.
+    // In a tag such as `proto writer`, drop the language and use the rest as a caption.
     if let Some((_language, caption)) = tag.split_once(' ') {
         out.put("  ").paint(Color::Dim, caption).end_line();
     }
@@ -155,10 +154,9 @@ fn print_code_block(out: &mut Printer, tag: &str, lines: &mut Peekable<Lines<'_>
     }
 }
 
-/// Prints the rows of a table as a list, which fits any width: `| a | b |` becomes `- a: b`.
+/// Prints a table as a list, so that it fits any width: `| a | b |` becomes `- a: b`.
 ///
-/// `lines` must start after the header, which a list does not need. The rest of the table is
-/// consumed.
+/// `lines` must start after the header row. The rest of the table is consumed.
 fn print_table_as_list(out: &mut Printer, lines: &mut Peekable<Lines<'_>>) {
     // Skip the `|---|---|` below the header.
     lines.next_if(|line| is_table_row(line));
@@ -169,7 +167,7 @@ fn print_table_as_list(out: &mut Printer, lines: &mut Peekable<Lines<'_>>) {
     }
 }
 
-/// Prints a paragraph or an item of a list, wrapped anew, and consumes the lines that continue it.
+/// Rewraps and prints a paragraph or list item, consuming its continuation lines.
 fn print_paragraph(out: &mut Printer, first_line: &str, lines: &mut Peekable<Lines<'_>>) {
     let (prefix, first_text) = match split_list_item(first_line) {
         Some((marker, text)) => (format!("{marker:>3} "), text),
@@ -199,7 +197,6 @@ fn is_table_row(line: &str) -> bool {
     line.starts_with('|')
 }
 
-/// Returns whether a line belongs to the paragraph or list item before it.
 fn continues_paragraph(line: &str) -> bool {
     let starts_block = line.starts_with('#')
         || line.starts_with(CODE_FENCE)
@@ -208,8 +205,8 @@ fn continues_paragraph(line: &str) -> bool {
     !line.is_empty() && !starts_block
 }
 
-/// Prints a text after `prefix`, and indents its further lines as far. What stands between
-/// backticks gets a color instead of them.
+/// Prints `text` after `prefix` with a hanging indent. Code spans are colored and their backticks
+/// removed.
 fn print_prose(out: &mut Printer, prefix: &str, text: &str) {
     out.put(prefix);
     for (index, piece) in text.split('`').enumerate() {

@@ -1,8 +1,7 @@
-//! JSON for programs, as `json.schema.json` documents it.
+//! JSON output, documented in `json.schema.json`.
 //!
-//! Within a `format_version`, keys are added, but never renamed or removed. Each function here
-//! converts a part of the report, and is named for the object that it makes. Its keys are written
-//! in the order in which the function lists them.
+//! Within a `format_version`, keys can be added but are never renamed or removed. Each function is
+//! named after the object it builds, and keys are written in source order.
 
 use itertools::Itertools;
 use serde::Serialize;
@@ -18,7 +17,6 @@ use crate::output::parts::view::{ReportView, ResultView};
 
 const FORMAT_VERSION: u32 = 3;
 
-/// Renders the result of a check or an audit.
 pub(super) fn render(report: ReportView<'_>) -> String {
     let results: Vec<_> = report.results().collect();
     document::to_string(&object! {
@@ -37,7 +35,6 @@ pub(super) fn render(report: ReportView<'_>) -> String {
     })
 }
 
-/// Returns the object with the name and the version of this program.
 pub(super) fn tool() -> impl Serialize {
     object! {
         name: env!("CARGO_PKG_NAME"),
@@ -45,7 +42,7 @@ pub(super) fn tool() -> impl Serialize {
     }
 }
 
-/// Converts the result for one proposed schema, or for one history, to an item of `subjects`.
+/// Builds the item in `subjects` for one proposed schema or history.
 fn subject(result: ResultView<'_>) -> impl Serialize {
     let subject = result.subject();
     let check = result.as_check();
@@ -86,7 +83,7 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
         notices: subject.diagnostics.notes().collect_vec(),
         errors: subject.diagnostics.errors().map(error).collect_vec(),
 
-        // Only an audit has these keys.
+        // These keys are present only in audits.
         #[serde(flatten)]
         matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix)),
         #[serde(flatten)]
@@ -94,7 +91,6 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
     }
 }
 
-/// Converts the comparison with one existing version in one direction.
 fn comparison(comparison: &Comparison) -> impl Serialize {
     object! {
         version: comparison.existing.number,
@@ -110,8 +106,8 @@ fn comparison(comparison: &Comparison) -> impl Serialize {
     }
 }
 
-/// Returns the keys that name the later of two versions. Only the comparisons and occurrences of
-/// an audit have them.
+/// Returns the keys that identify the later version in a comparison or occurrence. Used only in
+/// audits.
 fn later_version_keys(version: &Version) -> impl Serialize {
     object! {
         proposed_version: version.number,
@@ -119,7 +115,6 @@ fn later_version_keys(version: &Version) -> impl Serialize {
     }
 }
 
-/// Converts a finding, with all its occurrences.
 fn finding(finding: &Finding) -> impl Serialize {
     let help = finding.description.full_help();
     let accepted = finding.accepted();
@@ -144,7 +139,7 @@ fn finding(finding: &Finding) -> impl Serialize {
     }
 }
 
-/// Converts a change. A value that a version lacks is `null`.
+/// Serializes a change, using `null` for an absent value.
 pub(super) fn change(change: &Change) -> impl Serialize {
     object! {
         property: change.property.to_string(),
@@ -153,7 +148,7 @@ pub(super) fn change(change: &Change) -> impl Serialize {
     }
 }
 
-/// Converts a fix. It only inserts text, so it has one edit, which replaces an empty range.
+/// Serializes a fix. Fixes only insert text, so there is always one edit with an empty range.
 fn fix(fix: &Fix) -> impl Serialize {
     let insertion = object! {
         location: location(&fix.location),
@@ -164,12 +159,11 @@ fn fix(fix: &Fix) -> impl Serialize {
     object! { title: &fix.title, edits: [insertion] }
 }
 
-/// Converts the messages or methods that use a declaration.
 fn users(users: &UsedBy) -> impl Serialize {
     object! { count: users.count, first: &users.first }
 }
 
-/// Converts one version and direction that a finding affects. `component` is that of the finding.
+/// Serializes an occurrence. `component` comes from the parent finding.
 fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Serialize {
     let existing = occurrence.existing.as_ref();
     let example = occurrence
@@ -193,9 +187,9 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
     }
 }
 
-/// Returns the keys of a subject that say which of its versions can read which others.
+/// Returns the keys that describe a subject's compatibility matrix.
 ///
-/// `readable` and `impact` have a row for each writer, with an item for each reader.
+/// `readable` and `impact` are indexed by writer, then by reader.
 fn matrix_keys<'a>(result: &'a AuditResult, matrix: &'a Matrix) -> impl Serialize {
     let strictest: Vec<String> = matrix.strictest().iter().map(Strategy::to_string).collect();
     let strategies: Vec<_> = Matrix::strategies()
@@ -215,8 +209,8 @@ fn matrix_keys<'a>(result: &'a AuditResult, matrix: &'a Matrix) -> impl Serializ
     }
 }
 
-/// Returns whether a history satisfies a strategy and, if it does not, the worst writer and reader
-/// with the rule that objects to them.
+/// Reports whether a history satisfies a strategy and, if not, the worst pair and the rule it
+/// violates.
 fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
     let worst_pair = matrix.worst_pair(strategy);
     let worst_cell = worst_pair.map(|pair| matrix.cells[pair.writer][pair.reader]);
@@ -232,7 +226,7 @@ fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
     }
 }
 
-/// Returns whether a verdict is compatible, or `None` if that could not be found out.
+/// Returns `None` if compatibility could not be determined.
 fn is_compatible(verdict: Verdict) -> Option<bool> {
     match verdict {
         Verdict::Compatible => Some(true),
@@ -241,10 +235,9 @@ fn is_compatible(verdict: Verdict) -> Option<bool> {
     }
 }
 
-/// Returns the keys of a topic that say which consumers and new versions the broker rejects.
+/// Returns the keys that list a topic's rejected consumers and new versions.
 ///
-/// `admission` has all rejections. `not_new` repeats those that also happen with the old checker,
-/// which brokers use before PIP-246.
+/// `admission` contains all rejections, and `not_new` the subset that also occurs without PIP-246.
 fn rejected_clients_keys(rejected_clients: &RejectedClients) -> impl Serialize {
     object! {
         admission: rejections(rejected_clients, |_| true),
@@ -252,7 +245,7 @@ fn rejected_clients_keys(rejected_clients: &RejectedClients) -> impl Serialize {
     }
 }
 
-/// Converts those rejected consumers and blocked versions that `is_listed` selects.
+/// Serializes the rejections that match `is_listed`.
 fn rejections(
     rejected_clients: &RejectedClients,
     is_listed: fn(&Rejection) -> bool,
@@ -272,11 +265,10 @@ fn rejections(
     object! { refused_consumers: rejected_consumers, blocked: blocked }
 }
 
-/// Converts a version with which a consumer cannot connect.
 fn rejected_consumer(rejection: &Rejection) -> impl Serialize {
     let version = &rejection.version;
 
-    // Only a version without a number has the key `input`.
+    // `input` is present only for unnumbered versions.
     let input_key = match version.number {
         Some(_) => None,
         None => Some(object! { input: version.origin.argument() }),
@@ -290,7 +282,6 @@ fn rejected_consumer(rejection: &Rejection) -> impl Serialize {
     }
 }
 
-/// Converts the error of an input that cannot be checked.
 pub(super) fn error(error: &InputError) -> impl Serialize {
     object! {
         kind: error.kind,
@@ -301,7 +292,6 @@ pub(super) fn error(error: &InputError) -> impl Serialize {
     }
 }
 
-/// Converts a range in a file.
 pub(super) fn location(location: &Location) -> impl Serialize {
     object! {
         file: location.file.argument(),

@@ -1,7 +1,7 @@
-//! Turns a report into text, with one module for each format.
+//! Renders reports, with one module per output format.
 //!
-//! A format only prints. It never decides a level or a verdict, and never looks into a message, a
-//! label or a help text. Each module uses only those that are declared before it.
+//! Formats only print. They never determine a level or verdict, and never parse a message, label or
+//! help text. Each module depends only on those declared before it.
 
 mod parts;
 mod short;
@@ -32,18 +32,18 @@ use parts::{entry, listing};
 use crate::model::{AuditReport, CheckReport, Choice, parse_by_name};
 use crate::vfs::RepoPaths;
 
-/// A format of reports.
+/// An output format for reports.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
 #[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// One line for each finding.
+    /// One line per finding.
     Short,
-    /// For programs, documented and stable.
+    /// Machine-readable, documented and stable.
     Json,
     /// For reviewers and release notes.
     Markdown,
@@ -62,7 +62,7 @@ pub enum Format {
 impl Choice for Format {}
 parse_by_name!(Format);
 
-/// A format of audits.
+/// An output format for audits.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
@@ -81,30 +81,30 @@ impl Choice for AuditFormat {}
 pub enum Destination {
     /// Standard output, which the user sees together with standard error.
     Stdout,
-    /// The file that `--output` names.
+    /// The file given by `--output`.
     File,
 }
 
 impl CheckReport {
-    /// Returns the report in a format, as the command line writes it to a file. The text for people
-    /// starts with the errors, which the command line writes to standard error.
+    /// Renders the report as the CLI would write it to a file. Text output additionally starts with
+    /// the input errors, which the CLI writes to standard error.
     pub fn render(&self, format: Format) -> String {
         self.render_in_style(format, Style::default())
     }
 
-    /// Does the same as [`Self::render`], with colors, a width or another verbosity.
+    /// Like [`Self::render`], but with control over color, width and verbosity.
     pub fn render_in_style(&self, format: Format, style: Style) -> String {
         render_standalone(ReportView::Check(self), format, style)
     }
 }
 
 impl AuditReport {
-    /// Returns the report in a format, like [`CheckReport::render`].
+    /// Renders the report in the given format. See [`CheckReport::render`].
     pub fn render(&self, format: Format) -> String {
         self.render_in_style(format, Style::default())
     }
 
-    /// Does the same as [`Self::render`], with colors, a width or another verbosity.
+    /// Like [`Self::render`], but with control over color, width and verbosity.
     pub fn render_in_style(&self, format: Format, style: Style) -> String {
         render_standalone(
             ReportView::Audit(self, AuditLayout::Detailed),
@@ -113,17 +113,18 @@ impl AuditReport {
         )
     }
 
-    /// Returns the result of an [audit](crate::audit) as one HTML page that loads nothing else.
+    /// Renders the [audit](crate::audit) as a self-contained HTML page.
     ///
-    /// Its grid only says why versions cannot read each other if the subject asked for that, with
-    /// [`explained_versions`](crate::Subject::explained_versions).
+    /// The grid explains incompatibilities only if
+    /// [`explained_versions`](crate::Subject::explained_versions) is set on the subject.
     #[cfg(feature = "html")]
     pub fn render_html(&self) -> String {
         html::render(self, AuditLayout::Detailed, &RepoPaths::default())
     }
 }
 
-/// Renders a report for the library, which has no standard error for the input errors.
+/// Renders a report for library callers. Input errors are inlined in text output instead of going
+/// to standard error.
 fn render_standalone(report: ReportView<'_>, format: Format, style: Style) -> String {
     let rendered = render(report, format, style, &RepoPaths::default());
     if format != Format::Text {
@@ -132,7 +133,6 @@ fn render_standalone(report: ReportView<'_>, format: Format, style: Style) -> St
     render_details(report, format, Destination::Stdout, style) + &rendered
 }
 
-/// Renders a report in the given format.
 pub fn render(report: ReportView<'_>, format: Format, style: Style, paths: &RepoPaths) -> String {
     match format {
         Format::Text => render_text(report, style),
@@ -147,7 +147,6 @@ pub fn render(report: ReportView<'_>, format: Format, style: Style, paths: &Repo
     }
 }
 
-/// Renders the result of an audit in the given format.
 #[cfg(feature = "cli")]
 pub fn render_audit(
     audit: &AuditReport,
@@ -173,17 +172,17 @@ fn render_text(report: ReportView<'_>, style: Style) -> String {
     })
 }
 
-/// Renders the text for standard error: what the user must see but the result does not show, and
-/// what `--verbose` adds.
+/// Renders the text for standard error: diagnostics missing from the main output, plus the
+/// `--verbose` log.
 ///
-/// `format` and `destination` describe the result that this text accompanies.
+/// `format` and `destination` describe the main output.
 pub fn render_details(
     report: ReportView<'_>,
     format: Format,
     destination: Destination,
     style: Style,
 ) -> String {
-    // These two formats list the input errors themselves, but the user only sees that on stdout.
+    // These formats include input errors, but the user only sees them if the output goes to stdout.
     let result_shows_errors =
         matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
 
@@ -206,10 +205,9 @@ pub fn render_details(
     })
 }
 
-/// Prints the errors about inputs that could not be checked.
 fn print_input_errors(out: &mut Printer, report: ReportView<'_>) {
-    // The table of an overview shows the errors of its subjects, which are usually alike. So print
-    // only the errors of the run itself, which come first, and one error of a subject.
+    // The overview table already shows per-subject errors, and they tend to be similar. Print the
+    // run-level errors, which come first, plus one subject error.
     let limit = if report.is_overview() {
         report.run_diagnostics().errors().count() + 1
     } else {

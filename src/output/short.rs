@@ -1,10 +1,10 @@
-//! One line for each finding, for editors and `grep`.
+//! One line per finding, for editors and `grep`.
 
 use crate::output::parts::entry::{self, Entry};
 use crate::output::parts::printer::Printer;
 use crate::output::parts::view::ReportView;
 
-/// Prints a line for each input error, and for each finding that the verbosity asks for.
+/// Prints one line per input error and finding, filtered by verbosity.
 pub(super) fn print(out: &mut Printer, report: ReportView<'_>) {
     let entries = entry::errors(report).chain(entry::distinct_findings(report));
     for entry in entries {
@@ -14,7 +14,6 @@ pub(super) fn print(out: &mut Printer, report: ReportView<'_>) {
     }
 }
 
-/// Prints a line for each notice.
 pub(super) fn print_notes(out: &mut Printer, report: ReportView<'_>) {
     for note in entry::notes(&report.all_notes()) {
         print_line(out, &note);
@@ -34,13 +33,13 @@ pub(super) fn print_line(out: &mut Printer, entry: &Entry<'_>) {
     print_without_position(out, entry);
 }
 
-/// Prints what [`print_line`] prints after the position.
+/// Like [`print_line`], but without the position.
 pub(super) fn print_without_position(out: &mut Printer, entry: &Entry<'_>) {
     out.paint(entry.severity.color(), entry.heading())
         .put(": ")
         .put(entry.sentence());
 
-    // Unlike a rule, an error has no page that says what to do.
+    // Include the help for errors, which unlike rules have no documentation page.
     if let (None, Some(help)) = (entry.finding(), entry.help) {
         out.put("; ").put(help);
     }

@@ -1,6 +1,6 @@
-//! Text for people: the findings, how to go on, and a summary.
+//! Human-readable output for a check: findings, next steps and a summary.
 //!
-//! Input errors are not part of it. They go to standard error instead.
+//! Input errors are printed separately, to standard error.
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
@@ -12,7 +12,7 @@ use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::view::ReportView;
 use crate::output::parts::{diagnostic, scope, summary};
 
-/// Prints the result of a check. With `--quiet`, that is only the findings that fail it.
+/// Prints a check report. With `--quiet`, only failing findings are printed.
 pub(super) fn print(out: &mut Printer, check: &CheckReport) {
     let report = ReportView::Check(check);
     print_findings(out, &entry::distinct_findings(report));
@@ -45,8 +45,8 @@ pub(super) fn print_help(out: &mut Printer, report: ReportView<'_>, mut hints: V
     }
 }
 
-/// Prints the accepted findings, those that fail the check, the warnings and the harmless changes,
-/// rule by rule, as far as the verbosity asks for them and there is room.
+/// Prints accepted findings, failures, warnings and harmless changes, grouped by rule and subject
+/// to the verbosity and line budget.
 pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     let (harmless, serious): (Vec<Entry<'_>>, Vec<Entry<'_>>) = findings
         .iter()
@@ -60,7 +60,7 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         groups.iter().map(EditGroup::entry).collect()
     };
     let mut sections = listing::sections(shown, listing::ROOM_FOR_FINDINGS, out.style);
-    // What needs no action comes first, so that it is what scrolls out of sight.
+    // Accepted findings need no action, so print them first and let them scroll out of view.
     sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
     for section in &sections {
         print_section(out, section);
@@ -75,7 +75,7 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     }
 }
 
-/// Prints the entries of one rule, followed by an empty line.
+/// Prints the entries for one rule, followed by a blank line.
 pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
     for entry in section.in_full() {
         diagnostic::print(out, entry);
@@ -100,14 +100,13 @@ pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
     out.end_line();
 }
 
-/// Prints the notes of the run, each after `note: `.
 pub(super) fn print_notes(out: &mut Printer, report: ReportView<'_>) {
     for note in notes(report, out.style) {
         print_aside(out, "note", &note);
     }
 }
 
-/// Returns the first notes of the run, and a sentence that counts the others.
+/// Returns the first few notes, followed by a count of any that were omitted.
 pub(super) fn notes(report: ReportView<'_>, style: Style) -> Vec<String> {
     let mut notes = report.all_notes();
     let rest = listing::abridge(&mut notes, listing::MAX_NOTES, "note", style);
@@ -115,7 +114,7 @@ pub(super) fn notes(report: ReportView<'_>, style: Style) -> Vec<String> {
     notes
 }
 
-/// Prints `keyword: text`. If that needs several lines, they all start where the text does.
+/// Prints `keyword: text`, aligning continuation lines with the start of `text`.
 pub(super) fn print_aside(out: &mut Printer, keyword: &str, text: &str) {
     let indent = keyword.len() + ": ".len();
     out.paint(Color::Cyan, keyword)
@@ -124,7 +123,7 @@ pub(super) fn print_aside(out: &mut Printer, keyword: &str, text: &str) {
         .wrap(indent);
 }
 
-/// Returns the ways to make the check pass without changing the schema, a sentence for each.
+/// Returns hints on making the check pass without changing the schema.
 pub(super) fn hints(report: &CheckReport) -> Vec<String> {
     let subjects = || report.subjects.iter().map(|result| &result.subject);
 
@@ -150,7 +149,7 @@ fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
         && subject.findings.iter().any(entry::is_policy)
 }
 
-/// Whether `protoward accept` is a way out.
+/// Whether the subject has an error that `protoward accept` can resolve.
 fn has_acceptable_error(subject: &SubjectResult) -> bool {
     !subject.blocks_deployment() && has_open_error(&subject.findings)
 }
@@ -160,14 +159,14 @@ fn has_open_error(findings: &[Finding]) -> bool {
     severities.any(|severity| severity == Severity::Error)
 }
 
-/// Whether `--fix` has something to add. It only edits files on disk, and no staged ones.
+/// Whether `--fix` applies to any error. It only edits files on disk, not staged files.
 fn has_error_with_fix(subject: &SubjectResult) -> bool {
     let is_on_disk = matches!(subject.proposed.origin, Origin::Path(_));
     let mut errors = subject.findings.iter().filter(|finding| finding.fails());
     is_on_disk && errors.any(|finding| finding.fix.is_some())
 }
 
-/// Prints what was read, and the result of each comparison.
+/// Prints the input log and the result of each comparison.
 pub(super) fn print_log(out: &mut Printer, report: ReportView<'_>) {
     for line in &report.inputs().lines {
         out.line(line);
@@ -186,7 +185,7 @@ pub(super) fn print_log(out: &mut Printer, report: ReportView<'_>) {
             out.line(format!("baseline: {baseline}"));
         }
 
-        // The comparisons of an audit are in its grid instead.
+        // Audits show their comparisons in the grid instead.
         if result.matrix().is_some() {
             continue;
         }

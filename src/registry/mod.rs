@@ -1,8 +1,8 @@
 //! The boundary between the pipeline and schema registries.
 //!
-//! A registry affects a check in two ways. If the subject is a topic, it selects the versions to
-//! compare: see [`Scope`]. And it has a verdict of its own, which settings cannot change: see
-//! [`Registry`]. The clients for live registries are in `source`, because they load versions.
+//! A registry affects a check in two ways. For a topic, it selects the versions to compare (see
+//! [`Scope`]). It also gives its own verdict, which settings cannot override (see [`Registry`]).
+//! The clients for live registries are in `source`, because they load versions.
 
 mod request;
 mod verdict;
@@ -18,7 +18,7 @@ pub use verdict::{Evaluation, RegistryVerdict};
 use crate::lang::{ComparisonJob, EngineOptions, Engines, Language, Pair};
 use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients, Strategy};
 
-/// The compatibility rules of a registry. The defaults are those of a check without one.
+/// A registry's compatibility rules. The default methods describe a check without a registry.
 pub trait Registry: Sync {
     /// Returns the verdict on the proposed version, given the results of our own comparisons.
     fn evaluate(
@@ -30,14 +30,14 @@ pub trait Registry: Sync {
         Evaluation::from(RegistryVerdict::Unknown)
     }
 
-    /// Returns the rejections between any two versions of an audit, in both directions, unless the
-    /// comparisons already have them.
+    /// Returns the rejections between two versions in an audit, in both directions, excluding any
+    /// already found by the comparisons.
     fn rejections_between(&self, _scope: &Scope, _indices: OldNew<usize>) -> Vec<Pair> {
         Vec::new()
     }
 
-    /// Returns the clients that cannot connect with the versions of an audit. `matrix` only saves
-    /// work.
+    /// Returns the clients that would fail to connect with the audited versions. `matrix` is only
+    /// an optimization.
     fn rejected_clients(
         &self,
         _scope: &Scope,
@@ -52,16 +52,16 @@ struct NoRegistry;
 
 impl Registry for NoRegistry {}
 
-/// The live registry to which a schema is to be deployed.
+/// The live registry that a schema will be deployed to.
 #[derive(Clone, Copy)]
 pub enum LiveRegistry<'a> {
-    /// With the strategy of the topic, if it could be read.
+    /// Holds the topic's strategy, if it could be read.
     Pulsar(Option<Strategy>),
-    /// With the response to the proposed schema, if the registry could be asked.
+    /// Holds the response to the proposed schema, if the registry could be queried.
     Confluent(Option<&'a LiveResponse>),
 }
 
-/// Returns the live registry, or else that of the profile.
+/// Returns the live registry, falling back to the profile's registry.
 pub fn select_registry<'a>(
     profile: Profile,
     broker: Broker,
@@ -76,11 +76,11 @@ pub fn select_registry<'a>(
     }
 }
 
-/// The versions of a history, in the form in which they are compared.
+/// The versions of a history, prepared for comparison.
 pub enum Scope {
     /// All declarations of each version.
     Files(Engines),
-    /// The one schema that a topic stores for each version.
+    /// The single schema that a topic stores for each version.
     Topic(Box<TopicHistory>),
 }
 

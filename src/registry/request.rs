@@ -5,39 +5,38 @@ use std::ops::Range;
 use crate::lang::{ComparisonJob, Pair};
 use crate::model::{Broker, Checker, LevelPolicy, OldNew, Operation, Strategy};
 
-/// A version that is proposed after others.
+/// A proposed version and the history to check it against.
 #[derive(Clone, Debug)]
 pub struct CheckRequest {
-    /// The indices of the versions that count as its history.
+    /// The indices of the existing versions.
     pub existing: Range<usize>,
-    /// Its own index.
+    /// The index of the proposed version.
     pub proposed: usize,
-    /// Who must read whom.
     pub strategy: Strategy,
-    /// What a registry is asked.
+    /// The requested operation and the broker's configuration.
     pub broker: Broker,
-    /// Whether to look for edits, too, and not only for what readers get.
+    /// Whether to apply the edit rules as well as the readability rules.
     pub is_about_edits: bool,
-    /// Whether the version comes with bytes that the registry does not recognize.
+    /// Whether to assume the proposed bytes differ from every registered version.
     pub has_other_bytes: bool,
 }
 
 impl CheckRequest {
-    /// Proposes a version after all versions before it.
+    /// Creates a request whose history is every version before `proposed`.
     pub fn new(strategy: Strategy, broker: Broker, proposed: usize) -> Self {
         Self {
             existing: 0..proposed,
             proposed,
             strategy,
             broker,
-            // A consumer edits nothing.
+            // A consumer does not change the schema.
             is_about_edits: broker.operation != Some(Operation::Consume),
             has_other_bytes: false,
         }
     }
 
-    /// Restricts the request to one existing version. For a topic, that goes to the broker's
-    /// checker, without the registry around it.
+    /// Restricts the request to one existing version. For a topic, this calls the broker's checker
+    /// directly, bypassing the registry.
     pub fn only_against(&self, old: usize) -> Self {
         let mut request = self.clone();
         request.existing = old..old + 1;
@@ -60,15 +59,14 @@ impl CheckRequest {
         }
     }
 
-    /// Asks the same of a broker with another checker.
+    /// Returns the same request with a different checker.
     pub fn with_checker(&self, checker: Checker) -> Self {
         let mut request = self.clone();
         request.broker.checker = checker;
         request
     }
 
-    /// Returns the indices of the versions that the strategy selects, whether they could be read
-    /// or not.
+    /// Returns the indices of the versions selected by the strategy, including unreadable versions.
     pub fn compared(&self) -> Range<usize> {
         let count = compared_version_count(self.strategy, self.broker.operation);
         let end = self.existing.end;
@@ -76,10 +74,9 @@ impl CheckRequest {
     }
 }
 
-/// Returns how many of the latest versions a proposed schema is compared with: 0, 1, or
-/// `usize::MAX` for all of them.
+/// Returns the number of recent versions to compare against: 0, 1, or `usize::MAX` for all.
 ///
-/// `operation` is `None` if only the broker's checker is called, without the registry around it.
+/// `operation` is `None` when the broker's checker is called directly, bypassing the registry.
 pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) -> usize {
     const ALL: usize = usize::MAX;
 
@@ -94,10 +91,10 @@ pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) 
     }
 }
 
-/// The comparisons that answer a request.
+/// The comparison results for a request.
 #[derive(Default)]
 pub struct Comparisons {
     pub pairs: Vec<Pair>,
-    /// The index of the version that a topic reuses instead of adding one.
+    /// The index of the existing version that the topic reuses, if any.
     pub reused: Option<usize>,
 }

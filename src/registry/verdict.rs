@@ -3,7 +3,7 @@
 use crate::lang::Pair;
 use crate::model::{Diagnostics, Rejection};
 
-/// From best to worst.
+/// Ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RegistryVerdict {
     Accepted,
@@ -15,7 +15,7 @@ pub enum RegistryVerdict {
 }
 
 impl RegistryVerdict {
-    /// Whether the registry accepts the schema. `None` if that is unknown, as it is after errors.
+    /// Whether the registry accepts the schema. `None` if unknown, for example after an error.
     pub fn accepts(self, diagnostics: &Diagnostics) -> Option<bool> {
         match self {
             Self::Rejected => Some(false),

@@ -1,5 +1,5 @@
-//! Reads `protoward.toml`, and checks what serde cannot: which keys belong where, and which need
-//! each other.
+//! Parses `protoward.toml` and validates the constraints that serde cannot express: where each key
+//! is allowed, and which keys depend on each other.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,7 +14,6 @@ use crate::model::{
 };
 use crate::source::{Inputs, NameResolver, Source};
 
-/// The name of the settings file.
 pub const FILE_NAME: &str = "protoward.toml";
 
 /// The file that `protoward init` writes.
@@ -25,15 +24,15 @@ const MAX_MIB: usize = 1;
 const MAX_BYTES: usize = MAX_MIB * 1024 * 1024;
 
 const NEEDS_PROPOSED: &str =
-    "this subject needs `proposed`: only `git:REF` has all schemas of the repository";
+    "this subject needs `proposed`: a whole repository can only be compared with `git:REF`";
 const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"register\"`";
 
-/// Parses the contents of the settings file at `path`, and returns its top layer, which contains
-/// the subjects. In the result, paths are relative to the working directory.
+/// Parses the settings file at `path` and returns its top-level layer, which contains the subjects.
+/// Paths in the result are relative to the working directory.
 ///
 /// # Errors
 ///
-/// The first error, with its position.
+/// Returns the first error, with its location.
 pub fn parse(bytes: &[u8], path: &Path, inputs: &Inputs) -> Result<Settings, InputError> {
     let file = SettingsText {
         origin: path.into(),
@@ -54,16 +53,16 @@ pub fn parse(bytes: &[u8], path: &Path, inputs: &Inputs) -> Result<Settings, Inp
     Ok(top)
 }
 
-/// The text of a settings file, and where it is.
+/// The contents and location of a settings file.
 struct SettingsText<'a> {
     origin: Origin,
     bytes: &'a [u8],
-    /// The directory of the file, where its relative paths start.
+    /// The base directory for relative paths.
     directory: &'a Path,
 }
 
 impl SettingsText<'_> {
-    /// Parses the text as TOML with known keys and valid values.
+    /// Parses the TOML, rejecting unknown keys and invalid values.
     fn deserialize(&self) -> Result<Settings, InputError> {
         if self.bytes.len() > MAX_BYTES {
             let message = format!("larger than the maximum of {MAX_MIB} MiB");
@@ -76,9 +75,9 @@ impl SettingsText<'_> {
         toml::from_str(text).map_err(|error| self.error(error.span(), error.message()))
     }
 
-    /// Fails if the top of the file has a key that belongs in a subject, or that has no effect.
+    /// Rejects top-level keys that belong in a subject or have no effect.
     fn check_top(&self, top: &Settings) -> Result<(), InputError> {
-        // Errors point at keys, but `Settings` has no positions. So the text is parsed again.
+        // `Settings` has no key spans, so parse the text again for error locations.
         let table: BTreeMap<Spanned<String>, toml::Value> =
             toml::from_slice(self.bytes).unwrap_or_default();
 
@@ -99,7 +98,7 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Fails at the first `[[subject]]` without a unique name, or whose keys do not fit together.
+    /// Rejects a `[[subject]]` with a missing or duplicate name, or with conflicting keys.
     fn check_subjects(&self, top: &Settings) -> Result<(), InputError> {
         let mut names = HashSet::default();
         for table in &top.subject {
@@ -110,7 +109,7 @@ impl SettingsText<'_> {
                 return Err(self.error(span, "this subject needs a `name`"));
             };
             if !names.insert(name) {
-                return Err(self.error(span, format!("there is already a subject `{name}`")));
+                return Err(self.error(span, format!("duplicate subject name `{name}`")));
             }
             if !subject.subject.is_empty() {
                 return Err(self.error(span, "a subject cannot contain subjects"));
@@ -129,7 +128,7 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Fails at the first `[[allow]]` entry that would accept a rule everywhere, or everything.
+    /// Rejects `[[allow]]` entries with an invalid path pattern, or no condition besides `rule`.
     fn check_allow_entries(&self, top: &Settings) -> Result<(), InputError> {
         let layers = std::iter::once(top).chain(top.subjects());
         for entry in layers.flat_map(|layer| &layer.allow) {
@@ -166,7 +165,7 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Turns the paths in a layer, which start at this file, into paths from the working directory.
+    /// Rebases a layer's paths from the settings file's directory to the working directory.
     fn resolve_paths(&self, layer: &mut Settings) {
         for source in layer.proposed.iter_mut().chain(&mut layer.against) {
             *source = source.under(self.directory);
@@ -178,7 +177,7 @@ impl SettingsText<'_> {
         }
     }
 
-    /// Returns an error in this file, which points at a range of bytes if there is one.
+    /// Creates a configuration error with an optional byte span.
     fn error(&self, span: Option<Range<usize>>, message: impl Into<String>) -> InputError {
         InputError {
             location: span.map(|span| self.location(span)),
@@ -191,10 +190,10 @@ impl SettingsText<'_> {
     }
 }
 
-/// Whether a layer is checked as if Pulsar's broker were asked to register the schema.
+/// Whether a layer simulates registering the schema with a Pulsar broker.
 ///
-/// The key `as` decides that, in the layer or else at the `top` of the file. Without the key,
-/// registering is the default for a check against a live topic.
+/// This follows the `as` key in `layer`, then in `top`. Checks against a live topic register by
+/// default.
 fn registers(layer: &Settings, top: &Settings) -> bool {
     match layer.operation.or(top.operation) {
         Some(operation) => operation == Operation::Register,

@@ -1,7 +1,7 @@
-//! The keys of `protoward.toml`, and the values that they take.
+//! The keys and value types of `protoward.toml`.
 //!
-//! The published JSON schema is generated from these types, and editors show the doc comments of
-//! the keys. Each of these comments stays on one line, because editors would show line breaks, too.
+//! The published JSON schema is generated from these types, and editors display the doc comments.
+//! Keep each key's comment on one line, because editors preserve line breaks.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -16,8 +16,8 @@ use crate::model::{
 };
 use crate::source::Source;
 
-/// One layer of settings: the options, a `[[subject]]`, or the top of the file. What it does not
-/// set is left to the next one.
+/// One layer of settings: the command line, a `[[subject]]`, or the top level of the file. Unset
+/// keys fall through to the next layer.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(
@@ -27,58 +27,54 @@ use crate::source::Source;
     expecting = "a table"
 )]
 pub struct Settings {
-    /// What fails the check. By default `standard`, `pulsar` for topics, and `confluent` for a
-    /// registry's subjects.
+    /// The rule set that determines which changes fail the check. Defaults to `pulsar` for topics, `confluent` for registry subjects, and `standard` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
-    /// Which readers must understand which writers. By default the strategy of a live registry,
-    /// `BACKWARD` in the profile `confluent`, and otherwise `FULL`.
+    /// The required compatibility direction. Defaults to a live registry's own strategy, `BACKWARD` for the `confluent` profile, and `FULL` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub strategy: Option<Strategy>,
-    /// The levels of single rules.
+    /// Level overrides for individual rules.
     #[serde(deserialize_with = "rule_levels")]
     #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
-    /// Packages and paths to leave out. A pattern with a `/` is a path, with globs as in .gitignore.
-    /// `@unstable` is alpha and beta versions.
+    /// Packages and paths to exclude. A pattern containing `/` is a path, with .gitignore-style globs. `@unstable` matches alpha and beta versions.
     pub exclude: Option<Vec<String>>,
-    /// Where imports are looked for first.
+    /// Directories to search first for imports.
     pub proto_path: Option<Vec<PathBuf>>,
-    /// What Pulsar's broker is asked to do.
+    /// The Pulsar broker operation to emulate.
     #[serde(rename = "as", deserialize_with = "enum_value")]
     pub operation: Option<Operation>,
-    /// The checker of Pulsar's broker.
+    /// The Pulsar broker's compatibility checker.
     #[serde(deserialize_with = "enum_value")]
     pub checker: Option<Checker>,
-    /// Whether Pulsar's broker registers new schemas.
+    /// Whether the Pulsar broker registers new schemas.
     pub auto_update: Option<bool>,
-    /// Standing exceptions. Reports still show their findings, but these do not fail the check.
+    /// Permanent exemptions. Matching findings are still reported, but do not fail the check.
     #[cfg_attr(test, schemars(with = "Vec<Allow>"))]
     pub allow: Vec<Spanned<Allow>>,
 
-    /// Schemas with a history and settings of their own. If there are any, only they are checked.
+    /// Schemas with their own history and settings. If any subjects are defined, nothing else is checked.
     #[cfg_attr(test, schemars(with = "Vec<Settings>"))]
     pub subject: Vec<Spanned<Settings>>,
 
     /// The name of the subject, as in `protoward check NAME`.
     pub name: Option<NonBlank>,
-    /// What the subject checks. By default, all schemas in the repository.
+    /// The schemas to check. Defaults to all schemas in the repository.
     #[serde(deserialize_with = "sources")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub proposed: Vec<Source>,
-    /// Its earlier versions, oldest first. By default, the commit where the branch left the default
-    /// branch.
+    /// Earlier versions, oldest first. Defaults to the merge base with the default branch.
     #[serde(deserialize_with = "sources")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub against: Vec<Source>,
-    /// Only these messages are checked, with the types that they use.
+    /// Check only these messages and the types they use.
     #[serde(deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub root: Vec<String>,
 }
 
 impl Settings {
-    /// Returns the `[[subject]]` tables in the top level of a file.
+    /// Returns the `[[subject]]` tables.
     pub fn subjects(&self) -> impl Iterator<Item = &Self> {
         self.subject.iter().map(Spanned::get_ref)
     }
@@ -89,32 +85,29 @@ impl Settings {
     }
 }
 
-/// The keys that only a `[[subject]]` can have, and not the top of the file.
+/// Keys that are only valid in a `[[subject]]`.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
-/// A standing exception. It needs at least one of `change`, `element`, `kind`, `path` and
-/// `property`, and all that it has must match.
+/// A permanent exemption. Requires at least one of `change`, `element`, `kind`, `path` and `property`. All given conditions must match.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Allow {
-    /// The rule. Without it, all rules are accepted.
+    /// The rule to allow. Defaults to all rules.
     pub rule: Option<RuleName>,
-    /// The full name of what changed. `*` matches any text.
+    /// The full name of the changed element. `*` matches any text.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub element: Vec<String>,
-    /// What it is in Protobuf: `file`, `message`, `field`, `extension`, `oneof`, `enum`, `value`,
-    /// `service` or `method`.
+    /// The kind of Protobuf element: `file`, `message`, `field`, `extension`, `oneof`, `enum`, `value`, `service` or `method`.
     #[serde(default, deserialize_with = "enum_values")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub kind: Vec<ElementKind>,
-    /// Its file, or a directory above that, with globs as in .gitignore.
+    /// The element's file or a parent directory, with .gitignore-style globs.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub path: Vec<String>,
-    /// The property of all its changes, such as `go_package` or `(acme.label)`. `*` matches any
-    /// text.
+    /// The changed property, such as `go_package` or `(acme.label)`. All changes in a finding must match. `*` matches any text.
     #[serde(default, deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub property: Vec<String>,
@@ -123,12 +116,11 @@ pub struct Allow {
     #[serde(default, deserialize_with = "enum_values")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub change: Vec<ChangeClass>,
-    /// Why such breaks are fine.
+    /// Why these breaks are allowed.
     pub reason: NonBlank,
 }
 
 impl Allow {
-    /// Returns what a check needs of it.
     pub fn to_allow_entry(&self) -> AllowEntry {
         AllowEntry {
             rule: self.rule.map(|RuleName(rule)| rule),
@@ -142,7 +134,7 @@ impl Allow {
     }
 }
 
-/// A string with more than white space in it.
+/// A string that is not empty or all whitespace.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(try_from = "String")]
 pub struct NonBlank(pub String);
@@ -158,7 +150,7 @@ impl TryFrom<String> for NonBlank {
     }
 }
 
-/// A rule that is written as its id, such as `TYPE_CHANGED`.
+/// A rule, deserialized from an ID such as `TYPE_CHANGED`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RuleName(pub &'static Rule);
 
@@ -170,7 +162,7 @@ impl<'de> Deserialize<'de> for RuleName {
     }
 }
 
-/// A value of an enum that is written as on the command line. See [`Choice::named`].
+/// An enum variant, spelled as on the command line. See [`Choice::named`].
 struct EnumName<T>(T);
 
 impl<'de, T: Choice> Deserialize<'de> for EnumName<T> {
@@ -181,13 +173,13 @@ impl<'de, T: Choice> Deserialize<'de> for EnumName<T> {
     }
 }
 
-/// Deserializes a key that names a value of an enum. If the key is absent, this is not called.
+/// Deserializes an enum variant by name. Only called if the key is present.
 fn enum_value<'de, D: Deserializer<'de>, T: Choice>(input: D) -> Result<Option<T>, D::Error> {
     let EnumName(value) = EnumName::deserialize(input)?;
     Ok(Some(value))
 }
 
-/// Deserializes a key that names one or more values of an enum.
+/// Deserializes one or more enum variants by name.
 fn enum_values<'de, D: Deserializer<'de>, T: Choice>(input: D) -> Result<Vec<T>, D::Error> {
     one_or_many(input)?
         .iter()
@@ -195,8 +187,7 @@ fn enum_values<'de, D: Deserializer<'de>, T: Choice>(input: D) -> Result<Vec<T>,
         .collect()
 }
 
-/// Deserializes the table `[rules]`. Fails if it lowers a rule whose findings mean that something
-/// was not compared.
+/// Deserializes the `[rules]` table. Rules that report an incomplete comparison cannot be lowered.
 #[expect(
     clippy::type_complexity,
     reason = "the levels have the type of the public `Subject::levels`"
@@ -208,13 +199,14 @@ fn rule_levels<'de, D: Deserializer<'de>>(
 
     let mut levels = Vec::new();
     for (RuleName(rule), EnumName(level)) in table {
-        // This rule reports edits of the settings, so the settings must not be able to turn it off.
+        // This rule reports changes to the settings, so the settings must not be able to disable
+        // it.
         if *rule == settings_changed::RULE {
             continue;
         }
         if rule.levels == Levels::Undecided && level != Level::Error {
             return Err(de::Error::custom(format!(
-                "{} cannot be lowered, because it means that something was not compared; \
+                "{} cannot be lowered, because it reports an incomplete comparison; \
                  accept its findings with `protoward accept`, or with `[[allow]]`",
                 rule.id
             )));
@@ -229,14 +221,14 @@ fn rule_levels<'de, D: Deserializer<'de>>(
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(
     untagged,
-    expecting = "expected a string or an array of strings, none of them empty"
+    expecting = "expected a non-empty string or an array of non-empty strings"
 )]
 enum OneOrMany {
     One(NonBlank),
     Many(Vec<NonBlank>),
 }
 
-/// Deserializes one string, or an array with at least one.
+/// Deserializes a string or a non-empty array of strings.
 fn one_or_many<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
     match OneOrMany::deserialize(input)? {
         OneOrMany::One(NonBlank(text)) => Ok(vec![text]),
@@ -247,7 +239,7 @@ fn one_or_many<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Er
     }
 }
 
-/// Deserializes one or more sources, which are written as on the command line: `git:main`.
+/// Deserializes one or more sources in command-line syntax, such as `git:main`.
 fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error> {
     one_or_many(input)?
         .iter()

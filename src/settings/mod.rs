@@ -1,9 +1,9 @@
-//! Turns `protoward.toml` and the options of a run into the subjects to check.
+//! Turns `protoward.toml` and the command line into the subjects to check.
 //!
-//! The options, a `[[subject]]` and the top of the file are three layers of the same [`Settings`],
-//! in this order of precedence. `layer` defines the keys, `file` reads them from the file,
-//! `precedence` combines the layers of one subject, and `selection` finds the subjects of a run.
-//! `buf` writes a new file from the settings of buf.
+//! The command line, a `[[subject]]` and the file's top level are three layers of [`Settings`], in
+//! order of precedence. `layer` defines the keys, `file` parses them, `precedence` merges the
+//! layers for one subject, and `selection` picks the subjects for a run. `buf` generates a settings
+//! file from a buf configuration.
 
 mod layer;
 mod file;

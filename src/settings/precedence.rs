@@ -1,7 +1,6 @@
-//! Combines the layers of settings that apply to one subject.
+//! Merges the settings layers that apply to one subject.
 //!
-//! For most keys, the first layer that sets them wins. Each key for which that is not all has a
-//! method here.
+//! For most keys, the first layer that sets the key wins. Each exception has its own method.
 
 use itertools::Itertools;
 
@@ -11,9 +10,9 @@ use crate::model::{AllowEntry, Broker, Level, Operation, Profile, Rule, Strategy
 use crate::source::{Inputs, Source};
 
 const NEEDS_PULSAR: &str =
-    "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`";
+    "`--as`, `--checker`, their settings and `--format broker` require the `pulsar` profile";
 
-/// All that decides the settings of one subject.
+/// The inputs that determine one subject's settings.
 pub(super) struct SubjectLayers<'a> {
     /// The first layer, which takes precedence.
     pub(super) command_line: &'a Settings,
@@ -23,20 +22,20 @@ pub(super) struct SubjectLayers<'a> {
     pub(super) top_level: &'a Settings,
     /// The arguments that have no key in the settings file.
     pub(super) template: &'a Subject,
-    /// The history of the subject. A live registry in it changes some defaults.
+    /// The subject's history. A live registry changes some defaults.
     pub(super) against: &'a [Source],
 }
 
-/// What one layer says that matters for the choice of the profile.
+/// One layer's input to profile selection.
 struct ProfileRequest {
     profile: Option<Profile>,
-    /// Whether the layer asks what Pulsar's broker would do with the schema.
+    /// Whether the layer requests Pulsar broker emulation.
     asks_broker: bool,
 }
 
 impl SubjectLayers<'_> {
-    /// Returns the subject with all settings that apply to it, checked at a `revision` if there is
-    /// one. Fails if the settings contradict each other.
+    /// Builds the subject from all layers, reading its schemas at `revision` if given. Fails if the
+    /// settings conflict.
     pub(super) fn combine(&self, revision: Option<&Source>) -> Result<Subject, &'static str> {
         let profile = self.profile()?;
         let broker = self.broker(profile);
@@ -70,9 +69,9 @@ impl SubjectLayers<'_> {
 
     /// Chooses the profile, or returns `None` if no layer has a preference.
     ///
-    /// A layer has a preference if it names a profile, or if it asks what Pulsar's broker would do.
-    /// The first such layer decides. Asking the broker implies the profile `pulsar`, so it is an
-    /// error together with any other profile, except for a live topic, whose broker always counts.
+    /// The first layer that sets a profile or requests broker emulation wins. Emulation implies the
+    /// `pulsar` profile and conflicts with any other, except against a live topic, where the broker
+    /// is always emulated.
     fn profile(&self) -> Result<Option<Profile>, &'static str> {
         for request in self.profile_requests() {
             if request.asks_broker {
@@ -89,14 +88,14 @@ impl SubjectLayers<'_> {
         Ok(None)
     }
 
-    /// Returns what each layer says about the profile, in the order of precedence.
+    /// Returns each layer's request, in order of precedence.
     fn profile_requests(&self) -> [ProfileRequest; 3] {
         let mut command_line = ProfileRequest {
             profile: self.command_line.profile,
             asks_broker: asks_broker(self.command_line) || self.template.broker.is_some(),
         };
-        // An option such as `--as` must not silently switch a subject from its own profile to
-        // `pulsar`. Taking over the subject's profile here makes that an error.
+        // An option such as `--as` must not silently switch a subject's profile to `pulsar`.
+        // Inherit the subject's profile so that the conflict is reported.
         if command_line.asks_broker && command_line.profile.is_none() {
             command_line.profile = self.subject.profile;
         }
@@ -105,7 +104,7 @@ impl SubjectLayers<'_> {
             profile: self.subject.profile,
             asks_broker: asks_broker(self.subject),
         };
-        // A check against a live topic uses `pulsar`, whatever the top of the file says.
+        // A check against a live topic uses `pulsar`, regardless of the top-level profile.
         if self.is_against_topic() && subject.profile.is_none() {
             subject.profile = Some(Profile::Pulsar);
         }
@@ -117,9 +116,9 @@ impl SubjectLayers<'_> {
         [command_line, subject, top_level]
     }
 
-    /// Returns how Pulsar's broker is imitated, or `None` if it is not.
+    /// Returns the broker emulation settings, if enabled.
     ///
-    /// Imitating it takes a live topic, or the profile `pulsar` and a layer that asks the broker.
+    /// Emulation requires a live topic, or the `pulsar` profile and a layer that requests it.
     fn broker(&self, profile: Option<Profile>) -> Option<Broker> {
         let requests = self.profile_requests();
         let is_requested =
@@ -156,8 +155,8 @@ impl SubjectLayers<'_> {
         proposed.clone()
     }
 
-    /// Returns the patterns to leave out: those on the command line, followed by those of the
-    /// subject or, if it has no `exclude`, those at the top of the file.
+    /// Returns the command-line exclusions followed by the subject's `exclude`, which defaults to
+    /// the top-level `exclude`.
     fn exclude(&self) -> Vec<String> {
         let mut patterns = self.command_line.exclude.clone().unwrap_or_default();
         let of_subject = self.subject.exclude.as_ref();
@@ -167,7 +166,7 @@ impl SubjectLayers<'_> {
         patterns
     }
 
-    /// Returns the root messages of the command line or else of the subject, each once.
+    /// Returns the deduplicated root messages. The command line overrides the subject.
     fn roots(&self) -> Vec<String> {
         let roots = if self.command_line.root.is_empty() {
             &self.subject.root
@@ -177,8 +176,8 @@ impl SubjectLayers<'_> {
         roots.iter().unique().cloned().collect()
     }
 
-    /// Returns the strategy, if one is set. The top of the file does not apply to a live registry,
-    /// which is asked for its own strategy instead.
+    /// Returns the configured strategy, if any. A live registry's own strategy takes precedence
+    /// over the top-level setting.
     fn strategy(&self) -> Option<Strategy> {
         let has_registry = self.against.iter().any(|source| source.locator().is_some());
         if has_registry {
@@ -187,8 +186,8 @@ impl SubjectLayers<'_> {
         self.first_set(|layer| layer.strategy)
     }
 
-    /// Returns the levels of single rules from all layers. The last entry for a rule counts, so the
-    /// command line comes last.
+    /// Returns the rule level overrides from all layers. The last entry wins, so the command line
+    /// comes last.
     fn levels(&self) -> Vec<(&'static Rule, Level)> {
         let mut levels = self.top_level.rules.clone();
         levels.extend_from_slice(&self.subject.rules);
@@ -196,7 +195,7 @@ impl SubjectLayers<'_> {
         levels
     }
 
-    /// Returns the `[[allow]]` entries of the subject, and then those at the top of the file.
+    /// Returns the subject's `[[allow]]` entries, followed by the top-level entries.
     fn allow_entries(&self) -> Vec<AllowEntry> {
         let entries = self.subject.allow.iter().chain(&self.top_level.allow);
         entries
@@ -215,7 +214,7 @@ impl SubjectLayers<'_> {
     }
 }
 
-/// Whether a layer asks what Pulsar's broker would do, by setting `as` or `checker`.
+/// Whether a layer requests broker emulation by setting `as` or `checker`.
 fn asks_broker(layer: &Settings) -> bool {
     layer.operation.is_some() || layer.checker.is_some()
 }

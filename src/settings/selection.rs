@@ -1,8 +1,8 @@
-//! Finds the subjects that a command line asks for.
+//! Selects subjects from the command-line arguments.
 //!
-//! An argument such as `orders` can be the name of a `[[subject]]`, a path that a subject checks,
-//! a part of that, or a schema that the settings file does not mention. [`Selection`] decides which
-//! it is, and [`SubjectLayers`] which settings then apply.
+//! An argument such as `orders` can be a subject's name, a subject's path, a path inside a subject,
+//! or a schema that the settings file does not mention. [`Selection`] classifies the argument, and
+//! [`SubjectLayers`] resolves its settings.
 
 use std::path::{Path, PathBuf};
 
@@ -19,32 +19,32 @@ use crate::wording;
 /// The command line and the settings file of a run.
 #[derive(Debug)]
 pub struct Selection {
-    /// The arguments that also have a key in the settings file. `proposed` holds the positional
-    /// arguments, which may also be names of subjects.
+    /// The arguments that mirror settings keys. `proposed` holds the positional arguments, which
+    /// can include subject names.
     pub command_line: Settings,
     /// The top level of the settings file, which contains the `[[subject]]` tables.
     pub top_level: Settings,
-    /// What every subject starts from: the arguments that have no key in the settings file. Its
-    /// `broker` is only set by `--format broker`.
+    /// The template for all subjects, built from the arguments that have no settings key. Only
+    /// `--format broker` sets its `broker`.
     pub template: Subject,
 }
 
-/// What the positional arguments of `check` ask for.
+/// The classified positional arguments of `check`.
 struct CheckArguments<'a> {
-    /// The names of subjects, and schemas.
+    /// Subject names and schemas.
     sources: Vec<&'a Source>,
-    /// A `git:REF` that says at which revision the subjects are checked.
+    /// The `git:REF` at which to check the subjects.
     revision: Option<&'a Source>,
 }
 
 /// How much of a `[[subject]]` an argument selects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Selected {
-    /// All of it.
+    /// The entire subject.
     Whole,
-    /// Only the argument, which lies inside of it.
+    /// Only the given path within the subject.
     Part,
-    /// All of it, because it lies inside of the argument. The argument has other schemas, too.
+    /// The entire subject, because the argument is an enclosing directory with other schemas.
     Enclosed,
 }
 
@@ -57,29 +57,29 @@ struct SubjectMatch<'a> {
 /// A subject that will be checked.
 struct ChosenSubject<'a> {
     settings: &'a Settings,
-    /// If only some of its files or directories are checked, they are listed here.
+    /// Restricts the check to these files or directories.
     parts: Option<Vec<Source>>,
 }
 
-/// What the arguments of `check` have selected so far.
+/// Accumulates the subjects and schemas selected by the arguments.
 #[derive(Default)]
 struct SubjectChoice<'a> {
-    /// The `[[subject]]` tables, each once.
+    /// The selected `[[subject]]` tables, deduplicated.
     subjects: Vec<ChosenSubject<'a>>,
-    /// The arguments with schemas that belong to no `[[subject]]`.
+    /// Arguments that contain schemas outside every `[[subject]]`.
     other_schemas: Vec<Source>,
 }
 
 impl Selection {
-    /// Returns the subjects that `check` runs on. There is at least one.
+    /// Returns the subjects for `check`. The list is never empty.
     ///
-    /// An argument selects a `[[subject]]` by its name, or by a path that overlaps with what it
-    /// checks. Without arguments, every `[[subject]]` is selected. Arguments that lie in no subject
-    /// are schemas, and together they form one more subject without a name.
+    /// An argument selects a `[[subject]]` by name or by an overlapping path. Without arguments,
+    /// all subjects are selected. Arguments outside every subject form one additional, unnamed
+    /// subject.
     ///
     /// # Errors
     ///
-    /// If a name is unknown, or the settings contradict each other.
+    /// Fails if a name is unknown or the settings conflict.
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
         let arguments = self.split_arguments();
         let choice = self.choose(arguments.sources)?;
@@ -89,8 +89,8 @@ impl Selection {
             ..Settings::default()
         };
 
-        // If nothing is chosen, there are neither arguments nor configured subjects. The unnamed
-        // subject then has no paths, which means that it checks the whole repository.
+        // With no arguments and no configured subjects, the unnamed subject has no paths and checks
+        // the whole repository.
         if !unnamed.proposed.is_empty() || chosen.is_empty() {
             chosen.push(ChosenSubject::whole(&unnamed));
         }
@@ -107,12 +107,12 @@ impl Selection {
         Ok(subjects)
     }
 
-    /// Returns the subject that `audit` runs on: a `history`, with the settings of the first
-    /// `[[subject]]` that is checked against it, if there is one.
+    /// Returns the subject for auditing `history`. It uses the settings of the first `[[subject]]`
+    /// whose `against` matches, if any.
     ///
     /// # Errors
     ///
-    /// If the settings contradict each other, or the strategy compares nothing.
+    /// Fails if the settings conflict or the strategy performs no comparisons.
     pub fn to_audit(&self, history: &[Source]) -> Result<Subject, String> {
         let no_settings = Settings::default();
         let settings = self
@@ -126,7 +126,7 @@ impl Selection {
             && strategy.directions().is_empty()
         {
             return Err(format!(
-                "{strategy} compares nothing: choose another strategy"
+                "{strategy} compares nothing: choose a different strategy"
             ));
         }
         if let [Source::Registry(locator)] = history {
@@ -140,7 +140,6 @@ impl Selection {
         self.command_line.proposed.is_empty()
     }
 
-    /// Returns the `[[subject]]` tables of the file.
     fn configured_subjects(&self) -> impl Iterator<Item = &Settings> {
         self.top_level.subjects()
     }
@@ -151,8 +150,8 @@ impl Selection {
 
     /// Separates a revision from the other arguments, as in `protoward check orders git:v2`.
     ///
-    /// A `git:REF` only counts as a revision if it is the only one, and all other arguments are
-    /// names of subjects. Otherwise, it is a schema like any other argument.
+    /// This only applies if there is exactly one `git:REF` and all other arguments are subject
+    /// names. Otherwise, it is treated as an ordinary schema source.
     fn split_arguments(&self) -> CheckArguments<'_> {
         let arguments = &self.command_line.proposed;
         let (revisions, others): (Vec<&Source>, Vec<&Source>) = arguments
@@ -177,7 +176,7 @@ impl Selection {
         }
     }
 
-    /// Finds out what each argument selects. No arguments select all subjects of the file.
+    /// Resolves the arguments to subjects. An empty list selects all configured subjects.
     fn choose(&self, arguments: Vec<&Source>) -> Result<SubjectChoice<'_>, String> {
         let mut choice = SubjectChoice::default();
         if arguments.is_empty() {
@@ -200,11 +199,10 @@ impl Selection {
         Ok(choice)
     }
 
-    /// Returns the subjects of the file that an argument means: the one with this name, or else all
-    /// that overlap with this path. There are none if the argument is some other schema.
+    /// Returns the subject named `argument`, or else all subjects that overlap with that path.
+    /// Returns an empty list for an unrelated schema.
     ///
-    /// Fails if the argument looks like a misspelled name: the file has subjects, but the argument
-    /// matches none of them, and is a path that does not exist.
+    /// Fails on a likely typo: subjects are configured, none matches, and the path does not exist.
     fn subjects_for(&self, argument: &Source) -> Result<Vec<SubjectMatch<'_>>, String> {
         if let Some(subject) = self.top_level.subject_named(argument) {
             let selected = Selected::Whole;
@@ -228,13 +226,13 @@ impl Selection {
                     .filter_map(Settings::subject_name),
             );
             return Err(format!(
-                "`{argument}` is neither a subject nor a file: the subjects are {names}"
+                "no file or subject named `{argument}`; the subjects are {names}"
             ));
         }
         Ok(Vec::new())
     }
 
-    /// Returns how much of a subject an argument selects that is not a name.
+    /// Returns how much of `subject` a path argument selects.
     fn selected_by_path(&self, subject: &Settings, argument: &Source) -> Option<Selected> {
         if self.checks_source(subject, argument) {
             return Some(Selected::Whole);
@@ -249,7 +247,7 @@ impl Selection {
             return Some(Selected::Part);
         }
 
-        // The whole subject is in the work tree, so it cannot stand for a path in a commit.
+        // The whole subject is read from the working tree, so it cannot replace a path in a commit.
         let is_in_work_tree = argument.path().is_some();
         if !is_in_work_tree {
             return None;
@@ -258,7 +256,7 @@ impl Selection {
             return Some(Selected::Whole);
         }
 
-        // A history such as `--against old/` fits the argument, but not a subject somewhere in it.
+        // A history such as `--against old/` corresponds to the argument, not to a nested subject.
         let mut paths = subject.proposed.iter().filter_map(Source::path);
         if Source::are_bare_revisions(&self.command_line.against)
             && paths.any(|path| is_within(path, &place))
@@ -268,8 +266,7 @@ impl Selection {
         None
     }
 
-    /// Whether a path is among the schemas of a subject. One without `proposed` has all of its
-    /// repository.
+    /// Whether `subject` covers `path`. A subject without `proposed` covers its whole repository.
     fn contains(&self, subject: &Settings, path: &Path) -> bool {
         if !subject.proposed.is_empty() {
             return subject.proposes_around(path);
@@ -280,7 +277,7 @@ impl Selection {
 
     /// Whether a file or directory in a subject can be checked without the rest.
     fn can_check_part_of(&self, subject: &Settings) -> bool {
-        // The user has named an earlier version of just this part.
+        // The user supplied a baseline for just this part.
         let against = &self.command_line.against;
         if !Source::are_bare_revisions(against) {
             return true;
@@ -305,8 +302,8 @@ impl Selection {
             return proposed.any(|proposed| is_same_source(proposed, source));
         }
 
-        // A history such as `--against old/` may need a proposed path to compare with. This
-        // subject has none, so the argument is checked as a part of it.
+        // A history such as `--against old/` may need a proposed path. This subject has none, so
+        // treat the argument as a part of the subject.
         if !self.command_line.against.is_empty() {
             return false;
         }
@@ -314,10 +311,10 @@ impl Selection {
         is_same_source(&base, source)
     }
 
-    /// Combines the `settings` of one subject with the command line and the top of the file.
+    /// Merges a subject's `settings` with the command line and the top-level settings.
     ///
-    /// `revision` is a `git:REF` at which the subject is checked. `requested_history` comes from
-    /// the command line. Unless it is empty, it replaces the `against` of the subject.
+    /// `revision` is the `git:REF` at which to check the subject. A non-empty `requested_history`
+    /// from the command line overrides the subject's `against`.
     fn build_subject(
         &self,
         settings: &Settings,
@@ -330,7 +327,7 @@ impl Selection {
             requested_history
         };
         if against.iter().filter_map(Source::locator).count() > 1 {
-            let message = "a history has one topic or subject: give each its own `[[subject]]`";
+            let message = "only one topic or subject per history: give each a `[[subject]]`";
             return Err(message.to_owned());
         }
 
@@ -351,8 +348,7 @@ impl Selection {
 }
 
 impl Settings {
-    /// Returns the `[[subject]]` whose name is this argument. On the command line, a name looks
-    /// like a path.
+    /// Looks up a `[[subject]]` by name. Names on the command line are parsed as paths.
     pub fn subject_named(&self, argument: &Source) -> Option<&Self> {
         let Source::Path(path) = argument else {
             return None;
@@ -361,7 +357,7 @@ impl Settings {
             .find(|subject| subject.subject_name().map(Path::new) == Some(path))
     }
 
-    /// Whether `proposed` names this path, or a directory above it.
+    /// Whether `proposed` contains `path` or one of its ancestors.
     pub fn proposes_around(&self, path: &Path) -> bool {
         let mut proposed = self.proposed.iter().filter_map(Source::path);
         proposed.any(|outer| is_within(path, outer))
@@ -378,8 +374,8 @@ impl<'a> ChosenSubject<'a> {
 }
 
 impl<'a> SubjectChoice<'a> {
-    /// Adds a subject that an argument selects. Several arguments can mean the same subject, which
-    /// is still checked once: as a whole if any of them asks for that.
+    /// Adds a selected subject. If several arguments select it, it is checked once, and in full if
+    /// any of them selects the whole subject.
     fn add(&mut self, found: &SubjectMatch<'a>, argument: &Source) {
         let settings = found.subject;
         let earlier = self
@@ -413,7 +409,7 @@ fn is_missing_path(source: &Source) -> bool {
     matches!(path.try_exists(), Ok(false))
 }
 
-/// Whether an argument is a single word that names no file, as a misspelled subject does.
+/// Whether `argument` could be a misspelled subject name: a single word that is not a file.
 fn looks_like_name(argument: &Source) -> bool {
     let Some(path) = argument.path() else {
         return false;
@@ -426,7 +422,6 @@ fn is_within(path: &Path, outer: &Path) -> bool {
     absolute_path(outer).is_some_and(|outer| path_below(&outer, path).is_some())
 }
 
-/// Whether two lists have the same sources in the same order.
 fn are_same_sources(some: &[Source], others: &[Source]) -> bool {
     let mut pairs = some.iter().zip(others);
     some.len() == others.len() && pairs.all(|(one, other)| is_same_source(one, other))
@@ -443,7 +438,7 @@ fn is_same_source(one: &Source, other: &Source) -> bool {
     }
 }
 
-/// Returns the absolute path of a source without symlinks, or `None` if it is not on disk.
+/// Returns the canonical path of a source, or `None` if it is not on disk.
 fn real_path(source: &Source) -> Option<PathBuf> {
     dunce::canonicalize(source.path()?).ok()
 }

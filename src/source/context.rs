@@ -1,4 +1,4 @@
-//! State that all steps of loading share. It is not locked, so each thread has its own.
+//! State shared by all loading steps. It is not synchronized, so each thread needs its own context.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ impl<'a> LoadContext<'a> {
         ))
     }
 
-    /// Creates a context with exclusions that are already compiled.
+    /// Creates a context from precompiled exclusions.
     pub fn with_exclusions(inputs: &'a Inputs, exclusions: Arc<Exclusions>) -> Self {
         let repositories = Rc::new(Repositories::new(&inputs.environment));
         let options = FileOptions {

@@ -1,21 +1,21 @@
-//! Resolves arguments to an ordered list of versions, from files, git or a live registry.
+//! Resolves arguments to an ordered list of versions from files, git or a live registry.
 //!
-//! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`.
-//! [`load()`] completes what the user left out, and turns the sources into a [`History`] for each
-//! proposed schema. Start there. Each directory only uses those above it:
+//! A [`Source`] names a schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. The
+//! entry point is [`load()`], which fills in defaults and builds a [`History`] for each proposed
+//! schema. Each module depends only on the modules listed above it:
 //!
-//! | directory | job |
+//! | module | purpose |
 //! |---|---|
-//! | `http` | the connections to live registries |
-//! | `request` | what to read, as the user wrote it |
-//! | `tracked` | follows a path through git |
-//! | `history` | what was read |
-//! | `registry` | the answers of registries, live or saved |
+//! | `http` | HTTP client for live registries |
+//! | `request` | the inputs as specified by the user |
+//! | `tracked` | follows a path through git history |
+//! | `history` | loaded versions |
+//! | `registry` | live and saved registry responses |
 //! | `read` | reads a file or directory in any format |
-//! | `plan` | decides what is checked, against what, and which files have to be parsed |
-//! | `load` | puts these steps together |
-//! | `roots` | chooses the root type of each version, if only one is compared |
-//! | `branch` | the settings, and what a whole branch has changed |
+//! | `plan` | selects the proposed sources, the baseline and the files to parse |
+//! | `load` | runs the steps above |
+//! | `roots` | selects each version's root type when comparing a single type |
+//! | `branch` | settings files and branch-wide changes |
 
 #[cfg(feature = "registries")]
 mod http;

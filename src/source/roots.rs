@@ -1,7 +1,7 @@
-//! Decides whether whole files or a single root type are compared, and finds that root.
+//! Chooses between comparing whole files and a single root type, and finds that root.
 //!
-//! A topic has one root, while files may declare many types. So the root has to be found in each
-//! version, even where it had another name.
+//! A topic has one root, while files can declare many types. The root must be located in every
+//! version, even across renames.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -16,13 +16,13 @@ use crate::registry::pulsar::StoredSchema;
 use crate::registry::{Scope, TopicHistory};
 use crate::source::{History, Input, Locator};
 
-/// What a topic stores for a version, or all errors of that version.
+/// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
 
 /// The settings that select a root.
 #[derive(Clone, Copy)]
 pub struct RootOptions<'a> {
-    /// The root that the user named.
+    /// The root specified by the user.
     pub name: Option<&'a str>,
     pub profile: Option<Profile>,
     pub broker: Option<Broker>,
@@ -39,7 +39,7 @@ pub struct ResolvedHistory {
 }
 
 impl RootOptions<'_> {
-    /// Returns the profile that the user has set, or else that of the registry.
+    /// Returns the configured profile, or infers it from the registry.
     pub fn profile(self, history: &History) -> Profile {
         match (self.profile, self.live) {
             (Some(profile), _) => profile,
@@ -49,7 +49,7 @@ impl RootOptions<'_> {
         }
     }
 
-    /// Whether the user has named a root although each version has its own.
+    /// Whether the user specified a root even though every version already defines its own.
     pub fn is_redundant(self, history: &History) -> bool {
         let has_own_root = |input: &Input| input.names_root() && !input.is_avro_collection();
         self.name.is_some() && history.versions.iter().all(has_own_root)
@@ -98,7 +98,7 @@ impl RootOptions<'_> {
         }
     }
 
-    /// Whether the inputs or the options make this the history of a topic, whatever the profile is.
+    /// Whether the inputs or options imply a topic history, regardless of the profile.
     fn implies_topic(self, history: &History) -> bool {
         let inputs = &history.versions;
         if inputs.iter().any(|input| input.stored().is_some()) {
@@ -108,7 +108,7 @@ impl RootOptions<'_> {
             return false;
         }
 
-        // Users rely on a live topic to name the root message, but one without versions cannot.
+        // A live topic normally supplies the root message, but an empty topic cannot.
         let relies_on_topic = self.name.is_none() && matches!(self.live, Some(Locator::Topic(_)));
         !relies_on_topic || implied_root(inputs).is_some()
     }
@@ -119,8 +119,8 @@ impl RootOptions<'_> {
             || matches!(self.live, Some(Locator::Topic(_)))
     }
 
-    /// Where a version with many Avro types meets a single schema or a registry, replaces it with
-    /// the matching type. Outside a registry, the engine pairs the types of a directory itself.
+    /// Narrows multi-type Avro versions to the matching type when comparing against a single schema
+    /// or a registry. Without a registry, the engine pairs up a directory's types itself.
     fn with_avro_roots(self, history: &History) -> Cow<'_, [Input]> {
         let inputs = &history.versions;
         let has_registry = self.live.is_some()
@@ -137,7 +137,7 @@ impl RootOptions<'_> {
             return Cow::Borrowed(inputs);
         }
 
-        // An unreadable version may be the one that names the type. Its error is enough.
+        // The unreadable version may have determined the type, so avoid a follow-on error.
         let latest_schema = inputs
             .iter()
             .rfind(|input| input.is_avro() && !input.is_avro_collection());
@@ -170,8 +170,8 @@ fn split_errors<T>(result: Result<T, Vec<InputError>>) -> (Option<T>, Vec<InputE
     }
 }
 
-/// Returns what a topic would store for each input. `named_root` is the root message that the user
-/// named.
+/// Converts each input to the schema a topic would store. `named_root` is the root specified by the
+/// user.
 fn schemas(
     inputs: &[Input],
     named_root: Option<&str>,
@@ -196,10 +196,10 @@ fn schemas(
 
 /// The root message to look for in each version.
 struct RootSearch<'a> {
-    /// Its name. Without one, each version must have only one message that can be the root.
+    /// If `None`, each version must have exactly one candidate root.
     name: Option<String>,
-    /// The version from which it is followed through renames. `None` if no version has the
-    /// message that the user named: then the name is misspelled, and nothing may stand in for it.
+    /// The starting point for following renames. `None` if no version declares the requested root,
+    /// in which case the name is a typo and there must be no fallback.
     start: Option<&'a Input>,
 }
 
@@ -221,7 +221,7 @@ impl<'a> RootSearch<'a> {
         }
     }
 
-    /// Returns the schema that has this root in one version.
+    /// Returns the schema for this root in `input`.
     fn find_in(&self, input: &Input) -> StoredOrErrors {
         let errors = match input.topic(self.name.as_deref()) {
             Ok(schema) => return Ok(schema),
@@ -237,7 +237,7 @@ impl<'a> RootSearch<'a> {
         Err(errors)
     }
 
-    /// Looks for the root in a version that has no message of its name.
+    /// Finds the root in a version where it has a different name.
     fn find_under_other_name(&self, input: &Input) -> Option<StoredSchema> {
         let name = self.name.as_deref()?;
         let start = self.start?.declarations().unwrap_or_default();
@@ -246,20 +246,20 @@ impl<'a> RootSearch<'a> {
             new: &*start,
         };
 
-        // Without another name, the root is the version's only message, if it has only one.
+        // If no rename is found, fall back to the version's sole message.
         let other_name = protobuf::former_root(files, name);
         input.topic(other_name.as_deref()).ok()
     }
 }
 
-/// Returns the root message if the user names none: the only one in the proposed version, or else
-/// the one that the latest registry data names. `None` if there are no Protobuf files to need it.
+/// Infers the root message: the sole candidate in the proposed version, or else the root of the
+/// latest registry data. Returns `None` if there are no Protobuf files.
 fn implied_root(inputs: &[Input]) -> Option<String> {
     let (proposed, existing) = inputs.split_last()?;
     let latest_files = inputs.iter().rfind(|input| input.files().is_some())?;
 
     if has_avro_values(proposed) {
-        // Any message shows that the types differ.
+        // Any message is enough to show that the schema types differ.
         return latest_files.roots().into_iter().next();
     }
     if let Some(root) = only_root(proposed) {
@@ -277,7 +277,7 @@ fn only_root(input: &Input) -> Option<String> {
     input.roots().into_iter().exactly_one().ok()
 }
 
-/// Whether an input is an Avro schema, or has one as the value of a `KEY_VALUE` schema.
+/// Whether `input` is an Avro schema or a `KEY_VALUE` schema with an Avro value.
 fn has_avro_values(input: &Input) -> bool {
     match input.stored() {
         Some(schema) => schema.value().schema_type().is_avro(),

@@ -1,4 +1,4 @@
-//! Remembers results that many schemas or imports need.
+//! Memoization for results shared between schemas or imports.
 
 use std::cell::RefCell;
 use std::hash::Hash;
@@ -9,8 +9,8 @@ use crate::model::Result;
 
 pub type Cache<K, V> = RefCell<HashMap<K, V>>;
 
-/// The value for a key. `make` runs if there is none yet, and may use the cache itself. Errors are
-/// not remembered.
+/// Returns the cached value for `key`, calling `make` on a miss. `make` can re-enter the cache.
+/// Errors are not cached.
 pub fn cached<K, V: Clone>(
     cache: &Cache<K::Owned, V>,
     key: &K,

@@ -1,4 +1,4 @@
-//! Runs each git command once, however many schemas and threads need its answer.
+//! Caches git commands so that each runs only once across all schemas and threads.
 
 use std::ffi::OsString;
 use std::io::{self, Read};
@@ -10,10 +10,10 @@ use foldhash::HashMap;
 
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// A few trees that contain each other many times can list billions of files.
+/// The output limit in bytes. A few repeatedly nested trees can expand to billions of files.
 const MAX_OUTPUT: u64 = 256 << 20;
 
-/// How a command ended, and what it printed.
+/// A command's exit status and output.
 #[derive(Debug)]
 pub struct Reply {
     pub status: ExitStatus,
@@ -24,24 +24,24 @@ pub struct Reply {
 /// Empty while the command runs.
 type Slot = Arc<OnceLock<Result<Arc<Reply>>>>;
 
-/// The arguments of a command, followed by its directory.
+/// A command's arguments, followed by its working directory.
 type CommandKey = Vec<OsString>;
 
-/// The commands that were started.
+/// A cache of running and finished commands.
 #[derive(Debug, Default)]
 pub struct Commands(Mutex<HashMap<CommandKey, Slot>>);
 
 impl Commands {
-    /// Runs a command, or waits for the thread that already does.
+    /// Runs a command, or waits for the result if another thread has already started it.
     pub fn run(&self, command: Command) -> Result<Arc<Reply>> {
         self.slot(&command).get_or_init(|| run(command)).clone()
     }
 
-    /// Runs a command in the background, because its answer will be needed later.
+    /// Starts a command in the background to prefetch its output.
     pub fn start(&self, command: Command) {
         let slot = self.slot(&command);
         if slot.get().is_none() {
-            // Without a thread, the command runs when it is needed.
+            // If spawning fails, the command runs on demand instead.
             let _ = thread::Builder::new().spawn(move || _ = slot.get_or_init(|| run(command)));
         }
     }
@@ -55,8 +55,7 @@ impl Commands {
     }
 }
 
-/// No command outlives the check: this waits for those that run in the background, and keeps the
-/// others from starting.
+/// Waits for running commands and cancels pending ones so that none outlives the check.
 impl Drop for Commands {
     fn drop(&mut self) {
         let slots = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
@@ -76,7 +75,7 @@ fn run(mut command: Command) -> Result<Arc<Reply>> {
         _ => error(ErrorKind::Git, format!("cannot run `git`: {why}")),
     })?;
     if output.stdout.len() as u64 == MAX_OUTPUT {
-        let message = format!("git lists more than {} MiB of names", MAX_OUTPUT >> 20);
+        let message = format!("git printed more than {} MiB", MAX_OUTPUT >> 20);
         return Err(error(ErrorKind::TooLarge, message));
     }
 
@@ -87,7 +86,7 @@ fn run(mut command: Command) -> Result<Arc<Reply>> {
     }))
 }
 
-/// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe ends the command.
+/// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe terminates the command.
 fn capture(command: &mut Command) -> io::Result<Output> {
     let mut child = command
         .stdin(Stdio::null())
@@ -95,14 +94,14 @@ fn capture(command: &mut Command) -> io::Result<Output> {
         .stderr(Stdio::piped())
         .spawn()?;
 
-    // Git would block if nobody read its warnings in the meantime.
+    // Drain stderr concurrently so that git can't block on a full pipe.
     let stderr_pipe = child.stderr.take();
     let stderr_reader = thread::Builder::new()
         .stack_size(128 << 10)
         .spawn(|| read_pipe(stderr_pipe));
     let stdout = read_pipe(child.stdout.take());
 
-    // The process is waited for even if reading has failed.
+    // Reap the child even if reading failed.
     let status = child.wait()?;
     let stderr = stderr_reader?.join().map_err(|_| io::ErrorKind::Other)?;
     Ok(Output {

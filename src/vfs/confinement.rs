@@ -1,9 +1,8 @@
-//! Keeps a pull request from reaching the files around its repository.
+//! Prevents a pull request from accessing files outside its repository.
 //!
-//! Anyone who can open one can commit a symlink, or name a path in the settings. So a symlink
-//! that git tracks is never followed out of its repository or into `.git`, and no error quotes a
-//! file that may be a secret of the machine. Other symlinks, such as `bazel-bin`, are the user's
-//! own.
+//! A pull request can commit a symlink or put any path in the settings. We therefore never follow a
+//! tracked symlink out of its repository or into `.git`, and errors never quote a file that may
+//! hold secrets. Untracked symlinks, such as `bazel-bin`, belong to the user and are trusted.
 
 use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
@@ -16,10 +15,10 @@ use super::paths::{
 };
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// Fails if a path on disk passes a symlink that git tracks, and that leads out of its repository
-/// or into `.git`. The path does not have to exist.
+/// Fails if `path` traverses a tracked symlink that points outside its repository or into `.git`.
+/// The path need not exist.
 ///
-/// This only runs git if a symlink does lead there.
+/// Git only runs if a symlink actually escapes.
 pub fn reject_escaping_symlinks(path: &Path) -> Result<()> {
     for symlink in ResolvedPath::new(path)?.symlinks {
         let Some(top) = symlink.parent().and_then(repository_top) else {
@@ -30,7 +29,8 @@ pub fn reject_escaping_symlinks(path: &Path) -> Result<()> {
             .strip_prefix(&top)
             .is_ok_and(|inside| !is_in_git_directory(inside));
 
-        // If git refuses to answer, as in the repository of another user, it may track the symlink.
+        // Assume the symlink is tracked if git won't read the repository, as when a different user
+        // owns it.
         if !stays_inside && is_tracked(&symlink)? != Some(false) {
             return Err(escaping_symlink(&Origin::from(&*relative_to_here(
                 &symlink,
@@ -40,23 +40,23 @@ pub fn reject_escaping_symlinks(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Fails if a path on disk leads through a tracked symlink, even one that stays in the repository.
-/// Writing to such a path would let a pull request choose the file to overwrite.
+/// Fails if `path` traverses any tracked symlink, even within the repository. Writing through it
+/// would let a pull request choose which file to overwrite.
 pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
     reject_escaping_symlinks(path)?;
     for symlink in ResolvedPath::new(path)?.symlinks {
         if may_be_tracked(&symlink)? {
             let symlink = Origin::from(&*relative_to_here(&symlink));
-            let message = format!("git tracks the symbolic link `{symlink}`");
+            let message = format!("`{symlink}` is a tracked symlink");
             let error = InputError::new(ErrorKind::Usage, &symlink, message);
-            return Err(error.help("choose another path"));
+            return Err(error.help("choose a different path"));
         }
     }
     Ok(())
 }
 
-/// Fails if a file is neither tracked nor named like an input. The checkout must not select such a
-/// file, because findings show names and values from it.
+/// Fails if a file is untracked and has no input extension. Repository contents must not be able to
+/// select arbitrary files, because findings reveal their names and values.
 pub fn reject_secret(path: &Path, is_input: FileFilter) -> Result<()> {
     let Some(real) = disk::real(path)? else {
         return Ok(());
@@ -66,8 +66,8 @@ pub fn reject_secret(path: &Path, is_input: FileFilter) -> Result<()> {
     }
 
     let origin = Origin::from(path);
-    let message = format!("`{origin}` is neither tracked nor named like a schema");
-    let help = "add it to git, or give it the extension of a schema";
+    let message = format!("`{origin}` is untracked and has no schema file extension");
+    let help = "add it to git, or give it a schema file extension";
     Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
 }
 
@@ -79,7 +79,7 @@ pub fn reject_secret_import(path: &Path, is_input: FileFilter) -> Result<()> {
     }
 }
 
-/// Whether a symlink is tracked, or is in a repository that git refuses to read.
+/// Whether a symlink is tracked, or is in a repository that git won't read.
 fn may_be_tracked(symlink: &Path) -> Result<bool> {
     let is_in_repository = symlink.parent().and_then(repository_top).is_some();
     Ok(is_in_repository && is_tracked(symlink)? != Some(false))
@@ -87,34 +87,34 @@ fn may_be_tracked(symlink: &Path) -> Result<bool> {
 
 fn escaping_symlink(symlink: &Origin) -> InputError {
     let message = format!(
-        "git tracks the symbolic link `{}`, which leads out of the repository or into `.git`",
+        "tracked symlink `{}` points outside the repository or into `.git`",
         symlink.path()
     );
-    let help = "replace the link with a file or directory, or name what it leads to instead";
+    let help = "replace the symlink with a file or directory, or pass its target directly";
     InputError::new(ErrorKind::Unreadable, symlink, message).help(help)
 }
 
-/// Fails if a symlink that git tracks leads to a file that it does not track, such as `.env`.
+/// Fails if a tracked symlink points to an untracked file, such as `.env`.
 ///
-/// This only runs git if the path passes a symlink in a repository.
+/// Git only runs if `path` traverses a symlink inside a repository.
 pub fn reject_symlinks_to_secrets(path: &Path) -> Result<()> {
     let ResolvedPath { real, symlinks } = ResolvedPath::new(path)?;
     for symlink in symlinks {
         if may_be_tracked(&symlink)? && is_untracked_file(&real)? {
             let symlink = Origin::from(&*relative_to_here(&symlink));
             let message = format!(
-                "git tracks the symbolic link `{}`, but not the file that it leads to",
+                "tracked symlink `{}` points to an untracked file",
                 symlink.path()
             );
-            let help = "replace the link with a file, or add that file to git";
+            let help = "replace the symlink with a file, or add its target to git";
             return Err(InputError::new(ErrorKind::Unreadable, &symlink, message).help(help));
         }
     }
     Ok(())
 }
 
-/// Whether errors must not show the text of a file on disk: it is not
-/// named like a schema, and git does not track it. What counts is the file that symlinks lead to.
+/// Whether errors must avoid quoting a file because it is untracked and has no schema extension.
+/// Symlinks are resolved first.
 pub fn is_confidential(path: &Path, is_schema: FileFilter) -> Result<bool> {
     let Some(real) = disk::real(path)? else {
         return Ok(false);
@@ -123,21 +123,21 @@ pub fn is_confidential(path: &Path, is_schema: FileFilter) -> Result<bool> {
     Ok(!is_schema(&real) && is_untracked_file(&real)?)
 }
 
-/// Whether a path without symlinks is a file that git does not track. A pipe is none: it comes from
-/// the user's own shell.
+/// Whether the canonical path `real` is an untracked regular file. Pipes are exempt because they
+/// come from the user's shell.
 fn is_untracked_file(real: &Path) -> Result<bool> {
     Ok(real.is_file() && is_tracked(real)? != Some(true))
 }
 
-/// Returns what is said instead of the errors of a [confidential](is_confidential) file.
+/// Returns a generic error to replace the errors of a [confidential](is_confidential) file.
 pub fn conceal(file: &Origin) -> InputError {
-    let help = "to see why, give it the extension of a schema, or add it to git";
+    let help = "to see the errors, give it a schema file extension or add it to git";
     let message = format!("`{}` is not a valid schema", file.path());
     InputError::new(ErrorKind::InvalidSchema, file, message).help(help)
 }
 
-/// Whether git tracks a file or symlink, whose directory has no symlinks in its path. `None` if git
-/// does not know a repository there.
+/// Whether git tracks `path`, whose parent must be canonical. Returns `None` if git finds no usable
+/// repository.
 fn is_tracked(path: &Path) -> Result<Option<bool>> {
     let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
         return Ok(None);
@@ -154,11 +154,11 @@ fn is_tracked(path: &Path) -> Result<Option<bool>> {
     Ok(Some(is_tracked))
 }
 
-/// Where a path leads, even if nothing is there yet.
+/// A resolved path, which need not exist.
 struct ResolvedPath {
-    /// The absolute path without symlinks.
+    /// The absolute path with symlinks resolved.
     real: PathBuf,
-    /// The symlinks on the way. Their own directories are resolved.
+    /// The symlinks traversed, each with its parent directory resolved.
     symlinks: Vec<PathBuf>,
 }
 
@@ -174,14 +174,14 @@ impl ResolvedPath {
                 real.pop();
                 continue;
             }
-            // The root replaces all that came before it.
+            // Pushing a root component replaces the whole path.
             real.push(part);
             // A Windows prefix such as `C:` cannot be looked up without the root that follows it.
             if real.file_name().is_none() {
                 continue;
             }
 
-            // With more symlinks, the system rejects the path anyway.
+            // The OS rejects longer symlink chains anyway.
             if symlinks.len() < MAX_SYMLINKS
                 && let Some(target) = disk::symlink_target(&real)?
             {
@@ -194,7 +194,7 @@ impl ResolvedPath {
     }
 }
 
-/// Returns the parts of a path without `.`, as a stack that has the first part on top.
+/// Returns the components of `path` as a stack, first component on top. Omits `.`.
 fn parts_in_reverse(path: &Path) -> Vec<OsString> {
     let parts = path.components().filter(|part| *part != Component::CurDir);
     parts.rev().map(|part| part.as_os_str().into()).collect()

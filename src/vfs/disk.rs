@@ -1,5 +1,5 @@
-//! Reads files, directories and standard input. Never reads more than the size limit, and never
-//! mistakes a path that cannot be read for one that does not exist.
+//! Reads files, directories and standard input. Enforces the size limit and distinguishes
+//! unreadable paths from missing paths.
 
 use std::fs::{self, FileType};
 use std::io::{self, Read};
@@ -22,7 +22,7 @@ pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
     }
     max_size.check(metadata.len(), &origin)?;
 
-    // Allocates exactly the size of the file, because many texts stay in memory.
+    // Allocate exactly the file size, because many files stay in memory.
     let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
     let file = fs::File::open(path).map_err(|why| failure(&why, path))?;
     file.take(max_size.bytes() + 1)
@@ -39,7 +39,7 @@ fn is_from_shell(path: &Path) -> bool {
     matches!(directory, Some("/dev/fd" | "/proc/self/fd"))
 }
 
-/// Reads standard input. Fails the second time.
+/// Reads standard input. Fails if called twice.
 pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     static IS_READ: AtomicBool = AtomicBool::new(false);
 
@@ -64,7 +64,7 @@ pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Returns what a directory contains, in no useful order.
+/// Lists a directory in arbitrary order.
 pub fn list(directory: &Path) -> Result<Vec<Child>> {
     let failed = |why| failure(&why, directory);
 
@@ -89,12 +89,12 @@ pub fn is_dir(path: &Path) -> Result<bool> {
     Ok(found(fs::metadata(path), path)?.is_some_and(|metadata| metadata.is_dir()))
 }
 
-/// What is at a path. Does not follow a symlink.
+/// Does not follow symlinks.
 pub fn file_type(path: &Path) -> Result<Option<FileType>> {
     Ok(found(fs::symlink_metadata(path), path)?.map(|metadata| metadata.file_type()))
 }
 
-/// Where a symlink points, as it is written. `None` if the path is no symlink.
+/// Returns the unresolved target of a symlink, or `None` if `path` is not a symlink.
 pub fn symlink_target(path: &Path) -> Result<Option<PathBuf>> {
     if !file_type(path)?.is_some_and(|found| found.is_symlink()) {
         return Ok(None);
@@ -102,18 +102,18 @@ pub fn symlink_target(path: &Path) -> Result<Option<PathBuf>> {
     found(fs::read_link(path), path)
 }
 
-/// The absolute path without symlinks, if it exists.
+/// Returns the canonical path, or `None` if it does not exist.
 pub fn real(path: &Path) -> Result<Option<PathBuf>> {
     found(dunce::canonicalize(path), path)
 }
 
-/// Tells a path that leads nowhere from one that cannot be looked up.
+/// Maps errors for nonexistent paths to `None` and propagates the rest.
 fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
     use io::ErrorKind::{InvalidFilename, NotADirectory, NotFound, PermissionDenied};
     match result {
         Ok(found) => Ok(Some(found)),
         Err(why) if matches!(why.kind(), NotFound | NotADirectory | InvalidFilename) => Ok(None),
-        // Stable Rust has no name for a cycle of symlinks.
+        // Stable Rust has no `ErrorKind` for symlink loops.
         Err(why) if why.kind() != PermissionDenied && path.ancestors().any(Path::is_symlink) => {
             Ok(None)
         }
@@ -136,7 +136,7 @@ fn failure(why: &io::Error, path: &Path) -> InputError {
     }
 }
 
-/// The error for a source that no other file could import.
+/// Returns the error for a non-UTF-8 path, which no import statement could refer to.
 pub fn not_utf8(file: &Origin) -> InputError {
     InputError::new(
         ErrorKind::Unreadable,

@@ -1,4 +1,4 @@
-//! The environment variables, as a value. They tell where CI systems and git hooks run the program.
+//! A snapshot of the environment variables, used to detect CI systems and git hooks.
 
 use std::ffi::{OsStr, OsString};
 use std::fmt;
@@ -22,7 +22,7 @@ const CI: [&str; 10] = [
     "CODEBUILD_BUILD_ID",
 ];
 
-/// The surroundings of one run. The default has no variables, and remembers nothing.
+/// The environment of a single run. The default value has no variables and no shared git cache.
 #[derive(Clone, Default)]
 pub struct Environment {
     variables: Arc<HashMap<OsString, OsString>>,
@@ -30,9 +30,10 @@ pub struct Environment {
 }
 
 impl Environment {
-    /// A snapshot with these variables. It and its clones also remember what git answers, so that
-    /// all subjects of a run see the same commits, and git is asked once. Make a new one after a
-    /// repository has changed.
+    /// Creates an environment with the given variables.
+    ///
+    /// It shares a cache of git output with its clones, so each command runs once and all subjects
+    /// see the same commits. Create a new environment after a repository changes.
     pub fn new(variables: impl IntoIterator<Item = (OsString, OsString)>) -> Self {
         Self {
             variables: Arc::new(variables.into_iter().collect()),
@@ -40,7 +41,7 @@ impl Environment {
         }
     }
 
-    /// A variable that is not empty.
+    /// Returns a variable's value if it is set, non-empty and valid UTF-8.
     pub fn get(&self, name: &str) -> Option<&str> {
         self.get_os(name)?
             .to_str()
@@ -53,20 +54,20 @@ impl Environment {
             .map(OsString::as_os_str)
     }
 
-    /// Whether a CI system runs the program.
+    /// Whether the program is running in CI.
     pub fn is_ci(&self) -> bool {
         CI.iter()
             .filter_map(|name| self.get(name))
             .any(|value| value != "false" && value != "0")
     }
 
-    /// Whether pre-commit runs the program.
+    /// Whether the program is running under pre-commit.
     pub fn is_hook(&self) -> bool {
         self.get_os("PRE_COMMIT").is_some()
     }
 
-    /// Whether git runs the program in a hook of `git commit` or `git merge`. Never true in CI,
-    /// where a stray variable must not turn the check off.
+    /// Whether the program is running in a `git commit` or `git merge` hook. Always false in CI,
+    /// where a stray variable must not disable the check.
     pub fn is_commit_hook(&self) -> bool {
         self.get("GIT_INDEX_FILE").is_some() && !self.is_ci()
     }
@@ -83,7 +84,7 @@ impl Environment {
     }
 }
 
-/// Leaves out the variables, which may contain secrets.
+/// Omits the variables, which may contain secrets.
 impl fmt::Debug for Environment {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Environment").finish_non_exhaustive()

@@ -1,4 +1,4 @@
-//! The schema files of a repository, and which of them an import means.
+//! Indexes a repository's schema files for import resolution.
 
 use std::cell::RefCell;
 use std::cmp::Ordering;
@@ -7,52 +7,51 @@ use foldhash::{HashMap, HashSet};
 
 use crate::model::is_for_tests;
 
-/// The sources of a repository. All paths start at its top.
+/// The source files of a repository. All paths are relative to the repository root.
 #[derive(Debug)]
 pub struct FileIndex {
-    /// Ordered by their ends, so that files with the same name are next to each other.
+    /// Sorted by reversed path, so that files with the same name are adjacent.
     files: Vec<String>,
-    /// Sorted by their paths.
+    /// Sorted by path.
     symlinks: Vec<IndexedSymlink>,
-    /// The files that are only in the git index, because this is a sparse checkout.
+    /// Files that exist only in the git index because of a sparse checkout.
     pub left_out: HashSet<String>,
-    /// The result of [`Self::nearest_files`] for each import that was searched for.
+    /// Cached results of [`Self::nearest_files`], keyed by import.
     nearest: RefCell<HashMap<String, NearestFiles>>,
 }
 
-/// A symlink that is named like a source.
+/// A symlink with a source file extension.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexedSymlink {
     pub path: String,
-    /// The file that it leads to, unless that is outside of the repository.
+    /// The target file, or `None` if it is outside the repository.
     pub target: Option<String>,
 }
 
-/// A file in a directory.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexedFile<'i> {
-    /// Its path from the directory.
+    /// The path relative to the listed directory.
     pub name: &'i str,
-    /// Where it really is. For a symlink, that is the target.
+    /// The real path, with symlinks resolved.
     pub path: &'i str,
 }
 
-/// For each directory, the indices of the two best files in it and below it. The second one is for
-/// a file that imports its own name.
+/// Maps each directory to the indices of the two best matches under it. The runner-up is used when
+/// a file imports its own name.
 type NearestFiles = HashMap<String, Vec<usize>>;
 
-/// The file that an import means.
+/// The file that an import resolves to.
 pub struct ImportMatch<'i> {
     pub path: &'i str,
     pub certainty: MatchCertainty,
 }
 
-/// How a file compares with the others that match an import.
+/// How a match ranks against the other candidates.
 #[derive(Clone, Copy)]
 pub enum MatchCertainty {
     Only,
     Nearest,
-    /// Another file is just as near.
+    /// Another candidate is equally near.
     Tied,
 }
 
@@ -72,7 +71,7 @@ impl FileIndex {
         }
     }
 
-    /// Returns the paths of the regular files, in no useful order.
+    /// Returns the paths of all regular files, in arbitrary order.
     pub fn files(&self) -> &[String] {
         &self.files
     }
@@ -86,7 +85,6 @@ impl FileIndex {
         self.file(path).is_some() || self.symlink(path).is_some()
     }
 
-    /// Returns the symlink at `path`, if there is one.
     pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
         let index = self
             .symlinks
@@ -94,8 +92,8 @@ impl FileIndex {
         Some(&self.symlinks[index.ok()?])
     }
 
-    /// Returns the files in a directory and below it, sorted by name. A file behind a symlink
-    /// is left out if it is in the list already. `None` if there is neither a file nor a symlink.
+    /// Returns the files under `directory`, sorted by name. Omits symlinks whose target is already
+    /// listed. Returns `None` if there are no files or symlinks.
     pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
         let mut found = Vec::new();
         for path in &self.files {
@@ -128,12 +126,11 @@ impl FileIndex {
         Some(found)
     }
 
-    /// Returns the file that an import in the file `importer` means: one whose path ends with the
-    /// import.
+    /// Resolves `import` to a file whose path ends with it.
     ///
-    /// If there are several, it is the one that shares the most directories with the importer, then
-    /// the one in the fewest directories, and then the first by name. A copy for tests is only the
-    /// last resort, unless the importer is in the same directory for tests.
+    /// Prefers the file sharing the most directories with `importer`, then the shallowest, then the
+    /// first by name. Test fixtures are a last resort unless `importer` is in the same test
+    /// directory.
     pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
         Some(self.find_match(import, importer)?.path)
     }
@@ -163,7 +160,7 @@ impl FileIndex {
             return Some(ImportMatch { path, certainty });
         }
 
-        // The import may start with the names of directories above the repository.
+        // The import may include directories above the repository root.
         let shorter = import
             .match_indices('/')
             .map(|(slash, _)| &import[slash + 1..]);
@@ -176,9 +173,9 @@ impl FileIndex {
             })
     }
 
-    /// Returns the indices of the files whose paths end with all parts of an import.
+    /// Returns the indices of the files whose trailing path components match `import`.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {
-        // The files are sorted by their ends, so these follow each other.
+        // Files are sorted by reversed path, so the matches are contiguous.
         let first = self
             .files
             .partition_point(|path| compare_ends(path, import).is_lt());
@@ -195,11 +192,9 @@ impl FileIndex {
         indices
     }
 
-    /// Finds out for each directory which file an import means there, by the rules of
-    /// [`Self::find`].
+    /// Precomputes how `import` resolves from each directory, using the rules of [`Self::find`].
     ///
-    /// Many directories may have a file with the same name, so these are compared once, and not for
-    /// each file that imports them.
+    /// Many files can share a name, so they are ranked once rather than once per importer.
     fn nearest_files(&self, import: &str) -> NearestFiles {
         let mut candidates = self.files_ending_with(import);
         candidates.sort_by_key(|&index| {
@@ -211,8 +206,7 @@ impl FileIndex {
         for index in candidates {
             let path = &self.files[index];
             for directory in directories(path) {
-                // Outside of the tests, a copy for them is only found from the top, which is tried
-                // last.
+                // Non-test directories only reach a fixture through the root, which is tried last.
                 if is_fixture(path, import) && !is_for_tests(directory) && !directory.is_empty() {
                     continue;
                 }
@@ -246,7 +240,7 @@ fn compare_ends(one: &str, other: &str) -> Ordering {
     one.bytes().rev().cmp(other.bytes().rev())
 }
 
-/// Returns the path from a directory to a file, or `None` if the file is not below it.
+/// Returns `file` relative to `directory`, or `None` if it is outside.
 fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
     if directory.is_empty() {
         return Some(file);
@@ -254,7 +248,7 @@ fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
     file.strip_prefix(directory)?.strip_prefix('/')
 }
 
-/// Returns the directories around a file, from the innermost to the top.
+/// Returns the ancestors of `path`, from its parent up to the root.
 pub fn directories(path: &str) -> impl Iterator<Item = &str> {
     let slashes = path.rmatch_indices('/');
     slashes.map(|(slash, _)| &path[..slash]).chain([""])

@@ -1,5 +1,4 @@
-//! Gives the disk, the memory, a commit and the git index one interface, so that all formats can
-//! be read from all of them.
+//! A common interface to files on disk, in memory, in a commit or in the git index.
 
 use std::path::{Path, PathBuf};
 
@@ -13,15 +12,15 @@ use crate::model::{Origin, Result};
 /// Where files are read from.
 #[derive(Clone, Debug)]
 pub enum FileTree {
-    /// Paths are absolute, or start at the working directory.
+    /// Paths are absolute or relative to the working directory.
     Disk,
-    /// Paths are those that the files were given.
+    /// Paths are as supplied by the caller.
     Memory(MemoryFiles),
-    /// A commit or the index. Paths start at the top of the repository.
+    /// A commit or the index. Paths are relative to the repository root.
     Git(Snapshot),
 }
 
-/// Names a [`FileTree`] without keeping git running, so that it can pass between threads.
+/// A handle to a [`FileTree`] that holds no git process and can be sent between threads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum FileTreeId {
     Disk,
@@ -29,7 +28,7 @@ pub enum FileTreeId {
     Git(SnapshotId),
 }
 
-/// A file or directory, and the tree that has it.
+/// A path within a specific tree.
 #[derive(Clone, Debug)]
 pub struct TreePath {
     pub tree: FileTree,
@@ -37,7 +36,7 @@ pub struct TreePath {
 }
 
 impl FileTree {
-    /// Returns the files of a snapshot, or else those on disk.
+    /// Returns the tree for `snapshot`, or the disk if it is `None`.
     pub fn of_snapshot(snapshot: Option<&Snapshot>) -> Self {
         match snapshot {
             Some(snapshot) => Self::Git(snapshot.clone()),
@@ -45,7 +44,6 @@ impl FileTree {
         }
     }
 
-    /// Returns the commit or the index, if the files are in git.
     pub fn snapshot(&self) -> Option<&Snapshot> {
         match self {
             Self::Git(snapshot) => Some(snapshot),
@@ -57,7 +55,7 @@ impl FileTree {
         matches!(self, Self::Disk)
     }
 
-    /// Returns what is needed to open it again.
+    /// Returns a handle for reopening this tree.
     pub fn id(&self) -> FileTreeId {
         match self {
             Self::Disk => FileTreeId::Disk,
@@ -66,7 +64,7 @@ impl FileTree {
         }
     }
 
-    /// Returns a path without symlinks. `None` if it is known to lead nowhere.
+    /// Resolves symlinks. Returns `None` if the path is known not to exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         match self {
             Self::Disk => disk::real(path),
@@ -75,7 +73,7 @@ impl FileTree {
         }
     }
 
-    /// Whether a path leads to a directory.
+    /// Follows symlinks.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
         match self {
             Self::Disk => disk::is_dir(path),
@@ -84,7 +82,7 @@ impl FileTree {
         }
     }
 
-    /// Whether the last part of a path is a symlink.
+    /// Whether the last component of `path` is a symlink.
     pub fn is_symlink(&self, path: &Path) -> Result<bool> {
         match self {
             Self::Disk => Ok(disk::file_type(path)?.is_some_and(|found| found.is_symlink())),
@@ -93,7 +91,7 @@ impl FileTree {
         }
     }
 
-    /// Returns what a directory contains, sorted by name.
+    /// Lists a directory, sorted by name.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
         let mut children = match self {
             Self::Disk => disk::list(directory)?,
@@ -113,8 +111,7 @@ impl FileTree {
         }
     }
 
-    /// Fails if a path passes a symlink that must not be followed. In a snapshot, no symlink leads
-    /// out.
+    /// Fails if `path` traverses an escaping symlink. Symlinks in snapshots can never escape.
     pub fn reject_escaping_symlinks(&self, path: &Path) -> Result<()> {
         match self {
             Self::Disk => confinement::reject_escaping_symlinks(path),
@@ -122,7 +119,8 @@ impl FileTree {
         }
     }
 
-    /// Does the same, and also fails if such a symlink leads to a file that git does not track.
+    /// Like `reject_escaping_symlinks`, but also fails if a tracked symlink points to an untracked
+    /// file.
     pub fn reject_symlinks_to_secrets(&self, path: &Path) -> Result<()> {
         self.reject_escaping_symlinks(path)?;
         match self {
@@ -131,7 +129,8 @@ impl FileTree {
         }
     }
 
-    /// Whether errors must not show the text of a file. All files of a snapshot are tracked.
+    /// Whether errors must avoid quoting a file. Snapshots contain only tracked files, which are
+    /// safe to quote.
     pub fn is_confidential(&self, path: &Path, is_schema: FileFilter) -> Result<bool> {
         match self {
             Self::Disk => confinement::is_confidential(path, is_schema),
@@ -139,7 +138,6 @@ impl FileTree {
         }
     }
 
-    /// Returns a file as reports name it.
     pub fn origin(&self, path: &Path) -> Origin {
         match self {
             Self::Disk | Self::Memory(_) => Origin::from(path),
@@ -147,8 +145,8 @@ impl FileTree {
         }
     }
 
-    /// Returns the file that positions point to. For a staged file, this is the one in the work
-    /// tree, which users can edit.
+    /// Returns the origin to use for source locations. Staged files map to their editable working
+    /// tree copy.
     pub fn editable(&self, path: &Path) -> Origin {
         if let Some(snapshot) = self.snapshot()
             && snapshot.is_index()
@@ -161,7 +159,6 @@ impl FileTree {
 }
 
 impl FileTreeId {
-    /// Opens the tree again.
     pub fn open(&self, repositories: &Repositories) -> Result<FileTree> {
         Ok(match self {
             Self::Disk => FileTree::Disk,

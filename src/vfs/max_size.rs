@@ -1,28 +1,27 @@
-//! The size limit of inputs, which keeps a hostile or mistaken input from using up all memory.
+//! The input size limit, which stops malicious or accidental inputs from exhausting memory.
 
 use std::fmt;
 use std::str::FromStr;
 
 use crate::model::{ErrorKind, InputError, InvalidValue, Origin};
 
-/// How many bytes an input may have, together with everything that it imports. The default is 256
-/// MiB, far more than real schemas have.
+/// The maximum size of an input and its imports. Defaults to 256 MiB, far larger than real schemas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MaxSize(u64);
 
-/// Suffixes of sizes, the largest first.
+/// Size suffixes, largest first.
 const UNITS: [(char, u64); 3] = [('G', 1 << 30), ('M', 1 << 20), ('K', 1 << 10)];
 
 impl MaxSize {
-    /// The largest limit: positions in a text are 32-bit numbers.
+    /// The highest supported limit, since text offsets are 32-bit.
     const LARGEST: Self = Self(2 << 30);
 
-    /// The number of bytes.
+    /// Returns the limit in bytes.
     pub fn bytes(self) -> u64 {
         self.0
     }
 
-    /// Fails if an input is larger.
+    /// Fails if `size` exceeds the limit.
     pub(crate) fn check(self, size: u64, input: &Origin) -> Result<(), InputError> {
         if size > self.0 {
             Err(self.exceeded(input))
@@ -31,7 +30,7 @@ impl MaxSize {
         }
     }
 
-    /// The error for an input that is larger, alone or with its imports.
+    /// Returns the error for an input that exceeds the limit, alone or with its imports.
     pub(crate) fn exceeded(self, input: &Origin) -> InputError {
         let message = format!("is larger than the limit of {self}, which includes imports");
         InputError::new(ErrorKind::TooLarge, input, message).help(format!(
@@ -62,7 +61,7 @@ impl fmt::Display for MaxSize {
 impl FromStr for MaxSize {
     type Err = InvalidValue;
 
-    /// Reads a number of bytes, which may have the suffix `K`, `M` or `G` in either case.
+    /// Parses a byte count with an optional, case-insensitive `K`, `M` or `G` suffix.
     fn from_str(text: &str) -> Result<Self, InvalidValue> {
         let expected = || {
             let largest = Self::LARGEST;
@@ -72,7 +71,7 @@ impl FromStr for MaxSize {
         };
 
         let (digits, unit) = split_unit(text);
-        // `parse` would also take a sign.
+        // `parse` would accept a leading sign.
         if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
             return Err(expected());
         }
@@ -86,7 +85,7 @@ impl FromStr for MaxSize {
     }
 }
 
-/// Splits `64K` into `64` and the number of bytes that its suffix stands for.
+/// Splits a size such as `64K` into its digits and multiplier.
 fn split_unit(text: &str) -> (&str, u64) {
     for (suffix, unit) in UNITS {
         if let Some(digits) = text.strip_suffix([suffix, suffix.to_ascii_lowercase()]) {

@@ -1,4 +1,4 @@
-//! Files that a program passes in, instead of having them read from disk.
+//! In-memory files supplied by library users.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -11,12 +11,13 @@ use super::max_size::MaxSize;
 use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// Some files in memory, by their paths. A directory exists if a file is in it. Cheap to clone.
+/// In-memory files, keyed by path. Directories are implied by the files they contain. Cheap to
+/// clone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MemoryFiles(Arc<BTreeMap<PathBuf, Vec<u8>>>);
 
 impl MemoryFiles {
-    /// Collects files from their paths and contents.
+    /// Creates a file set from `(path, contents)` pairs.
     pub fn new(files: impl IntoIterator<Item = (PathBuf, Vec<u8>)>) -> Self {
         Self(Arc::new(files.into_iter().collect()))
     }
@@ -29,7 +30,6 @@ impl MemoryFiles {
         self.below(path).next().is_some()
     }
 
-    /// Returns what a directory contains.
     pub(crate) fn list(&self, directory: &Path) -> Vec<Child> {
         let names = self.below(directory).filter_map(|path| path.iter().next());
 
@@ -43,7 +43,7 @@ impl MemoryFiles {
         children
     }
 
-    /// Returns a copy of a file. Fails if there is none, or if it is too large.
+    /// Returns a copy of the file's contents. Fails if it is missing or too large.
     pub(crate) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let origin = Origin::from(path);
         let Some(bytes) = self.0.get(path) else {
@@ -57,7 +57,7 @@ impl MemoryFiles {
         Ok(bytes.clone())
     }
 
-    /// Returns the paths from a directory to all files below it, in order.
+    /// Returns the sorted relative paths of all files under `directory`.
     fn below<'a>(&'a self, directory: &'a Path) -> impl Iterator<Item = &'a Path> {
         let after_directory = (Bound::Excluded(directory), Bound::Unbounded);
         let later_files = self.0.range::<Path, _>(after_directory);

@@ -1,9 +1,9 @@
 //! File trees on disk, in memory and in git, behind one interface: [`FileTree`].
 //!
-//! This module does not know any schema language. Callers pass a [`FileFilter`] where it matters.
+//! This module is independent of any schema language. Callers pass a [`FileFilter`] where needed.
 //!
-//! A failed git command or an unreadable directory is never reported as a missing file or an empty
-//! list, because a check of nothing passes. So even testing whether a file exists can fail.
+//! A failed git command or unreadable directory is never reported as a missing file or an empty
+//! list, because an empty check would pass. As a result, even existence checks can fail.
 
 mod max_size;
 mod cache;

@@ -1,4 +1,4 @@
-//! Converts paths between the working directory and the repository around it.
+//! Converts between absolute paths and paths relative to the working directory or repository root.
 
 use std::env;
 use std::path::{Component, Path, PathBuf};
@@ -12,7 +12,7 @@ pub const MAX_SYMLINKS: usize = 40;
 /// A file or directory in a listing.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Child {
-    /// Differs from the end of `path` if that is not UTF-8.
+    /// The last component of `path`, lossily converted to UTF-8.
     pub name: String,
     pub path: PathBuf,
     /// Whether it is a directory, or a symlink to one.
@@ -27,7 +27,7 @@ impl Child {
     }
 }
 
-/// The top of the repository or submodule that contains a directory on disk.
+/// Returns the root of the repository or submodule containing `directory`.
 pub fn repository_top(directory: &Path) -> Option<PathBuf> {
     let directory = absolute_path(directory)?;
     directory
@@ -36,19 +36,18 @@ pub fn repository_top(directory: &Path) -> Option<PathBuf> {
         .map(Path::to_owned)
 }
 
-/// Turns paths relative to the working directory into paths relative to the top of its repository.
+/// Converts paths relative to the working directory into repository-relative paths.
 #[derive(Clone, Debug, Default)]
 pub struct RepoPaths {
-    /// `None` outside of a repository.
+    /// The repository root, or `None` outside a repository.
     pub top: Option<PathBuf>,
-    /// In CI, the address under which the code host shows the files of the commit. It ends with
-    /// `/`.
+    /// In CI, the base URL for browsing the commit's files on the code host. Ends with `/`.
     pub address: Option<String>,
 }
 
 impl RepoPaths {
-    /// Finds the repository around the working directory. This does not run git, which rejects the
-    /// repositories of other users.
+    /// Finds the repository containing the working directory. Avoids running git, which rejects
+    /// repositories owned by other users.
     pub fn here(environment: &Environment) -> Self {
         Self {
             top: repository_top(Path::new("")),
@@ -56,8 +55,8 @@ impl RepoPaths {
         }
     }
 
-    /// Returns the path from the top of the repository, with `/` as the separator. A path outside
-    /// of the repository stays the same. `None` for standard input.
+    /// Returns the `/`-separated path relative to the repository root. Paths outside the repository
+    /// are unchanged. Returns `None` for stdin and registries.
     pub fn path(&self, origin: &Origin) -> Option<String> {
         if origin.is_in_git() {
             return Some(origin.path().to_owned());
@@ -100,7 +99,7 @@ pub fn has_suffix(path: &Path, suffix: &str) -> bool {
     bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
 }
 
-/// Whether a path is in the directory of a git repository, whose settings may contain passwords.
+/// Whether `path` is inside a `.git` directory, whose config may contain passwords.
 pub fn is_in_git_directory(path: &Path) -> bool {
     // Some file systems ignore case.
     path.iter().any(|part| part.eq_ignore_ascii_case(".git"))
@@ -108,14 +107,14 @@ pub fn is_in_git_directory(path: &Path) -> bool {
 
 /// Returns the canonical working directory, so that it can be compared with paths from git.
 pub fn working_directory() -> Option<PathBuf> {
-    // Windows reports the directory as it was typed: in any case, or as `RUNNER~1`.
+    // Windows reports the directory as typed, with arbitrary casing or short names like `RUNNER~1`.
     if cfg!(windows) {
         return dunce::canonicalize(".").ok();
     }
     env::current_dir().ok()
 }
 
-/// An absolute path without `.` and `..`. Symlinks are not resolved.
+/// Makes `path` absolute and removes `.` and `..` without resolving symlinks.
 pub fn absolute_path(path: &Path) -> Option<PathBuf> {
     let with_dots = if path.is_absolute() {
         path.to_owned()
@@ -136,7 +135,7 @@ pub fn absolute_path(path: &Path) -> Option<PathBuf> {
     Some(absolute)
 }
 
-/// An absolute path relative to the working directory.
+/// Makes `path` relative to the working directory.
 pub fn relative_to_here(path: &Path) -> PathBuf {
     let Some(working) = working_directory() else {
         return path.to_owned();
@@ -144,7 +143,7 @@ pub fn relative_to_here(path: &Path) -> PathBuf {
     absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
 }
 
-/// A path relative to the working directory. Both are absolute.
+/// Makes `path` relative to `working`. Both must be absolute.
 pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
     let shared = working
         .components()
@@ -167,8 +166,8 @@ pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
     }
 }
 
-/// Returns the path from a directory on disk to a file that is below it, or would be checked out
-/// there. It has `/` as its separator.
+/// Returns the `/`-separated path of `file` relative to `directory`, if it is inside. Files from
+/// git use their checkout location.
 pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
     let directory = absolute_path(&Path::new(".").join(directory))?;
     let file = match file {
@@ -181,7 +180,7 @@ pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
     Some(with_slashes(&path_below(&directory, &file)?))
 }
 
-/// The path of a file or directory relative to one above it. Symlinks may lead there.
+/// Returns `path` relative to its ancestor `top`, resolving symlinks if necessary.
 pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
     let path = absolute_path(path)?;
     if let Ok(inside) = path.strip_prefix(top) {

@@ -1,28 +1,28 @@
-//! Names for commits, and for paths in them.
+//! The revision and path parts of `git:REF:PATH`.
 
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
 
 use crate::model::{Origin, with_slashes};
 
-/// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
+/// One or more commits. As in git, an omitted range endpoint means `HEAD`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Revision {
     /// The staged files: `git:`.
     Index,
-    /// A branch, a tag or any other name of a commit: `git:main`.
+    /// A branch, tag or other commit name: `git:main`.
     Commit(String),
-    /// The commit where two branches separated: `git:main...`.
+    /// The merge base of two branches: `git:main...`.
     MergeBase(String, String),
-    /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
+    /// The start of a range, plus every commit in it that changed the schema: `git:v1..main`.
     Range(String, String),
-    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on:
-    /// `git:v*`, `git:v1.4..v*`.
+    /// The releases matching a tag pattern, with an optional starting point: `git:v*`,
+    /// `git:v1.4..v*`.
     Tags {
-        /// The first release, if the earlier ones are left out.
+        /// The earliest release to include.
         first: Option<String>,
-        /// The pattern.
+        /// A glob, as accepted by `git tag --list`.
         pattern: String,
     },
 }
@@ -31,14 +31,15 @@ pub enum Revision {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum GitPath {
-    /// From the top of the repository around the working directory, as for `git show`.
+    /// Relative to the root of the current repository, as with `git show`.
     FromTop(PathBuf),
-    /// A path on disk, which also selects the repository. Users start it with `./`, `../` or `/`.
+    /// An on-disk path, which also selects the repository. Written with a leading `./`, `../` or
+    /// `/`.
     OnDisk(PathBuf),
 }
 
 impl Revision {
-    /// Whether it can name more than one commit.
+    /// Whether this revision can resolve to more than one commit.
     pub fn is_list(&self) -> bool {
         matches!(self, Self::Range(..) | Self::Tags { .. })
     }

@@ -7,22 +7,22 @@ use super::file_tree::FileTree;
 use super::paths::{Child, FileFilter};
 use crate::model::{ErrorKind, InputError, Result};
 
-/// How deeply the directories of one schema can be nested.
+/// The maximum directory depth within one schema.
 const MAX_DEPTH: usize = 64;
 
-/// How many files and directories are looked at to find the files of one schema.
+/// The maximum number of directory entries visited for one schema.
 const MAX_NAMES: usize = 1_000_000;
 
 /// A directory that [`walk_files`] has yet to list.
 struct PendingDirectory {
     path: PathBuf,
-    /// Its path from the start, with a `/` at its end. Empty for the start itself.
+    /// The path relative to the walk's root, with a trailing `/`. Empty for the root itself.
     prefix: String,
     depth: usize,
 }
 
-/// Returns the sorted paths from a directory to the matching files below it. This skips
-/// hidden files, and symlinks to directories, which could form a cycle.
+/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files and
+/// symlinked directories, which could form a cycle.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     let mut found = Vec::new();
     let mut name_count = 0;
@@ -37,7 +37,8 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         name_count += children.len();
         if directory.depth > MAX_DEPTH || name_count > MAX_NAMES {
             let message = format!(
-                "contains more than {MAX_NAMES} names, or more than {MAX_DEPTH} nested directories"
+                "contains more than {MAX_NAMES} entries or more than {MAX_DEPTH} nested \
+                 directories"
             );
             return Err(InputError::new(
                 ErrorKind::TooLarge,
@@ -65,7 +66,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
             if !filter(&path) {
                 continue;
             }
-            // A name that is not UTF-8 was altered on its way into `relative`.
+            // A mismatch means that lossy conversion mangled a non-UTF-8 name.
             if !path.ends_with(&relative) {
                 return Err(disk::not_utf8(&tree.origin(&path)));
             }

@@ -1,4 +1,4 @@
-//! The examples of `protoward.toml` in the documentation. Other settings are tested by scenarios.
+//! Tests the `protoward.toml` examples in the documentation. Scenarios cover the other settings.
 
 use crate::docs::Page;
 use crate::support::scratch::Scratch;
@@ -11,7 +11,7 @@ fn the_examples_in_the_documentation_are_valid() {
     for example in examples {
         let scratch = Scratch::new();
         scratch.write("protoward.toml", &example.text);
-        // The import directories that the examples name.
+        // Create the import directories used in the examples.
         for directory in ["proto", "third_party"] {
             scratch.write(&format!("{directory}/README.md"), "");
         }

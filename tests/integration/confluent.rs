@@ -1,7 +1,7 @@
-//! The profile `confluent` gives the answers of Confluent's Schema Registry 8.3.1.
+//! The `confluent` profile matches Confluent Schema Registry 8.3.1.
 //!
-//! Each line of `tests/data/conformance/confluent.jsonl` has two versions of a subject, with its imports, and
-//! what the registry said about them.
+//! Each line of `tests/data/conformance/confluent.jsonl` contains two versions of a subject, their
+//! imports, and the registry's recorded response.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -47,7 +47,7 @@ fn verdicts_and_reasons_are_those_of_the_registry() {
         }
     }
     assert_eq!(wrong_verdicts, [""; 0]);
-    // The field has no default. The registry calls that a mismatch of types if its enum has one.
+    // The field has no default, but its enum does. The registry reports this as a type mismatch.
     assert_eq!(
         other_reasons,
         ["avro-core/field/enum-default-is-no-field-default/B"]
@@ -62,7 +62,7 @@ fn run(case: &Case) -> CheckReport {
     check(&subject)
 }
 
-/// Returns the first of some files, which may import the others.
+/// Returns a source for the first file, which can import the others.
 fn subject_among(directory: &str, texts: &BTreeMap<String, String>) -> Source {
     let files: Vec<(PathBuf, Vec<u8>)> = texts
         .iter()

@@ -1,4 +1,4 @@
-//! Descriptor sets as inputs. They are binary, so these tests build them instead of being scenarios.
+//! Descriptor set inputs. They are binary, so they are built here rather than in scenarios.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::support::scratch::Scratch;
 
-/// A length-delimited field with a tag of one byte.
+/// Encodes a length-delimited field with a one-byte tag.
 fn field(tag: u8, bytes: &[u8]) -> Vec<u8> {
     let length = u8::try_from(bytes.len())
         .ok()
@@ -39,7 +39,7 @@ fn order(more: &[u8]) -> Vec<u8> {
     file("order.proto", &["item.proto"], "Order", more)
 }
 
-/// Source information that puts the first message on a line, counted from 1.
+/// Source info that places the first message on `line` (1-based).
 fn on_line(line: u8) -> Vec<u8> {
     field(
         0x4a,
@@ -220,7 +220,7 @@ enum E {
         positions("new.proto"),
         [[3, 12], [4, 27], [5, 3], [6, 3], [9, 33], [15, 3]]
     );
-    // For maps, protoc has only the position of the whole type.
+    // For maps, protoc only records the span of the whole type.
     assert_eq!(
         positions("new.binpb"),
         [[3, 12], [4, 27], [5, 3], [6, 3], [9, 33], [15, 3]]
@@ -237,12 +237,12 @@ fn damaged_sets_are_input_errors() {
         ("no-files.desc", b"\x10\x01".to_vec()),
         ("garbage.desc", b"\xff\xfe\xfd".to_vec()),
         ("truncated.desc", whole[..whole.len() - 1].to_vec()),
-        // The name of a message is longer than the message.
+        // The name's length prefix exceeds the enclosing message.
         (
             "message.desc",
             [whole.clone(), order(&field(0x22, &[0x0a, 99]))].concat(),
         ),
-        // The options have `features`, with a number that does not end.
+        // `features` contains an unterminated varint.
         ("features.desc", item(b"\x42\x05\x92\x03\x02\x08\xff")),
     ] {
         write(&scratch, name, &[bytes]);
@@ -252,7 +252,7 @@ fn damaged_sets_are_input_errors() {
     }
 }
 
-/// Otherwise it would be compatible because nothing could be compared.
+/// Otherwise, the check would pass without comparing anything.
 #[test]
 fn a_set_without_an_import_is_an_error() {
     let scratch = Scratch::new();

@@ -1,4 +1,4 @@
-//! The same input always leads to the same output. Threads, locale, time zone, terminal and the order of files do not matter.
+//! Output is deterministic, regardless of threads, locale, time zone, terminal and file order.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! `check --fix` after random removals, with `protoc` as the judge.
+//! Runs `check --fix` after random removals, and verifies the result with `protoc`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -55,7 +55,7 @@ fn random_removals_are_reserved() {
     assert!(fixed > 30, "only {fixed} files were fixed");
 }
 
-/// Each line is as it was, or it consists of new `reserved` statements, or it has some before a closing brace.
+/// Asserts that the only edits are `reserved` statements, on new lines or before a closing brace.
 fn assert_only_reserved_differs(before: &str, after: &str) {
     let statement = Regex::new(r" ?reserved [^;]*; ?").expect("a pattern");
     let rest = |line: &str| statement.replace_all(line, "").replace(' ', "");
@@ -77,7 +77,7 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
     assert_eq!(lines.next(), None, "{after}");
 }
 
-/// The top-level message of a version.
+/// Compiles a version and returns its top-level message.
 fn compile(scratch: &Scratch, version: &str) -> DescriptorProto {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
     let directory = scratch.path.join(version);
@@ -148,7 +148,7 @@ fn taken_in_enum(enumeration: &EnumDescriptorProto) -> BTreeSet<String> {
     taken(&members, reserved, &enumeration.reserved_name)
 }
 
-/// What a new member could take, although the old version used or reserved it.
+/// Numbers and names that were used or reserved in `old` but are available in `new`.
 fn freed(old: &DescriptorProto, new: &DescriptorProto) -> BTreeSet<String> {
     let mut all = &taken_in_message(old) - &taken_in_message(new);
     for (old, new) in old.enum_type.iter().zip(&new.enum_type) {
@@ -165,13 +165,13 @@ fn freed(old: &DescriptorProto, new: &DescriptorProto) -> BTreeSet<String> {
     all
 }
 
-/// Writes a file and a second version of it, which lacks some statements.
+/// Generates two versions of a file, the second with some statements removed.
 struct Generator<'a> {
     random: &'a mut Random,
     texts: [String; 2],
     dialect: &'static str,
     indent: &'static str,
-    /// Makes all names and numbers different.
+    /// Counter for unique names and numbers.
     next: i32,
 }
 
@@ -201,7 +201,7 @@ impl Generator<'_> {
         self.random.below(number) == 0
     }
 
-    /// Adds a statement to each version that has one: on a new line at some depth, or else on the same line.
+    /// Appends each version's statement, on a new line at `depth` or inline if `depth` is `None`.
     fn add(&mut self, depth: Option<usize>, statements: [&str; 2]) {
         let space = depth.map_or(" ".to_owned(), |depth| {
             format!("\n{}", self.indent.repeat(depth))
@@ -219,7 +219,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Adds a statement that the second version may lack.
+    /// Adds a statement, randomly omitting it from the second version.
     fn maybe(&mut self, depth: Option<usize>, statement: &str) {
         let is_removed = self.one_in(2);
         self.add(depth, [statement, if is_removed { "" } else { statement }]);

@@ -1,4 +1,5 @@
-//! Real changes of public schemas (`tests/data/histories/README.md`). Each is reported once, and nothing else is reported.
+//! Real changes to public schemas (`tests/data/histories/README.md`). Each must be reported exactly
+//! once, with no other findings.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -39,7 +40,7 @@ fn every_real_change_is_reported_once() {
     assert!(bad.is_empty(), "{}", bad.join("\n"));
 }
 
-/// Runs the check of a case. Returns its subject in JSON.
+/// Checks a case and returns the subject from the JSON report.
 fn check(case: &Path, expect: &Value, profile: &str) -> Value {
     let mut command = support::protoward();
     command.args([
@@ -93,7 +94,7 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     }
     out.extend(compare_services(expect, &mut found));
     out.extend(compare_findings(list(&expect["findings"]), &mut found));
-    // The broker does not look for these.
+    // The broker does not detect these.
     for (key, rule) in [
         ("renumbered", "ENUM_VALUE_RENUMBERED"),
         ("without_field", "ENUM_VALUE_NOT_READABLE"),
@@ -114,7 +115,7 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     }
     out.extend(found.keys().map(|change| format!("unexpected {change:?}")));
 
-    // Only the broker leaves anything open.
+    // Only the `pulsar` profile has undecided findings.
     let open_in = |expect: &Value| {
         if subject["profile"] == "pulsar" {
             texts(&expect["open"])
@@ -136,7 +137,7 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     out
 }
 
-/// Takes the expected findings about services and methods out of `found`.
+/// Removes the expected service and method findings from `found`.
 fn compare_services(expect: &Value, found: &mut BTreeMap<Change, BTreeSet<String>>) -> Vec<String> {
     let removed = |rule: &str, key: &str| -> Vec<Change> {
         texts(&expect[key])
@@ -161,7 +162,7 @@ fn compare_services(expect: &Value, found: &mut BTreeMap<Change, BTreeSet<String
         .filter(|change| found.remove(change).is_none())
         .map(|change| format!("missing {change:?}"));
     let missing = missing.collect();
-    // If a method has another type, a difference between the types may be reported at the method.
+    // If a method's type was replaced, differences between the types can be reported on the method.
     found.retain(|(_, element), _| !types.iter().any(|(_, method)| method == element));
     missing
 }
@@ -207,19 +208,19 @@ fn compare_warnings(expect: &Value, subject: &Value) -> Vec<String> {
     out
 }
 
-/// Takes the expected findings out of `found`.
+/// Removes the expected findings from `found`.
 fn compare_findings(
     expected: &[Value],
     found: &mut BTreeMap<Change, BTreeSet<String>>,
 ) -> Vec<String> {
     let mut out = Vec::new();
-    // If another message replaced the type of a field, any one difference between the two is enough.
+    // If a field's message type was replaced, reporting any one difference is enough.
     let mut replaced: BTreeMap<Vec<String>, bool> = BTreeMap::new();
     let change = |wanted: &Value| (text(&wanted["rule"]), text(&wanted["element"]));
     let exact: BTreeSet<Change> = expected.iter().map(change).collect();
     for wanted in expected {
         let (rule, element) = change(wanted);
-        // A field that moved to the number of another one is one finding, even if their types differ.
+        // A field that takes another field's number is one finding, even if their types differ.
         if rule == "TYPE_CHANGED"
             && exact.contains(&("FIELD_NUMBER_CHANGED".to_owned(), element.clone()))
         {

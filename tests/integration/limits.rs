@@ -12,7 +12,7 @@ struct Work {
     limit: u64,
 }
 
-/// The subject in the JSON report on whether one version of message `Root` can read another.
+/// Checks whether `reader` can read `writer`'s `Root` message, and returns the JSON subject.
 fn compare(writer: &str, reader: &str) -> Value {
     let scratch = Scratch::new();
     scratch.write("old.proto", &format!("syntax = \"proto2\";\n{writer}"));
@@ -36,7 +36,7 @@ fn flat(count: usize, apart: usize) -> String {
     )
 }
 
-/// The work of a comparison. If it exceeds the limit: the path, the work and the limit.
+/// Returns the work for a comparison, or the path, work and limit if the limit is exceeded.
 fn cost(writer: &str, reader: &str) -> Result<Work, (String, u64, u64)> {
     let subject = compare(writer, reader);
     let finding = &subject["findings"][0];

@@ -1,4 +1,4 @@
-//! Schemas that a program passes from memory, through the public API.
+//! In-memory schemas passed through the public API.
 
 use protoward::{CheckReport, Source, Subject, Verdict, check};
 
@@ -71,7 +71,7 @@ fn a_first_version_is_checked_for_errors() {
 
 #[test]
 fn a_text_imports_nothing_from_disk() {
-    // Tests run at the top of the project, where this file exists.
+    // Tests run in the package root, where this file exists.
     let import = "tests/data/monorepo/history/users/1.proto";
     assert!(std::path::Path::new(import).is_file());
     let text = format!("syntax = 'proto3'; import '{import}'; message Note {{}}");

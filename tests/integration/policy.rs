@@ -2,7 +2,7 @@
 
 use crate::support::scratch::Scratch;
 
-/// A type with one field, in a file of its own.
+/// A single-field type in its own file.
 #[derive(Clone, Copy)]
 struct Type {
     /// The path without an extension. Its last component is the name of the type.
@@ -48,7 +48,7 @@ const DELETED: Type = declare("api/Fax", "old", Field::Deleted);
 const MOVED: Type = declare("drafts/Fax", "old", Field::Added);
 const DELETED_FIXTURE: Type = declare("testdata/Fax", "old", Field::Deleted);
 
-/// The types, the options, the exit code, and a part of the output.
+/// The types, options, expected exit code, and expected output substring.
 type Case = (&'static [Type], &'static str, i32, &'static str);
 
 #[rustfmt::skip]
@@ -91,7 +91,7 @@ impl Type {
         self.path.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns `None` if the version lacks the file.
+    /// Returns `None` if the file does not exist in `version`.
     fn text(&self, extension: &str, version: Version) -> Option<String> {
         let mut import = String::new();
         let field_type = match (self.field, version) {

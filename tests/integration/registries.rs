@@ -1,4 +1,4 @@
-//! Live registries, played by a local server: credentials, TLS and faults.
+//! Tests credentials, TLS and failures against a mock registry.
 //!
 //! The `live/` scenarios cover successful responses, and `tests/e2e/servers/` tests real servers.
 
@@ -18,14 +18,14 @@ use crate::support::scratch::{Output, Scratch};
 use crate::support::server::{Request, Server, answer};
 use crate::support::{json_schema, protoward};
 
-/// The token for both kinds of registry. No output may contain it.
+/// The token for both kinds of registry. It must never appear in output.
 const TOKEN: &str = "s3cr3t-t0ken";
 
 /// The schema that the registry stores.
 const OLD: &str =
     r#"{"type": "record", "name": "User", "fields": [{"name": "id", "type": "int"}]}"#;
 
-/// Answers like both Pulsar's and Confluent's registry, with one version of everything.
+/// Mocks both the Pulsar and Confluent APIs, with one version per topic or subject.
 fn registry(request: &Request, out: &mut dyn Write) -> io::Result<()> {
     let last_segment = request.line.rsplit('/').next().unwrap_or_default();
     let body = match last_segment {
@@ -60,8 +60,8 @@ fn check(url: &str, against: &str, options: &[&str], env: &[(&str, &str)]) -> Ou
     output
 }
 
-/// Asserts that a check against a server with this handler fails with exactly one error, which
-/// names the server and contains each of the `parts`.
+/// Asserts that a check against `handler` fails with exactly one error, which names the server and
+/// contains all of `parts`.
 #[track_caller]
 fn fails(
     handler: impl Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
@@ -87,14 +87,14 @@ fn read_certificate(name: &str) -> CertificateDer<'static> {
     CertificateDer::from_pem_file(certificate_path(name)).expect("a certificate")
 }
 
-/// Whether a server demands a certificate from its clients.
+/// Whether the server requires a client certificate.
 #[derive(Clone, Copy)]
 enum ClientCertificate {
     Optional,
     Required,
 }
 
-/// The settings of a server that has a certificate from the private CA, and trusts only that CA.
+/// Server TLS configuration with a certificate from the private CA, trusting only that CA.
 #[expect(deprecated, reason = "there is only one provider")]
 fn tls(client_certificate: ClientCertificate) -> ServerConfig {
     let mut roots = RootCertStore::empty();
@@ -202,7 +202,7 @@ fn a_redirect_cannot_register_the_schema() {
             answer(out, 307, "Location: /subjects/users/versions\r\n", "")
         }
     });
-    check(&server.url, "confluent:users", &[], &[]).exits_with(2, &["another path"]);
+    check(&server.url, "confluent:users", &[], &[]).exits_with(2, &["different path"]);
     assert!(
         server
             .requests()
@@ -276,7 +276,7 @@ fn servers_that_never_answer_or_never_stop() {
     let pause = |seconds| std::thread::sleep(Duration::from_secs_f32(seconds));
     fails(
         move |_, _| io::Result::Ok(()).inspect(|()| pause(60.0)),
-        &["no complete answer", "--timeout"],
+        &["timed out after", "--timeout"],
     );
     let endless = |out: &mut dyn Write, part: &[u8], wait: &dyn Fn()| {
         out.write_all(b"HTTP/1.1 200 OK\r\n\r\n")?;
@@ -287,7 +287,7 @@ fn servers_that_never_answer_or_never_stop() {
     };
     fails(
         move |_, out| endless(out, b" ", &|| pause(0.1)),
-        &["no complete answer"],
+        &["timed out after"],
     );
     let fast = Server::start(None, move |_, out| {
         endless(out, &vec![b' '; 1 << 20], &|| ())
@@ -307,7 +307,7 @@ fn wrong_answers_are_never_an_empty_history() {
     ] {
         fails(
             move |_, out| answer(out, 200, "", body),
-            &["not the answer of a registry"],
+            &["unexpected registry response"],
         );
     }
     fails(
@@ -322,11 +322,11 @@ fn wrong_answers_are_never_an_empty_history() {
     .lacks("Not here");
     fails(
         |_, out| answer(out, 302, "Location: /again\r\n", ""),
-        &["in a circle"],
+        &["too many redirects"],
     );
     fails(
         |_, out| answer(out, 302, "Location: file:///etc/passwd\r\n", ""),
-        &["not an address"],
+        &["invalid URL"],
     );
     let reason =
         json!({ "reason": "Message: \u{1b}[2Jno ledger\n\nStacktrace:\n\njava.io.IOException" })
@@ -358,16 +358,16 @@ fn a_busy_server_is_asked_again() {
     );
 }
 
-/// Audits the namespace `shop/old`, which has these topics. Returns the JSON report, which must
-/// match its published schema, and the requests that the server got.
+/// Audits a `shop/old` namespace containing `topics`. Returns the JSON report, validated against
+/// its published schema, and the requests received.
 ///
-/// `handler` answers the requests about a single topic, whose index it is given.
+/// `handler` serves per-topic requests and receives the topic's index.
 fn audit(
     topics: Vec<String>,
     handler: impl Fn(usize, &Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
 ) -> (Value, Vec<Request>) {
     let server = Server::start(None, move |request, out| {
-        // The path of a request about a topic ends like `/TOPIC/schemas`.
+        // Per-topic paths end in a suffix like `/TOPIC/schemas`.
         let name = request.line.rsplit('/').nth(1).unwrap_or_default();
         if let Some(index) = topics.iter().position(|topic| topic == name) {
             return handler(index, request, out);

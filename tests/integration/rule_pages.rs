@@ -1,7 +1,8 @@
-//! The pages of all rules in `src/**/rules/`. They have the same sections, and their examples are checked.
+//! Checks the structure and examples of every rule page in `src/**/rules/`.
 //!
-//! The output for the examples of a rule is its snapshot in `tests/snapshots/rules/`, the one place that pins its sentences. Nothing here lists
-//! the rules, so a new one needs only its page and `UPDATE=1 cargo test rule_pages`.
+//! Each rule's example output is a snapshot in `tests/snapshots/rules/`, the only place that pins
+//! its wording. Rules are discovered automatically, so a new rule only needs a page and `UPDATE=1
+//! cargo test rule_pages`.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -14,7 +15,7 @@ use crate::support::page::{Page, Section};
 use crate::support::scratch::Scratch;
 use crate::support::snapshot::snapshot;
 
-/// All rules that have a file or a page. Each must be in the program's list.
+/// All rules with a source file or page. Each must be registered.
 pub(crate) fn rules() -> Vec<&'static Rule> {
     let list = |directory: &Path| {
         fs::read_dir(directory)
@@ -50,7 +51,7 @@ fn is_warning_or_info(rule: &Rule) -> bool {
     )
 }
 
-/// The title of the section with the examples that a rule reports.
+/// The title of the section whose examples trigger `rule`.
 fn reported(rule: &Rule) -> &'static str {
     if is_warning_or_info(rule) {
         "Reported"
@@ -59,21 +60,21 @@ fn reported(rule: &Rule) -> &'static str {
     }
 }
 
-/// What the schemas of an example are.
+/// The roles of an example's schemas.
 #[derive(Clone, Copy, PartialEq)]
 enum Shape {
-    /// A writer and a reader, so that the example is about one direction.
+    /// A writer and a reader, checked in one direction.
     Pair,
-    /// Some versions and a proposed schema.
+    /// Existing versions and a proposed schema.
     History,
 }
 
-/// A writer and a reader, or some versions and a proposed schema.
+/// An example from a rule page.
 struct Example {
-    /// The names and the texts, with the proposed schema last.
+    /// File names and contents, with the proposed schema last.
     files: Vec<(String, String)>,
     shape: Shape,
-    /// What the page says about a value.
+    /// The documented effect on a value.
     consequence: String,
     profile: Option<Profile>,
     root: Option<String>,
@@ -158,7 +159,8 @@ impl Example {
         report
     }
 
-    /// The arguments of `check`, and its output. Other warnings and infos are off, so that a new one changes no snapshot.
+    /// Returns the `check` arguments and output. Disables other warning and info rules, so that
+    /// adding a rule does not change existing snapshots.
     fn transcript(&self, rule: &Rule, options: &str) -> (String, String) {
         let directory = Scratch::new();
         self.files
@@ -319,7 +321,8 @@ fn safe_examples_are_compatible() {
     }
 }
 
-/// After each breaking example, the page says what happens to a value, as reports do, but without the versions.
+/// Each breaking example is followed by its effect on a value, worded as in reports but without
+/// version names.
 #[test]
 fn breaking_examples_show_what_happens_to_a_value() {
     let shorten = |line: &str| {
@@ -372,7 +375,7 @@ fn examples_match_the_snapshot_of_their_rule() {
         for mut example in examples(rule, reported(rule)) {
             let (args, text) = example.transcript(rule, "");
             writeln!(out, "$ protoward check {args}\n{text}").expect("memory");
-            // The opposite edit, unless it is harmless: a new service breaks nobody.
+            // Also test the reverse edit, unless it is harmless, like adding a service.
             example.files.reverse();
             let example = Example::new(rule, example.files, example.shape);
             let (args, text) = example.transcript(rule, "");

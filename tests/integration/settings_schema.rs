@@ -1,4 +1,4 @@
-//! Settings files fit the published schema, and mistakes do not.
+//! The published schema accepts valid settings files and rejects invalid ones.
 
 use std::fs;
 use std::path::Path;

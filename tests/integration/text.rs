@@ -1,4 +1,5 @@
-//! The text output of `check` for several versions, unusual elements and many findings. `rule_pages.rs` has that of each rule.
+//! Text output of `check` for multiple versions, unusual elements and many findings.
+//! `rule_pages.rs` covers per-rule output.
 
 use std::fmt::Write as _;
 
@@ -75,7 +76,7 @@ fn the_worst_impact_of_all_versions_is_shown() {
     );
 }
 
-/// Changes of map values, and types that replace others.
+/// Changed map values and replaced types.
 #[test]
 fn maps_and_replaced_types() {
     let directory = Scratch::new();
@@ -109,7 +110,7 @@ fn only_the_first_findings_are_shown_in_full() {
         directory.write("new.proto", &order(&fields("string")));
         let text = directory.transcript("new.proto --against old.proto");
         let count = |start: &str| text.lines().filter(|line| line.starts_with(start)).count();
-        // The third line that starts like a finding counts the rest.
+        // The third `error[…]` line summarizes the remaining findings.
         assert_eq!((count("error[TYPE_CHANGED]"), count("new.proto:")), (3, 10));
         assert_eq!(
             count("2000 breaking changes"),

@@ -1,6 +1,6 @@
-//! Runs the scenarios in `tests/data/scenarios/` through the built program.
+//! Runs the scenarios in `tests/data/scenarios/` against the binary.
 //!
-//! A scenario is a test that is written as data: some files, command lines, and what must come out.
+//! A scenario is a data-driven test with files, command lines and expected results.
 //! `tests/data/scenarios/README.md` describes the format.
 
 #[path = "../support"]
@@ -26,7 +26,6 @@ use crate::support::server::{self, Server};
 
 type Result<T = ()> = std::result::Result<T, Box<dyn Error>>;
 
-/// Returns from the function with an error, whose message is formatted as by `format!`.
 macro_rules! fail {
     ($($message:tt)*) => {
         return Err(format!($($message)*).into())
@@ -37,19 +36,19 @@ macro_rules! fail {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Scenario {
-    /// What happens, and why the result is right.
+    /// Describes the scenario and justifies the expected result.
     about: String,
     /// Whether it needs Unix even without scripts, for example because of a file name.
     #[serde(default)]
     unix: bool,
     #[serde(default, rename = "commit")]
     commits: Vec<Commit>,
-    /// The text of each file that is written after the commits, by its path.
+    /// Files to write after the commits, keyed by path.
     #[serde(default)]
     files: BTreeMap<String, String>,
-    /// A script that runs after the commits and files are made.
+    /// A script to run after creating the commits and files.
     setup: Option<String>,
-    /// The answers of a registry, by request.
+    /// Mock registry responses, keyed by request.
     #[serde(default)]
     server: BTreeMap<String, String>,
     #[serde(rename = "run")]
@@ -61,7 +60,7 @@ impl Scenario {
         Ok(toml::from_str(&fs::read_to_string(file)?)?)
     }
 
-    /// Scripts may use symlinks, permissions and devices, so none counts as portable.
+    /// Scripts can use symlinks, permissions and devices, so they are never considered portable.
     fn needs_unix(&self) -> bool {
         let has_script = |run: &Run| run.before.is_some() || run.after.is_some();
         self.unix || self.setup.is_some() || self.runs.iter().any(has_script)
@@ -77,13 +76,13 @@ struct Commit {
     /// The paths to delete.
     #[serde(default)]
     remove: Vec<String>,
-    /// The text of each file to write, by its path.
+    /// Files to write, keyed by path.
     #[serde(default)]
     files: BTreeMap<String, String>,
     tag: Option<String>,
 }
 
-/// One run of the program, and what is expected of it.
+/// One invocation and its expected results.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Run {
@@ -101,7 +100,7 @@ struct Run {
     exit: i32,
     /// The expected findings, in the form that [`Finding::matches`] describes.
     reports: Option<Vec<String>>,
-    /// Whether `reports` must list all warnings, too.
+    /// Whether `reports` must also list all warnings.
     #[serde(default)]
     exactly: bool,
     /// The expected values in the report, by JSON pointer.
@@ -111,7 +110,7 @@ struct Run {
     says: Vec<String>,
     #[serde(default)]
     never_says: Vec<String>,
-    /// Patterns for all requests that the registry gets, in any order.
+    /// Patterns for all expected registry requests, in any order.
     requests: Option<Vec<String>>,
     /// A script that runs after the program, and must succeed.
     after: Option<String>,
@@ -122,7 +121,7 @@ impl Run {
         self.reports.is_some() || !self.json.is_empty()
     }
 
-    /// Whether any error would do. All have the exit code 2, and most repeat an argument.
+    /// Whether the expectations are too weak: every error exits with 2, and most echo an argument.
     fn accepts_any_error(&self) -> bool {
         self.exit == 2 && self.says.iter().all(|words| self.args.contains(words))
     }
@@ -164,7 +163,7 @@ fn scenario_files(directory: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Plays one scenario. Stops at the first run that fails, because later runs may depend on it.
+/// Runs one scenario. Stops at the first failed run, because later runs can depend on it.
 fn play(file: &Path) -> Result {
     let scenario = Scenario::read(file)?;
 
@@ -184,8 +183,8 @@ fn play(file: &Path) -> Result {
     Ok(())
 }
 
-/// Starts a registry that gives these answers, and a 404 for any other request. `None` if there
-/// are no answers.
+/// Starts a mock registry that serves `answers` and returns 404 otherwise. Returns `None` if
+/// `answers` is empty.
 fn start_registry(answers: BTreeMap<String, String>) -> Option<Server> {
     if answers.is_empty() {
         return None;
@@ -200,8 +199,8 @@ fn start_registry(answers: BTreeMap<String, String>) -> Option<Server> {
     }))
 }
 
-/// Splits an answer such as `403 {"message": "no"}` into its status and its body. The status is 200
-/// if the answer does not start with one.
+/// Splits a response such as `403 {"message": "no"}` into status and body. The status defaults to
+/// 200.
 fn split_status(answer: &str) -> (u16, &str) {
     if let Some((first_word, body)) = answer.split_once(' ')
         && let Ok(status) = first_word.parse()
@@ -215,23 +214,22 @@ fn split_status(answer: &str) -> (u16, &str) {
 struct Sandbox {
     /// The value of `HOME`. It also holds files that the scenario must not see.
     home: PathBuf,
-    /// The directory with the files of the scenario.
+    /// The scenario's working directory.
     work: PathBuf,
-    /// The value of `PATH`, in which scripts find the program.
+    /// The value of `PATH`, which includes the binary under test.
     search_path: String,
     registry: Option<Server>,
 }
 
-/// What came out of one run of the program.
+/// The result of one invocation.
 struct Outcome {
-    /// The result of the command line as the scenario has it.
+    /// The output of the unmodified command line.
     output: Output,
     /// The JSON report, or null if there is none.
     report: Value,
 }
 
 impl Sandbox {
-    /// Creates a sandbox in the empty directory `home`.
     fn new(home: &Path, registry: Option<Server>) -> Result<Self> {
         let home = dunce::canonicalize(home)?;
         let work = home.join("work");
@@ -255,7 +253,7 @@ impl Sandbox {
         })
     }
 
-    /// Makes the commits and files of a scenario, and runs its `setup` script.
+    /// Creates a scenario's commits and files, and runs its `setup` script.
     fn prepare(&self, scenario: &Scenario) -> Result {
         if !scenario.commits.is_empty() {
             self.git(&["init", "-b", "main"])?;
@@ -292,7 +290,7 @@ impl Sandbox {
         Ok(())
     }
 
-    /// Runs the program between the two scripts of a run, and checks all that the run expects.
+    /// Runs the `before` script, the program and the `after` script, and checks all expectations.
     fn play_run(&self, run: &Run) -> Result {
         if run.accepts_any_error() {
             fail!("`exit = 2` needs `says`, with words of the error that are not in `args`");
@@ -307,7 +305,7 @@ impl Sandbox {
             fail!("{error}\n{}", printed_text(&outcome.output));
         }
 
-        // They are taken in any case, so that they do not count for the next run.
+        // Always drain the requests, so that they do not leak into the next run.
         let requests = self.take_requests();
         if let Some(patterns) = &run.requests {
             compare_requests(patterns, &requests)?;
@@ -319,7 +317,7 @@ impl Sandbox {
         Ok(())
     }
 
-    /// Runs the command line as it is written, and gets the JSON report if the run needs it.
+    /// Runs the command line as written, and collects the JSON report if needed.
     fn run_program(&self, run: &Run, args: &[String]) -> Result<Outcome> {
         let has_report = matches!(subcommand(args), Some("check" | "accept" | "audit"));
         if !has_report || !run.needs_report() {
@@ -328,8 +326,8 @@ impl Sandbox {
             return Ok(Outcome { output, report });
         }
 
-        // Asking for JSON changes what the program computes, so that is a run of its own. It comes
-        // first, and leaves no traces.
+        // Requesting JSON changes what the program computes, so do it first in a separate run
+        // without side effects.
         let with_report = if writes_files(args) {
             self.on_copy_of_files(|| self.run_with_report(run, args))?
         } else {
@@ -352,7 +350,7 @@ impl Sandbox {
 
     /// Runs a subcommand with an additional `--report`, which writes the JSON report to a file.
     fn run_with_report(&self, run: &Run, args: &[String]) -> Result<Outcome> {
-        // If the program writes no report, that of the previous run must not be read.
+        // Clear the previous report, in case this run writes none.
         let file = self.home.join("report.json");
         fs::write(&file, "")?;
 
@@ -366,8 +364,8 @@ impl Sandbox {
         Ok(Outcome { output, report })
     }
 
-    /// Does something while a copy stands in for the files of the scenario, and then puts the
-    /// originals back. The copy has the same path, because links and git may name it.
+    /// Runs `action` on a copy of the scenario's files, then restores the originals. The copy uses
+    /// the same path, because symlinks and git can refer to it.
     fn on_copy_of_files(&self, action: impl FnOnce() -> Result<Outcome>) -> Result<Outcome> {
         let aside = tempfile::tempdir_in(&self.home)?;
         let original = aside.path().join("original");
@@ -385,7 +383,7 @@ impl Sandbox {
         outcome
     }
 
-    /// The requests that the registry got since the last call, as `POST /path body`.
+    /// The registry requests received since the last call, as `POST /path body`.
     fn take_requests(&self) -> Vec<String> {
         let Some(registry) = &self.registry else {
             return Vec::new();
@@ -399,7 +397,7 @@ impl Sandbox {
         lines
     }
 
-    /// A command for the program, with the directory, the variables and the input of a run.
+    /// Builds the command with the run's working directory, environment and stdin.
     fn program(&self, run: &Run) -> Result<Command> {
         let mut command = self.command(PROGRAM);
         command.current_dir(self.work.join(&run.cwd));
@@ -418,7 +416,7 @@ impl Sandbox {
         Ok(command)
     }
 
-    /// Runs a script, in which each command must succeed.
+    /// Runs a script with `bash -e`.
     fn shell(&self, script: &str) -> Result {
         let output = self.command("bash").args(["-ec", script]).output()?;
         if !output.status.success() {
@@ -435,7 +433,7 @@ impl Sandbox {
         Ok(())
     }
 
-    /// A command that runs in the sandbox, and knows nothing of the user's settings.
+    /// Builds a sandboxed command, isolated from the user's configuration.
     fn command(&self, program: &str) -> Command {
         let mut command = process::command(program);
         command
@@ -459,7 +457,7 @@ impl Sandbox {
         command
     }
 
-    /// Writes each text to its path, and creates the directories.
+    /// Writes `files`, creating parent directories.
     fn write_files(&self, files: &BTreeMap<String, String>) -> Result {
         for (name, text) in files {
             let path = self.work.join(name);
@@ -489,20 +487,19 @@ fn parse_report(bytes: &[u8]) -> Value {
     serde_json::from_slice(bytes).unwrap_or(Value::Null)
 }
 
-/// Standard output, and then standard error.
 fn printed_text(output: &Output) -> String {
     let stdout = String::from_utf8_lossy(&output.stdout);
     let stderr = String::from_utf8_lossy(&output.stderr);
     format!("{stdout}{stderr}")
 }
 
-/// Fails unless the exit code, the report and the printed text are as the run expects.
+/// Checks the exit code, report and output against the run's expectations.
 fn compare_outcome(run: &Run, outcome: &Outcome) -> Result {
-    // Where lines are wrapped does not matter.
+    // Ignore line wrapping.
     let printed = printed_text(&outcome.output);
     let text = printed.split_whitespace().collect::<Vec<_>>().join(" ");
 
-    // The usage that follows a mistyped option could satisfy `says`.
+    // The usage text printed for a mistyped option could satisfy `says` by accident.
     if text.contains("unexpected argument") || text.contains("unrecognized subcommand") {
         fail!("unknown option or command");
     }
@@ -528,8 +525,8 @@ fn compare_outcome(run: &Run, outcome: &Outcome) -> Result {
     Ok(())
 }
 
-/// If the run lists findings, fails unless the report has all of them, and no other errors or
-/// undecided findings. With `exactly`, it must have no other warnings either.
+/// Checks that the report contains all expected findings, and no other errors or undecided
+/// findings. With `exactly`, extra warnings also fail.
 fn compare_findings(run: &Run, report: &Value) -> Result {
     let Some(expected_lines) = &run.reports else {
         return Ok(());
@@ -555,8 +552,7 @@ fn compare_findings(run: &Run, report: &Value) -> Result {
     Ok(())
 }
 
-/// Fails unless the report has the expected value at a JSON pointer. The string `absent` stands
-/// for a value that does not exist.
+/// Checks the value at a JSON pointer. The string `absent` expects a missing value.
 fn compare_json_value(report: &Value, pointer: &str, expected: &Value) -> Result {
     if report.is_null() {
         fail!("there is no JSON");
@@ -572,7 +568,7 @@ fn compare_json_value(report: &Value, pointer: &str, expected: &Value) -> Result
     Ok(())
 }
 
-/// Replaces each null in a value by the string `null`. Scenarios write it so, since TOML has none.
+/// Replaces JSON nulls with the string `null`, which scenarios use because TOML has no null.
 fn spell_null(value: &Value) -> Value {
     match value {
         Value::Null => "null".into(),
@@ -659,7 +655,7 @@ impl<'a> Finding<'a> {
 
     /// Whether a line such as `error TYPE_CHANGED shop.Order.id` describes this finding.
     ///
-    /// The rule can be `A|B` if either is right. The element can be left out, or contain `*`.
+    /// The rule can be `A|B` to accept either. The element is optional and can contain `*`.
     fn matches(&self, line: &str) -> bool {
         let Some((kind, rest)) = line.split_once(' ') else {
             return false;
@@ -675,7 +671,7 @@ impl<'a> Finding<'a> {
     }
 }
 
-/// Whether the whole text matches a pattern, in which `*` stands for any text.
+/// Whether all of `text` matches `pattern`, where `*` matches any substring.
 fn matches_pattern(pattern: &str, text: &str) -> bool {
     let literals: Vec<String> = pattern.split('*').map(regex_lite::escape).collect();
     let regex = Regex::new(&format!("^{}$", literals.join(".*")));

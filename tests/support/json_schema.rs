@@ -1,9 +1,9 @@
-//! Validates JSON with the keywords of JSON Schema that our schemas and the one of SARIF use.
+//! A minimal JSON Schema validator, covering the keywords in our schemas and SARIF's.
 
 use regex_lite::Regex;
 use serde_json::Value;
 
-/// Keywords that restrict nothing. URIs have a test of their own.
+/// Keywords that are not validated. URIs are tested separately.
 const ANNOTATIONS: [&str; 9] = [
     "$schema",
     "$id",
@@ -16,18 +16,18 @@ const ANNOTATIONS: [&str; 9] = [
     "definitions",
 ];
 
-/// The mistakes in a document that should fit a schema.
+/// Validates `document` against `schema`.
 pub(crate) fn errors(document: &Value, schema: &Value) -> Vec<String> {
     Validator { root: schema }.validate(document, schema, "")
 }
 
 struct Validator<'a> {
-    /// The whole schema, which references point into.
+    /// The root schema, for resolving references.
     root: &'a Value,
 }
 
 impl Validator<'_> {
-    /// The mistakes in the value at `path` of the document.
+    /// Returns the validation errors for the value at `path`.
     fn validate(&self, value: &Value, schema: &Value, path: &str) -> Vec<String> {
         // The schema `true` allows everything, and `false` nothing.
         let keywords = match schema {
@@ -54,15 +54,15 @@ impl Validator<'_> {
         errors
     }
 
-    /// The schema that a reference such as `#/$defs/name` points at.
+    /// Resolves a reference such as `#/$defs/name`.
     fn resolve(&self, reference: &Value) -> &Value {
         let uri = reference.as_str().expect("a reference");
         let pointer = uri.strip_prefix('#').expect("a local reference");
         self.root.pointer(pointer).expect(pointer)
     }
 
-    /// Whether a value meets a keyword that is about the value as a whole. As JSON Schema demands,
-    /// a keyword for numbers, strings, arrays or objects is met by values of all other types.
+    /// Whether `value` as a whole satisfies `keyword`. Per JSON Schema, type-specific keywords
+    /// accept values of other types.
     fn is_met(&self, keyword: &str, rule: &Value, value: &Value) -> bool {
         match keyword {
             "type" if rule.is_array() => items(rule).iter().any(|name| has_type(value, name)),
@@ -94,7 +94,7 @@ impl Validator<'_> {
         }
     }
 
-    /// How many schemas in an array a value fits.
+    /// Counts the `schemas` that `value` satisfies.
     fn count_fitting(&self, value: &Value, schemas: &Value) -> usize {
         items(schemas)
             .iter()
@@ -103,15 +103,14 @@ impl Validator<'_> {
     }
 }
 
-/// A property of an object or an item of an array, with the schema that it must fit.
+/// An object property or array item, with its schema.
 struct Member<'a> {
     name: &'a str,
     value: &'a Value,
     schema: &'a Value,
 }
 
-/// The members of a value that the keyword `properties`, `additionalProperties` or `items` of its
-/// schema applies to.
+/// The members of `value` covered by `properties`, `additionalProperties` or `items`.
 fn members<'a>(keyword: &str, value: &'a Value, schema: &'a Value) -> Vec<Member<'a>> {
     let mut members = Vec::new();
     if keyword == "items" {
@@ -162,7 +161,7 @@ fn has_duplicates(items: &[Value]) -> bool {
     false
 }
 
-/// The items of an array. Other values have none.
+/// The items of a JSON array, or an empty slice for other values.
 fn items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }

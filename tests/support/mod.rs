@@ -19,8 +19,8 @@ pub(crate) fn protoward() -> Command {
     command(process::PROGRAM)
 }
 
-/// Reports a part of a test that cannot run on this machine. Bypasses the capture of test output,
-/// so that it is always visible.
+/// Reports that part of a test cannot run on this machine. Bypasses output capture, so that the
+/// message is always visible.
 #[cfg(unix)]
 pub(crate) fn skipped(what: &str) {
     let _ = writeln!(std::io::stderr(), "SKIPPED: {what}");

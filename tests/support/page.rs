@@ -1,8 +1,7 @@
-//! Parses the pages of rules.
+//! Parses rule pages.
 
 use std::str::Lines;
 
-/// A parsed page.
 pub(crate) struct Page {
     pub(crate) title: &'static str,
     /// The first paragraph.
@@ -10,17 +9,17 @@ pub(crate) struct Page {
     pub(crate) sections: Vec<Section>,
 }
 
-/// What follows a heading of the second level.
+/// A section under a `##` heading.
 pub(crate) struct Section {
     pub(crate) title: &'static str,
-    /// The number of lines outside code blocks that are not empty.
+    /// The number of non-empty lines outside code blocks.
     pub(crate) prose_lines: usize,
     pub(crate) blocks: Vec<Block>,
 }
 
-/// A fenced block of code.
+/// A fenced code block.
 pub(crate) struct Block {
-    /// What follows the opening fence, such as `proto old`.
+    /// The info string, such as `proto old`.
     pub(crate) tag: &'static str,
     pub(crate) text: String,
 }
@@ -45,7 +44,7 @@ impl Page {
     }
 }
 
-/// Parses the rest of a page, and ignores what comes before the first section.
+/// Parses the remaining lines, skipping any text before the first section.
 fn parse_sections(mut lines: Lines<'static>) -> Vec<Section> {
     let mut sections = Vec::new();
     while let Some(line) = lines.next() {

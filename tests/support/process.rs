@@ -5,8 +5,8 @@ use std::process::Command;
 /// The path of the binary under test.
 pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_protoward");
 
-/// The variables that programs need. The others would change results: CI systems and git hooks set
-/// some that choose what to compare with.
+/// Variables passed to child processes. Others could affect results: CI systems and git hooks set
+/// variables that select the baseline.
 const KEPT_VARIABLES: [&str; 9] = [
     "PATH",
     "HOME",
@@ -19,12 +19,12 @@ const KEPT_VARIABLES: [&str; 9] = [
     "LLVM_PROFILE_FILE",
 ];
 
-/// A command with an environment that is the same everywhere.
+/// Creates a command with a minimal environment.
 pub(crate) fn command(program: &str) -> Command {
     let mut command = Command::new(program);
     command.env_clear();
     for (name, value) in std::env::vars_os() {
-        // Windows ignores the case of these names.
+        // Variable names are case-insensitive on Windows.
         if KEPT_VARIABLES
             .iter()
             .any(|kept| name.eq_ignore_ascii_case(kept))

@@ -1,16 +1,17 @@
-//! Random numbers, and the loop of random tests. `tests/unit/` compiles this file, too.
+//! Random numbers and the property test driver. Also compiled into `tests/unit/`.
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-/// A generator of random numbers (xorshift), which are the same in every run.
+/// A deterministic xorshift generator.
 pub(crate) struct Random {
     state: u64,
 }
 
 impl Random {
     pub(crate) fn new(seed: u64) -> Self {
-        // Seeds are 0, 1, 2…, but the state must not be 0, and similar states start alike.
+        // Scramble the sequential seeds: the state must be nonzero, and similar states give similar
+        // initial output.
         let state = 0x9e37_79b9_7f4a_7c15 ^ seed.wrapping_mul(0xd134_2543_de82_ef95);
         Self { state }
     }
@@ -28,7 +29,6 @@ impl Random {
         usize::try_from(self.next() % end as u64).unwrap_or(0)
     }
 
-    /// One of several values.
     pub(crate) fn pick<'a, T>(&mut self, all: &'a [T]) -> &'a T {
         &all[self.below(all.len())]
     }
@@ -46,15 +46,14 @@ pub(crate) fn sample(full: usize) -> usize {
     full.div_ceil(SAMPLE_RATIO)
 }
 
-/// The time at which random tests end in a long run (`.ci/long-tests`).
+/// The deadline for a long run (`.ci/long-tests`).
 static DEADLINE: LazyLock<Option<Instant>> = LazyLock::new(|| {
     let seconds = std::env::var("PROTOWARD_TEST_SECONDS").ok()?;
     let seconds = seconds.parse().expect("PROTOWARD_TEST_SECONDS is a number");
     Some(Instant::now() + Duration::from_secs(seconds))
 });
 
-/// Runs a check on random cases: `count` of them, or more in a long run. The first cases are the
-/// same in every run.
+/// Runs `check` on `count` deterministic random cases, or more in a long run.
 pub(crate) fn repeat(count: usize, mut check: impl FnMut(&mut Random)) {
     let mut seed = 0;
     while seed < count as u64 || is_time_left() {
@@ -64,12 +63,12 @@ pub(crate) fn repeat(count: usize, mut check: impl FnMut(&mut Random)) {
     }
 }
 
-/// Whether this is a long run that has not reached its end.
+/// Whether this is a long run with time remaining.
 fn is_time_left() -> bool {
     DEADLINE.is_some_and(|deadline| Instant::now() < deadline)
 }
 
-/// Prints the seed of a case whose check panics.
+/// Prints the seed if a case panics.
 struct SeedOfFailure(u64);
 
 impl Drop for SeedOfFailure {

@@ -11,7 +11,6 @@ pub(crate) struct Scratch {
 }
 
 impl Scratch {
-    /// Creates an empty directory that no other test uses.
     pub(crate) fn new() -> Self {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let process = std::process::id();
@@ -32,7 +31,7 @@ impl Scratch {
         scratch
     }
 
-    /// A command that runs in a subdirectory, and knows nothing of the user's git settings.
+    /// Creates a command in a subdirectory, isolated from the user's git configuration.
     pub(crate) fn command(&self, program: &str, directory: &str) -> Command {
         let mut command = super::command(program);
         command.current_dir(self.path.join(directory));
@@ -63,14 +62,14 @@ impl Scratch {
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 
-    /// Writes a file, and creates its directories.
+    /// Writes a file, creating parent directories.
     pub(crate) fn write(&self, file: &str, text: &str) {
         let path = self.path.join(file);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
         fs::write(path, text).expect("a file");
     }
 
-    /// Writes files of `repo` and commits them.
+    /// Writes `files` into `repo` and commits them.
     #[track_caller]
     pub(crate) fn commit(&self, files: &[(&str, &str)]) {
         for (name, text) in files {
@@ -96,7 +95,7 @@ impl Scratch {
         self.run(directory, &[&["check"], args].concat(), env)
     }
 
-    /// The standard error and the standard output of `check`, and its exit code unless that is 0.
+    /// Runs `check` and returns its stderr, stdout and any nonzero exit code.
     pub(crate) fn transcript(&self, args: &str) -> String {
         let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), ".");
         let output = command
@@ -141,7 +140,7 @@ impl Drop for Scratch {
 /// The result of a run.
 #[derive(Debug)]
 pub(crate) struct Output {
-    /// The exit code. `None` if a signal ended the program.
+    /// The exit code, or `None` if killed by a signal.
     pub(crate) exit: Option<i32>,
     /// Standard output and then standard error.
     pub(crate) text: String,
@@ -155,7 +154,7 @@ impl Output {
         values.next().expect(&self.text).expect(&self.text)
     }
 
-    /// Asserts that the program exited with this code, and printed each of the `parts`.
+    /// Asserts the exit code, and that the output contains all of `parts`.
     #[track_caller]
     pub(crate) fn exits_with(&self, exit: i32, parts: &[&str]) -> &Self {
         assert!(

@@ -1,4 +1,4 @@
-//! A small HTTP server on the loopback address, which plays a registry or its faults.
+//! A small loopback HTTP server for mocking registries and their failures.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -7,7 +7,7 @@ use std::thread;
 
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
-/// What a client sent.
+/// A recorded request.
 #[derive(Clone, Debug, Default)]
 #[expect(dead_code, reason = "each test binary reads different fields")]
 pub(crate) struct Request {
@@ -15,7 +15,7 @@ pub(crate) struct Request {
     pub(crate) line: String,
     pub(crate) authorization: Option<String>,
     pub(crate) body: String,
-    /// The number of the connection that it came on.
+    /// Identifies the connection it arrived on.
     pub(crate) connection: usize,
 }
 
@@ -25,10 +25,10 @@ pub(crate) struct Server {
     responder: Arc<Responder>,
 }
 
-/// Writes the answer to a request. If it fails, the connection is closed.
+/// Writes the response to a request. An error closes the connection.
 type Handler = dyn Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync;
 
-/// What the threads of all connections share.
+/// State shared by all connection threads.
 struct Responder {
     tls: Option<Arc<ServerConfig>>,
     handler: Box<Handler>,
@@ -36,7 +36,7 @@ struct Responder {
 }
 
 impl Server {
-    /// Starts a server that speaks HTTPS if it has settings for TLS, and otherwise HTTP.
+    /// Starts a server, using HTTPS if `tls` is given.
     pub(crate) fn start(
         tls: Option<ServerConfig>,
         handler: impl Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
@@ -65,7 +65,7 @@ impl Server {
     }
 }
 
-/// Serves each connection on a thread of its own.
+/// Serves each connection on its own thread.
 fn accept_connections(listener: &TcpListener, responder: &Arc<Responder>) {
     for (connection, socket) in listener.incoming().flatten().enumerate() {
         let responder = Arc::clone(responder);
@@ -103,7 +103,7 @@ impl Responder {
 
 /// Reads the next request. `None` if the client has closed the connection.
 fn read_request(stream: &mut impl BufRead, connection: usize) -> io::Result<Option<Request>> {
-    // An empty line ends the head.
+    // An empty line ends the headers.
     let mut head = Vec::new();
     for line in stream.lines() {
         let line = line?;
@@ -128,14 +128,13 @@ fn read_request(stream: &mut impl BufRead, connection: usize) -> io::Result<Opti
     }))
 }
 
-/// The value in the line `name: value`.
 fn header<'a>(lines: &'a [String], name: &str) -> Option<&'a str> {
     lines
         .iter()
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
 }
 
-/// Writes a complete answer. Each of the `headers` ends with `\r\n`.
+/// Writes a complete response. Each line in `headers` must end with CRLF.
 pub(crate) fn answer(
     out: &mut dyn Write,
     status: u16,

@@ -1,10 +1,10 @@
-//! Snapshots of output. `UPDATE=1 cargo test` updates them. `tests/unit/` compiles this file, too.
+//! Output snapshots, updated by `UPDATE=1 cargo test`. Also compiled into `tests/unit/`.
 
 use std::fs;
 use std::path::Path;
 
-/// Compares a text with the file `name`, relative to the package root. Escape
-/// characters are shown as `␛`.
+/// Compares `text` with the file `name`, relative to the package root. Escape characters are shown
+/// as `␛`.
 #[track_caller]
 pub(crate) fn snapshot(name: &str, text: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);

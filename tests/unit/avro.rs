@@ -1,6 +1,7 @@
-//! Compares our results with those of Avro for Java behind Pulsar's registry (`tests/data/conformance/avro-core.jsonl`).
+//! Compares our results with Java Avro as used by Pulsar's registry
+//! (`tests/data/conformance/avro-core.jsonl`).
 //!
-//! `PROTOWARD_VECTORS` can name a folder with more of them, in `avro-full.jsonl`.
+//! Set `PROTOWARD_VECTORS` to a directory containing `avro-full.jsonl` to run more vectors.
 
 use std::ops::Range;
 use std::path::Path;
@@ -15,7 +16,7 @@ fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {
     AvroSchema::parse_all(&[text.as_bytes()])
 }
 
-/// All claims. `None` if the comparison is too complex.
+/// Returns all violations, or `None` if the comparison is too complex.
 fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<AvroNode>>> {
     let schemas = OldNew {
         old: writer,
@@ -34,7 +35,7 @@ fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<Avr
     Some(violations)
 }
 
-/// The problems that Avro's own check finds, in a comparison that ends.
+/// Returns the violations that Avro's own check detects. Panics if the comparison is too complex.
 #[track_caller]
 fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Violation<AvroNode>> {
     compare(writer, reader)
@@ -167,7 +168,7 @@ fn parse(text: &str) -> AvroSchema {
     try_parse(text).unwrap_or_else(|error| panic!("{error:?}"))
 }
 
-/// A record with some fields.
+/// A `shop.Order` record with `fields`.
 fn order(fields: &str) -> AvroSchema {
     parse(&format!(
         r#"{{"type": "record", "name": "shop.Order", "fields": [{fields}]}}"#
@@ -208,7 +209,7 @@ fn deep_nesting_is_an_error() {
     }
 }
 
-/// Two cycles of records with the same short name, whose lengths have no common divisor.
+/// A cycle of records with the same simple name. Tests compare two cycles of coprime lengths.
 fn cycle(count: usize) -> AvroSchema {
     let define = |at| {
         let field = format!(
@@ -274,7 +275,7 @@ fn large_unions_of_renamed_records() {
     assert!(compare(&union(3_000, "a."), &union(3_001, "b.")).is_none());
 }
 
-/// Each member of the writer's union is looked for in that of the reader.
+/// Each branch of the writer's union is looked up in the reader's union.
 #[test]
 fn large_unions_that_gain_a_member() {
     let union = |count: usize| {
@@ -326,11 +327,11 @@ fn long_inherited_names_are_an_error() {
     );
     assert_eq!(
         try_parse(&text).expect_err("too long").message,
-        "the names are too long"
+        "the combined names are too long"
     );
 }
 
-/// Readers of JSON ignore aliases, so only they have to try each member of the union on each other.
+/// JSON readers ignore aliases, so only they have to try every pair of union branches.
 #[test]
 fn limit_that_only_readers_of_json_reach() {
     let members = records(0..1_000, |_| r#"{"name": "a", "type": "int"}"#.to_owned());

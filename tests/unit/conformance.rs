@@ -1,5 +1,5 @@
-//! Compares our results with those of the broker's own checker (`tests/data/conformance/`): the first finding in JSON, and the
-//! amount of work.
+//! Compares our first JSON finding and work count with the broker's own checker
+//! (`tests/data/conformance/`).
 
 use std::path::Path;
 
@@ -79,7 +79,7 @@ pub(crate) fn vectors(name: &str) -> Vec<Value> {
         .collect()
 }
 
-/// The native data of one side, as text or, if it is not text, in base64.
+/// Returns one side's native data, which the vector stores as text or base64.
 pub(crate) fn data(vector: &Value, side: &str) -> Vec<Vec<u8>> {
     let list = |value: &Value| {
         value
@@ -112,7 +112,7 @@ fn to_json(report: &CheckReport) -> Value {
     serde_json::from_str::<Value>(&json).expect("JSON")["subjects"][0].take()
 }
 
-/// Asks the checker without a registry (contract, section 1).
+/// Builds a subject for the checker alone, without a registry (contract, section 1).
 fn checker(vector: &Value) -> Subject {
     let (existing, proposed) = (data(vector, "existing"), data(vector, "proposed"));
     let strategy = strategy(vector["strategy"].as_str().expect("a strategy"));
@@ -127,7 +127,7 @@ fn checker(vector: &Value) -> Subject {
     )
 }
 
-/// Passes the history and the proposed schema in the format of the registry's REST interface.
+/// Builds a subject from the history and proposed schema in the registry's REST format.
 fn registry(vector: &Value) -> Subject {
     let history: Vec<_> = vector["history"]
         .as_array()
@@ -153,7 +153,8 @@ fn registry(vector: &Value) -> Subject {
     }
 }
 
-/// A version in the format of the REST interface, where the data of a `KEY_VALUE` schema is the JSON text of its components.
+/// Converts a version to the REST format, where `KEY_VALUE` data is the JSON text of its
+/// components.
 fn rest(version: &Value) -> Value {
     let mut out = version.clone();
     let Some(encoded) = version.get("data_b64").and_then(Value::as_str) else {

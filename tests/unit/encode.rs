@@ -30,8 +30,8 @@ pub(crate) fn encode_set<'f, 'a: 'f>(
     out.encoded
 }
 
-/// Moves all written options out of a file. Their bytes differ between equal descriptors, so tests
-/// compare them apart from the rest, or not at all.
+/// Removes and returns a file's written options. Equal descriptors can encode them differently, so
+/// tests compare them separately or ignore them.
 pub(crate) fn take_options(file: &mut FileDescriptor<'_>) -> Vec<WrittenOptions> {
     let mut places = vec![&mut file.options];
     let mut fields: Vec<_> = file.extensions.iter_mut().collect();
@@ -63,7 +63,7 @@ pub(crate) fn take_options(file: &mut FileDescriptor<'_>) -> Vec<WrittenOptions>
     places.into_iter().map(std::mem::take).collect()
 }
 
-/// Checks that decoding gives the files that were encoded, apart from their written options.
+/// Asserts that `files` round-trip, ignoring their written options.
 pub(crate) fn assert_read_back(mut files: Vec<FileDescriptor<'_>>) {
     let encoded = encode_set(&files);
     let mut decoded = decode_set(&encoded).expect("encoded descriptors can be decoded");
@@ -254,7 +254,7 @@ impl Writer {
     /// The wire type of strings, bytes and messages.
     const LENGTH_DELIMITED: u32 = 2;
 
-    /// Writes a repeated field of messages. `encode` writes the fields of one of them.
+    /// Writes a repeated message field, calling `encode` for each item.
     fn messages<T>(
         &mut self,
         number: u32,
@@ -290,7 +290,7 @@ impl Writer {
         self.bytes_unless_empty(number, &options.encoded);
     }
 
-    /// Writes the options that were read from a descriptor, as they were encoded there.
+    /// Copies options read from a descriptor in their original encoding.
     fn kept_options(&mut self, options: &WrittenOptions) {
         for option in options.list().iter() {
             if let WrittenOption::Encoded(bytes) = option {
@@ -352,7 +352,7 @@ impl Writer {
 
     fn int(&mut self, number: u32, value: i32) {
         self.tag(number, Self::VARINT);
-        // A negative int32 is written as the int64 of the same value.
+        // A negative int32 is sign-extended to 64 bits.
         self.varint(i64::from(value).cast_unsigned());
     }
 
@@ -362,7 +362,7 @@ impl Writer {
         }
     }
 
-    /// Writes a repeated field of integers, which is not packed.
+    /// Writes an unpacked repeated integer field.
     fn ints(&mut self, number: u32, values: &[i32]) {
         for &value in values {
             self.int(number, value);
@@ -377,7 +377,6 @@ impl Writer {
         self.varint(u64::from(number << 3 | wire_type));
     }
 
-    /// Writes seven bits in each byte, the lowest first. The top bit says that more bytes follow.
     fn varint(&mut self, mut value: u64) {
         loop {
             let [low_byte, ..] = value.to_le_bytes();

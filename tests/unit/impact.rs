@@ -1,4 +1,4 @@
-//! What happens to values, compared with messages that another library writes and reads.
+//! Checks predicted impacts against real messages, using an independent Protobuf library.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ const TYPES: [&str; 19] = [
     "Inner",
 ];
 
-/// Each type as a single field and as a list, packed and not, and a few special fields.
+/// Each type as a singular, packed and unpacked field, plus a few special cases.
 fn declarations() -> Vec<String> {
     let unpacked = |kind: &str| {
         format!("repeated {kind} f = 1 [features.repeated_field_encoding = EXPANDED];")
@@ -99,7 +99,7 @@ fn no_message_shows_more_than_the_impact() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    // For some changes of maps, the few messages that are tried do not show the worst.
+    // For some map changes, the small sample of messages misses the worst case.
     assert!(
         shown * 100 > count * 95,
         "only {shown} of {count} pairs show the impact"

@@ -12,7 +12,7 @@
     )
 )]
 
-// The fuzz targets, and what they need.
+// The fuzz targets and their dependencies.
 mod encode;
 mod schemas;
 mod reference;
@@ -54,7 +54,7 @@ pub fn fuzz(name: &str, bytes: &[u8]) {
     target(bytes);
 }
 
-/// What `check` prints for a report.
+/// The output of `check` for a report.
 struct Rendered {
     stdout: String,
     stderr: String,
@@ -72,8 +72,8 @@ fn render(format: Format, report: ReportView<'_>) -> Rendered {
 /// Creates `target/tmp` if it is missing, and returns its path.
 #[cfg(test)]
 fn temporary_directory() -> std::path::PathBuf {
-    // Cargo sets `CARGO_TARGET_TMPDIR` only for tests outside of the library. So the path is
-    // derived from that of this program, `target/PROFILE/deps/NAME`.
+    // Cargo only sets `CARGO_TARGET_TMPDIR` for integration tests, so derive the path from the test
+    // binary's, `target/PROFILE/deps/NAME`.
     let program = std::env::current_exe().expect("the path of the tests");
     let target = program.ancestors().nth(3).expect("target/PROFILE/deps");
 

@@ -15,7 +15,7 @@ use crate::model::OldNew;
 /// The name of the file that each test compares.
 const FILE: &str = "a.proto";
 
-/// What the files start with that both we and `protoc` read.
+/// The common header of files read by both our parser and `protoc`.
 const HEADER: &str = r#"
     edition = "2024";
     package p;
@@ -28,10 +28,10 @@ const HEADER: &str = r#"
     extend google.protobuf.ExtensionRangeOptions { int32 size = 50001; }
 "#;
 
-/// Two texts, and the changes between them as they are printed.
+/// The old text, the new text, and the expected changes.
 type OptionCase<'a> = (&'a str, &'a str, &'a [&'a str]);
 
-/// Reads a text as a source, or compiles it first.
+/// Loads source text, either directly or through `protoc`.
 type ReadPool = fn(&str) -> Pool;
 
 fn source(text: &str) -> Pool {
@@ -68,7 +68,7 @@ fn link_without_errors(files: Vec<Declarations>) -> Pool {
     pool
 }
 
-/// Returns the compared file, and all that it declares.
+/// Returns the compared file and all its declarations.
 fn elements(pool: &Pool) -> Vec<ElementId> {
     let file = pool.file_named(FILE).expect("the file");
     [vec![ElementId::File(file)], pool.declarations_of(file)].concat()
@@ -82,7 +82,7 @@ fn all_changes(old: &Pool, new: &Pool) -> Vec<String> {
     found.map(|change| change.to_string()).collect()
 }
 
-/// Checks cases whose texts replace the `$` in `template`.
+/// Checks each case, substituting its text for `$` in `template`.
 fn check(template: &str, read: OldNew<ReadPool>, cases: &[OptionCase<'_>]) {
     for &(old, new, expected) in cases {
         let old_pool = (read.old)(&template.replace('$', old));
@@ -156,7 +156,7 @@ fn names_of_custom_options() {
     check("$", SOURCES, cases);
 }
 
-/// Changes of options that we know, which are the same in all formats.
+/// Changes to known options, which are reported identically in all formats.
 #[rustfmt::skip]
 const KNOWN_CASES: &[OptionCase<'_>] = &[
     ("option go_package = 'a';", "option go_package = 'b';", &["go_package: a to b"]),
@@ -177,7 +177,7 @@ const KNOWN_CASES: &[OptionCase<'_>] = &[
      "service S { rpc R(Rule) returns (Rule); }", &["idempotency_level: IDEMPOTENT to absent"]),
 ];
 
-/// Changes that only show if both versions have the same format.
+/// Changes that are only detected if both versions have the same format.
 #[rustfmt::skip]
 const CUSTOM_CASES: &[OptionCase<'_>] = &[
     ("message M { option (p.rule) = {level: -1 shares: [0.5, 2] inner {role: OWNER}}; }",
@@ -235,7 +235,7 @@ fn a_source_is_only_the_same_as_a_descriptor_with_all_its_options() {
         let stored = schema(descriptor(&old));
         assert!(stored.is_same(&schema(source(&old))), "{old}");
 
-        // Descriptors lack the options of extension ranges.
+        // Descriptors omit extension range options.
         if !changes.is_empty() && !new.contains("extensions") {
             assert!(!stored.is_same(&schema(source(&new))), "{new}");
         }
@@ -258,7 +258,7 @@ fn encoded_options_without_a_definition_are_compared_as_bytes() {
         pool
     };
 
-    // Field 1000 is a number, and then a string that ends too early.
+    // Field 1000 changes from a number to a truncated string.
     assert_eq!(
         all_changes(
             &with_option(b"\xc0\x3e\x01"),

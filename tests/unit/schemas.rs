@@ -1,4 +1,4 @@
-//! Builds the inputs of the comparison and of `check` from descriptors and texts, without files.
+//! Builds in-memory inputs for comparisons and `check` from descriptors and source text.
 
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ pub(crate) fn strategy(name: &str) -> Strategy {
     name.parse().unwrap_or(Strategy::Undefined)
 }
 
-/// What Pulsar's broker says about a reader of a writer's values.
+/// Runs our emulation of the Pulsar broker's checker on a writer and reader.
 pub(crate) fn can_read(writer: &Schema, reader: &Schema) -> BrokerReading {
     let matching = Matching::of_roots(OldNew {
         old: writer,
@@ -78,8 +78,8 @@ pub(crate) fn can_read(writer: &Schema, reader: &Schema) -> BrokerReading {
     native_checker::can_read(&matching, Direction::Backward)
 }
 
-/// The worst that the rules say can happen to a value in binary data, by the specification. It is
-/// `None` if they do not know.
+/// The worst impact on binary data that the rules predict from the specification, or `None` if
+/// unknown.
 pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     let matching = Matching::of_roots(OldNew {
         old: writer,

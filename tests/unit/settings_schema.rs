@@ -12,10 +12,10 @@ use crate::model::{self, Checker, Level, Operation, Profile, Strategy};
 use crate::rules;
 use crate::tests::snapshot::snapshot;
 
-/// The table `[rules]`.
+/// The `[rules]` table.
 pub struct Levels;
 
-/// Gives each type a schema that is written out where it is used.
+/// Implements `JsonSchema` with an inline schema for each type.
 macro_rules! schemas {
     ($($name:ty => $schema:expr,)*) => {$(
         impl JsonSchema for $name {
@@ -44,7 +44,7 @@ schemas! {
     Levels => levels(),
 }
 
-/// The usual spelling of each value. The program also takes other cases, and `-` for `_`.
+/// The canonical spelling of each value. The parser also ignores case and accepts `-` for `_`.
 fn names<T: model::Choice>() -> Schema {
     let mut names: Vec<String> = T::listed().map(|value| value.to_string()).collect();
     names.extend(T::listed().filter_map(T::alias).map(str::to_owned));
@@ -66,7 +66,7 @@ fn levels() -> Schema {
     json_schema!({"type": "object", "properties": keys, "additionalProperties": false})
 }
 
-/// TOML has no null, and the defaults of Rust only mean that a key is missing.
+/// Removes nulls, which TOML does not have, and Rust defaults, which only represent missing keys.
 fn without_null(schema: &mut Schema) {
     schema.remove("default");
     if let Some(Value::Array(values)) = schema.get_mut("enum") {
@@ -79,13 +79,13 @@ fn without_null(schema: &mut Schema) {
 
 #[test]
 fn the_published_schema_is_up_to_date() {
-    // Editors know this draft best.
+    // Draft 7 has the best editor support.
     let settings = SchemaSettings::draft07().with_transform(RecursiveTransform(without_null));
     let mut top = settings
         .into_generator()
         .into_root_schema_for::<Settings>()
         .to_value();
-    // One type stands for the top of the file and for a subject.
+    // `Settings` represents both the top level and a subject.
     let mut keys = top["properties"].as_object().expect("keys").clone();
     keys.remove("subject");
     top["properties"]["subject"]["items"] = json!({"type": "object", "properties": keys, "required": ["name"], "additionalProperties": false});

@@ -1,5 +1,5 @@
-//! One function per fuzz target, for libFuzzer and for the tests here. A target panics if the program is wrong, whatever the
-//! input. An invalid input is not a reason to panic.
+//! Fuzz targets, shared by libFuzzer and the unit tests. A panic always indicates a bug, even on
+//! invalid input.
 
 pub(crate) mod live;
 pub(crate) mod options;
@@ -29,7 +29,6 @@ use crate::{
 /// A target and its name.
 pub(crate) type Target = (&'static str, fn(&[u8]));
 
-/// All targets.
 pub(crate) const TARGETS: [Target; 14] = [
     ("native", native),
     ("descriptor_set", descriptor_set),
@@ -60,7 +59,7 @@ pub(crate) fn descriptor_set(bytes: &[u8]) {
     history(bytes, Some(InputType::DescriptorSet));
 }
 
-/// The text of a source.
+/// `.proto` source text.
 pub(crate) fn source(text: &[u8]) {
     let inside = |span: Span| span.start <= span.end && span.end as usize <= text.len();
     for error in syntax::parse("fuzz.proto", text).errors {
@@ -71,13 +70,13 @@ pub(crate) fn source(text: &[u8]) {
     history(text, Some(InputType::Proto));
 }
 
-/// A registry's response, also without the hint that it is one.
+/// A registry response, with and without an explicit input type.
 pub(crate) fn registry(bytes: &[u8]) {
     history(bytes, Some(InputType::Registry));
     history(bytes, None);
 }
 
-/// Two `KEY_VALUE` schemas with a zero byte between them. The bits of the first byte choose the types of their components.
+/// Two NUL-separated `KEY_VALUE` schemas. The bits of the first byte select their component types.
 pub(crate) fn key_value(bytes: &[u8]) {
     let Some((bits, rest)) = bytes.split_first() else {
         return;
@@ -98,7 +97,7 @@ pub(crate) fn key_value(bytes: &[u8]) {
     history(responses.to_string().as_bytes(), Some(InputType::Registry));
 }
 
-/// Two Avro schemas with a zero byte between them.
+/// Two NUL-separated Avro schemas.
 pub(crate) fn avro_schemas(bytes: &[u8]) {
     let mut texts = bytes
         .splitn(2, |byte| *byte == 0)
@@ -120,7 +119,7 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
     history(bytes, Some(InputType::Avro));
 }
 
-/// Two versions of an IDL file, and a third file that they can import, with zero bytes between them.
+/// Three NUL-separated IDL files: two versions, and a file that they can import.
 pub(crate) fn avro_idl(bytes: &[u8]) {
     let mut texts = bytes.splitn(3, |byte| *byte == 0);
     let old = texts.next().unwrap_or_default();
@@ -133,7 +132,7 @@ pub(crate) fn avro_idl(bytes: &[u8]) {
         Ok(schema) => {
             let json = schema.to_json().into_bytes();
             let written = avro::AvroSchema::parse_all(&[&json]);
-            // Inside of a namespace, JSON cannot refer to every type that has none.
+            // From inside a namespace, JSON cannot always refer to a type in the null namespace.
             if let Ok(written) = written {
                 assert_eq!(written.name(), schema.name(), "{bytes:?}");
             }
@@ -197,7 +196,7 @@ pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
     })
 }
 
-/// Two sources with a zero byte between them, of which the second is fixed. Returns whether there is anything to fix.
+/// Two NUL-separated sources. Fixes the second, and returns whether there was anything to fix.
 pub(crate) fn fix(bytes: &[u8]) -> bool {
     let [old, new] = bytes.splitn(2, |byte| *byte == 0).collect::<Vec<_>>()[..] else {
         return false;
@@ -217,7 +216,7 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
         new.iter().all(|byte| rest.any(|kept| kept == byte)),
         "a fix only inserts:\n{text}"
     );
-    // protox rejects the large numbers of a MessageSet, so `--fix` leaves such a file alone.
+    // protox rejects the large field numbers of a MessageSet, so `--fix` skips these files.
     if !text.contains("message_set_wire_format") {
         assert_eq!(objection(new, &fixed), None, "{text}");
     }
@@ -241,7 +240,7 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
     true
 }
 
-/// Checks two sources with the profile that reports the most.
+/// Checks two sources with the strictest profile.
 fn check_texts(old: impl AsRef<[u8]>, new: impl AsRef<[u8]>) -> CheckReport {
     let mut subject = Subject::new(
         Source::text("fuzz.proto", new.as_ref()),
@@ -296,7 +295,7 @@ fn write_audits(report: &AuditReport) {
 
 fn write_all(report: &CheckReport) {
     for format in Format::VARIANTS {
-        // SARIF contains the pages of all rules, which takes longer than everything else.
+        // SARIF embeds every rule page, which would dominate the run time.
         if *format != Format::Sarif || report.findings().next().is_some() {
             render(*format, ReportView::Check(report));
         }
@@ -316,7 +315,7 @@ fn inspect(input: &Input) {
     }
 }
 
-/// A schema reads itself, if the contract covers it and it is within the work limit.
+/// Asserts that a schema can read itself, unless it is unsupported or exceeds the work limit.
 fn reads_itself(schema: &Schema) {
     for violation in can_read(schema, schema).violations {
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Output for terminals: widths, colors, and unusual source lines. The program wraps no lines in a pipe.
+//! Terminal output: widths, colors, and unusual source lines. Piped output is never wrapped.
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,6 @@ fn order(fields: &str) -> String {
     format!("syntax = \"proto3\";\npackage shop;\nmessage Order {{\n{fields}\n}}\n")
 }
 
-/// The style of a terminal with this many columns and no colors.
 fn plain(width: usize) -> Style {
     Style {
         width: Some(width),
@@ -20,7 +19,6 @@ fn plain(width: usize) -> Style {
     }
 }
 
-/// The style of a terminal with this many columns and with colors.
 fn colored(width: usize) -> Style {
     Style {
         color: true,
@@ -28,7 +26,7 @@ fn colored(width: usize) -> Style {
     }
 }
 
-/// The report on two sources.
+/// Renders the report for two sources.
 fn report(old: String, new: String, style: Style) -> String {
     let subject = Subject::new(
         Source::text("new.proto", new),
@@ -46,7 +44,7 @@ fn report(old: String, new: String, style: Style) -> String {
     )
 }
 
-/// What is difficult about a line, the old line and the new one.
+/// Tricky source lines: description, old line, new line.
 const LINES: [(&str, &str, &str); 8] = [
     ("tabs", "\t\tint32\tid = 1;", "\t\tstring\tid = 1;"),
     ("CR LF", "  int32 id = 1;\r", "  string id = 1;\r"),
@@ -120,7 +118,7 @@ fn colors_do_not_change_how_a_report_is_wrapped() {
     };
     assert_ne!(shown(colored(50)), shown(plain(50)));
     assert_eq!(without_colors(&shown(colored(50))), shown(plain(50)));
-    // The summary is one line, so that scripts find it.
+    // The summary is never wrapped, so that scripts can find it.
     assert!(
         shown(plain(50))
             .lines()
@@ -165,7 +163,6 @@ fn terminals_get_wrapped_text_without_markup() {
     }
 }
 
-/// Removes colors.
 fn without_colors(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let first = parts.next().unwrap_or_default().to_owned();

@@ -1,4 +1,4 @@
-//! Which versions can read which others, whatever the strategy asks.
+//! Builds the compatibility matrix of all versions, independent of the strategy.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -12,9 +12,9 @@ use crate::model::{
     Cell, Direction, Impact, Incompatibility, Levels, Matrix, OldNew, Verdict, WriterReader,
 };
 
-/// How many declarations are compared for the matrix at most. That takes some seconds.
+/// Maximum number of declarations compared for the matrix, which takes a few seconds.
 const MAX_WORK: usize = 200_000_000;
-/// How many declarations the comparison of two small versions counts as.
+/// Minimum cost of comparing two versions, in declarations.
 const MIN_WORK_PER_PAIR: usize = 100;
 
 const READABLE: Cell = Cell {
@@ -30,7 +30,7 @@ const UNREAD: Cell = Cell {
     is_about_calls: false,
 };
 
-/// Whether a history is small enough to compare each version with each other one.
+/// Whether the history is small enough to compare all pairs of versions.
 pub fn is_affordable(context: &CheckContext<'_>) -> bool {
     let mut work: usize = 0;
     for index in 0..context.version_count() {
@@ -40,18 +40,18 @@ pub fn is_affordable(context: &CheckContext<'_>) -> bool {
             .all()
             .map(|engine| engine.declaration_count(index))
             .sum::<usize>();
-        // The index of a version is also the number of earlier ones.
+        // `index` is also the number of earlier versions.
         work = work.saturating_add(declarations.max(MIN_WORK_PER_PAIR).saturating_mul(index));
     }
     work <= MAX_WORK
 }
 
-/// Who can read whom, of one version and each later one.
+/// The compatibility of one version with each later version.
 #[derive(Default)]
 pub struct MatrixRow {
-    /// The cells for each later version, in their order.
+    /// One entry per later version, oldest first.
     cells: Vec<BothWays>,
-    /// The reasons for the verdicts, by the indices of the writer and the reader.
+    /// The reasons for the verdicts, keyed by writer and reader index.
     incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
@@ -63,7 +63,7 @@ struct BothWays {
 }
 
 impl MatrixRow {
-    /// Adds the next later version. `pairs` must have compared it in both directions.
+    /// Appends the next version. `pairs` must cover both directions.
     pub fn add(&mut self, context: &CheckContext<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
         let rejections = context
             .registry
@@ -86,7 +86,7 @@ impl MatrixRow {
         }
     }
 
-    /// Adds the next later version, if it or the version of this row could not be read.
+    /// Appends the next version when either side failed to load.
     pub fn add_unread(&mut self) {
         self.cells.push(BothWays {
             backward: UNREAD,
@@ -95,7 +95,6 @@ impl MatrixRow {
     }
 }
 
-/// Joins the rows of all versions.
 pub fn assemble(context: &CheckContext<'_>, rows: Vec<MatrixRow>) -> Matrix {
     let indices = 0..rows.len();
     let undecided: Vec<Option<Cell>> = indices
@@ -123,7 +122,7 @@ pub fn assemble(context: &CheckContext<'_>, rows: Vec<MatrixRow>) -> Matrix {
     }
 }
 
-/// Returns whether one version can read another. `undecided` has the [`undecided_after`] each
+/// Returns the cell for a writer and reader. `undecided` caches [`undecided_after`] for each
 /// version.
 fn cell(
     context: &CheckContext<'_>,
@@ -161,7 +160,7 @@ fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
     })
 }
 
-/// Returns the result for two versions, from our own `comparisons` and a registry's `rejections`.
+/// Combines our own `comparisons` of two versions with the registry's `rejections`.
 fn combined_cell(
     context: &CheckContext<'_>,
     comparisons: &[Pair],
@@ -174,14 +173,14 @@ fn combined_cell(
         return ours;
     }
 
-    // A rejection says nothing about values.
+    // A rejection does not indicate the impact on values.
     Cell {
         impact: ours.impact,
         ..of_registry
     }
 }
 
-/// Returns the worst result of all pairs for two versions. A key and a value have one each.
+/// Returns the worst result among `pairs`. A key/value schema has one pair per component.
 fn worst_cell(context: &CheckContext<'_>, pairs: &[Pair], direction: Direction) -> Cell {
     pairs
         .iter()
@@ -190,7 +189,7 @@ fn worst_cell(context: &CheckContext<'_>, pairs: &[Pair], direction: Direction) 
         .unwrap_or(READABLE)
 }
 
-/// Returns the first reasons why the reader of one direction cannot read the writer.
+/// Returns the first few incompatibilities in `direction`.
 fn incompatibilities<'a>(
     context: &CheckContext<'_>,
     pairs: impl Iterator<Item = &'a Pair>,

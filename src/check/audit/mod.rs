@@ -1,7 +1,7 @@
-//! The comparisons of an audit.
+//! Compares the versions of a history for an audit.
 //!
-//! Each version is compared with the earlier ones, as if it were proposed after them. An edit then
-//! shows in every later version, too, but is only reported for the one that made it.
+//! Each version is checked as if it were proposed after its predecessors. A change remains visible
+//! in all later versions, but is only reported for the version that introduced it.
 
 mod matrix;
 mod row;
@@ -18,17 +18,17 @@ use crate::lang::Pair;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
 
-/// From how many versions on they are compared in parallel.
+/// Minimum number of versions to compare in parallel.
 const MANY_VERSIONS: usize = 3;
 
 /// The comparisons of all versions.
 pub struct Audit {
-    /// For each version, the pairs that the strategy asks for. They only have the violations about
-    /// what this version changed.
+    /// For each version, the pairs selected by the strategy, with only the violations that the
+    /// version introduced.
     pub rounds: Vec<Vec<Pair>>,
-    /// The results of the same pairs, with all their violations.
+    /// Summaries of the same pairs, based on all their violations.
     pub comparisons: Vec<Comparison>,
-    /// Who can read whom. `None` if the history is too large.
+    /// `None` if the history is too large.
     pub matrix: Option<Matrix>,
 }
 
@@ -54,7 +54,7 @@ impl Audit {
             matrix_rows.extend(row.matrix_row);
         }
 
-        // The nearest version shows best what an edit did.
+        // Put the nearest version first, since it shows a change most clearly.
         for round in &mut rounds {
             round.sort_by_key(|pair| Reverse(pair.existing));
         }

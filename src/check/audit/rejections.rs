@@ -1,4 +1,4 @@
-//! Reports each rejection by a registry once, with the version that caused it.
+//! Reports each registry rejection once, for the version that introduced it.
 
 use std::mem;
 
@@ -12,7 +12,7 @@ use crate::model::Change;
 pub struct ReportedRejections(HashSet<RejectionKey>);
 
 impl ReportedRejections {
-    /// Returns the rejections of the next version, without those that the previous one had.
+    /// Filters out the rejections that the previous version already had.
     pub fn only_new(&mut self, mut pairs: Vec<Pair>) -> Vec<Pair> {
         let reported = mem::replace(&mut self.0, rejection_keys(&pairs));
         for pair in &mut pairs {

@@ -1,4 +1,5 @@
-//! Compares one version with all later ones, and finds out which of them made each change.
+//! Compares one version with all later versions, and attributes each change to the version that
+//! introduced it.
 
 use std::mem;
 
@@ -13,19 +14,17 @@ use crate::lang::{AnyViolation, Language, Pair};
 use crate::model::{Change, Comparison, Component, DedupKey, Direction, Level, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
-/// The comparisons of one version with the later ones.
 pub struct AuditRow {
-    /// The pairs that the strategy asks for, each with only what its later version changed.
+    /// The pairs selected by the strategy, with only newly introduced violations.
     pub pairs: Vec<Pair>,
-    /// The results of these pairs, with all their violations.
+    /// Summaries of the same pairs, based on all their violations.
     pub comparisons: Vec<Comparison>,
-    /// Who can read whom, if the audit has a matrix.
+    /// `None` if the audit has no matrix.
     pub matrix_row: Option<MatrixRow>,
 }
 
 impl AuditRow {
-    /// Compares the version with the index `existing` with the later ones, and fills `matrix_row`
-    /// if there is one.
+    /// Compares version `existing` with all later versions, filling in `matrix_row` if given.
     pub fn new(context: &CheckContext<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
         let mut row = Self {
             pairs: Vec::new(),
@@ -33,7 +32,7 @@ impl AuditRow {
             matrix_row,
         };
 
-        // The changes that the previous version already had.
+        // Changes already present in the previous version.
         let mut known = HashSet::default();
         for proposed in existing + 1..context.version_count() {
             let indices = OldNew {
@@ -45,7 +44,7 @@ impl AuditRow {
                 add_to_matrix(matrix_row, context, indices, &pairs);
             }
 
-            // A version that cannot be read has undone nothing, so what is known stays.
+            // An unreadable version does not revert anything, so keep the known changes.
             let made_earlier = if context.are_readable(indices) {
                 mem::replace(&mut known, signatures(context, &pairs))
             } else {
@@ -58,7 +57,7 @@ impl AuditRow {
         row
     }
 
-    /// Adds a pair, without the violations about what an earlier version changed.
+    /// Adds a pair, dropping the violations introduced by earlier versions.
     fn add(
         &mut self,
         context: &CheckContext<'_>,
@@ -72,7 +71,7 @@ impl AuditRow {
             .retain(|violation| !made_earlier.contains(&Signature::new(context, &pair, violation)));
         violations.shrink_to_fit();
 
-        // There may be hundreds of thousands of pairs, and most have nothing new to say.
+        // There can be hundreds of thousands of pairs, and most contain nothing new.
         if !violations.is_empty() || pair.is_incomplete || pair.is_latest() {
             self.pairs.push(Pair { violations, ..pair });
         }
@@ -114,7 +113,7 @@ fn signatures(context: &CheckContext<'_>, pairs: &[Pair]) -> HashSet<Signature> 
     signatures
 }
 
-/// Adds who can read whom of two versions. `selected` is what the strategy asks about them.
+/// Adds two versions to the matrix, reusing the strategy's `selected` pairs if possible.
 fn add_to_matrix(
     row: &mut MatrixRow,
     context: &CheckContext<'_>,
@@ -138,7 +137,7 @@ fn add_to_matrix(
     row.add(context, indices, &answer(context, &request));
 }
 
-/// Compares two versions as the strategy does, which may be not at all.
+/// Compares two versions if the strategy selects them.
 fn selected_pairs(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<Pair> {
     if !is_selected(context, indices) {
         return Vec::new();

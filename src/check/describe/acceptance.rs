@@ -1,4 +1,5 @@
-//! Suppresses findings: by accepted breaks, by `[[allow]]` entries, and in test directories.
+//! Suppresses findings that match an accepted break or `[[allow]]` entry, or that only affect
+//! tests.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -18,10 +19,10 @@ use crate::source::{Input, Source};
 use crate::vfs::{path_from_directory, repository_top};
 use crate::wording;
 
-/// Why changes in some directories do not count.
+/// The reason shown for findings in test and third-party directories.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
 
-/// Returns the files of accepted breaks that apply to an existing version, or to the baseline.
+/// Returns the accept files that apply to an existing version, or to the baseline for `None`.
 pub type AcceptFileLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<AcceptFile>] + 'a>;
 
 /// Finds the suppressions that apply to findings.
@@ -32,7 +33,7 @@ pub struct Suppressor<'a> {
     accept_files: AcceptFileLookup<'a>,
     /// The compiled paths of each `[[allow]]` entry.
     allowed_paths: Vec<PathPatterns>,
-    /// For each existing version that was asked about, the accepted breaks by their elements.
+    /// Lazily built index of accepted breaks for each existing version.
     breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
 
@@ -41,7 +42,7 @@ type BreaksByElement<'a> = HashMap<&'a str, Vec<(&'a AcceptFile, &'a AcceptedBre
 /// The result of applying all suppressions to a finding.
 pub struct SuppressionStatus<'g> {
     pub status: Status,
-    /// If an accept file accepts the main violation but not all others, the first of those.
+    /// The first unaccepted violation, if accept files cover the main violation but not all others.
     pub unaccepted: Option<LeveledViolation<'g>>,
 }
 
@@ -51,7 +52,8 @@ impl<'a> Suppressor<'a> {
         versions: &'a [Input],
         accept_files: AcceptFileLookup<'a>,
     ) -> Self {
-        // Settings files reject invalid patterns. One from a program suppresses nothing.
+        // Settings files are already validated. An invalid pattern from a library caller matches
+        // nothing.
         let allowed_paths = subject
             .allow_entries
             .iter()
@@ -76,7 +78,7 @@ impl<'a> Suppressor<'a> {
         let changes = violations()
             .flat_map(|leveled| &leveled.violation.changes)
             .unique_by(|change| (&change.property, &change.values.new));
-        // Copies of a declaration that have the same change are one finding.
+        // Copies of a declaration with the same change share one finding.
         let files = violations()
             .filter_map(|leveled| self.new_file(leveled).or_else(|| self.old_file(leveled)));
         SuppressionKey {
@@ -95,7 +97,7 @@ impl<'a> Suppressor<'a> {
         self.source_file(leveled.pair.proposed, location)
     }
 
-    /// Returns the file of a location in a version, unless it is only a name in a descriptor.
+    /// Returns the file of `location`, or `None` if the version is a descriptor without sources.
     fn source_file(&self, index: usize, location: Location) -> Option<Origin> {
         self.versions
             .get(index)
@@ -119,8 +121,8 @@ impl<'a> Suppressor<'a> {
         })
     }
 
-    /// Decides whether the finding for a group is accepted: by accept files in `.protoward/`, by an
-    /// allow entry in the settings, or because only tests use the declaration.
+    /// Determines whether a finding is suppressed: by accept files in `.protoward/`, by an allow
+    /// entry, or because only tests use the declaration.
     pub fn status<'g>(
         &mut self,
         group: &ViolationGroup<'g>,
@@ -141,8 +143,8 @@ impl<'a> Suppressor<'a> {
             return suppression;
         }
 
-        // All violations must be accepted, and each existing version may need an accept file of its
-        // own. The finding shows the reason of the accept file about the newest version.
+        // All violations must be accepted, possibly by a different accept file for each existing
+        // version. The finding shows the reason given for the newest version.
         if let Some(accept_file) = self.accept_file_for(main, group) {
             let mut violations = group.errors_and_warnings();
             suppression.unaccepted =
@@ -152,7 +154,7 @@ impl<'a> Suppressor<'a> {
             }
         }
 
-        // The settings cannot accept their own edit.
+        // The settings cannot allow changes to themselves.
         if *main.violation.rule == settings_changed::RULE {
             return suppression;
         }
@@ -165,13 +167,13 @@ impl<'a> Suppressor<'a> {
         suppression
     }
 
-    /// Returns the accept file that accepts one of the violations of a group.
+    /// Returns the accept file that covers one violation in `group`.
     fn accept_file_for(
         &mut self,
         leveled: LeveledViolation<'_>,
         group: &ViolationGroup<'_>,
     ) -> Option<&'a AcceptFile> {
-        // Whoever denies this rule by name does not trust the branch.
+        // Explicitly denying this rule means that the branch is untrusted.
         let rule = leveled.violation.rule;
         if *rule == settings_changed::RULE
             && self.subject.levels.iter().any(|(named, _)| *named == rule)
@@ -192,8 +194,8 @@ impl<'a> Suppressor<'a> {
         None
     }
 
-    /// Returns the accepted breaks that apply to the existing version of a violation, and name its
-    /// element. Its old name counts, too, because it may be renamed before the next release.
+    /// Returns the accepted breaks for a violation's element and existing version. Also matches the
+    /// old name, since the element can be renamed before the next release.
     fn breaks_about(
         &mut self,
         leveled: LeveledViolation<'_>,
@@ -216,9 +218,9 @@ impl<'a> Suppressor<'a> {
         known.flatten().copied().collect()
     }
 
-    /// Whether a violation is in the file that an accepted break names.
+    /// Whether a violation is in the file named by an accepted break.
     ///
-    /// The old file counts, too, because the declaration may be moved before the next release.
+    /// Also matches the old file, since the declaration can move before the next release.
     fn is_same_copy(
         &self,
         leveled: LeveledViolation<'_>,
@@ -241,7 +243,7 @@ impl<'a> Suppressor<'a> {
         paths.is_empty() || paths.contains(file)
     }
 
-    /// Returns the first allow entry whose conditions a group meets.
+    /// Returns the first allow entry that matches `group`.
     fn allow_entry_for(
         &self,
         group: &ViolationGroup<'_>,
@@ -267,7 +269,7 @@ impl<'a> Suppressor<'a> {
         Some(allow_entry)
     }
 
-    /// Returns the files of a group that the paths of an entry must match.
+    /// Returns the files that the entry's `path` patterns must match.
     fn files_to_match(
         &self,
         allow_entry: &AllowEntry,
@@ -282,14 +284,14 @@ impl<'a> Suppressor<'a> {
             return locations.map(|location| location.file).collect();
         }
 
-        // A declaration in a descriptor has no source, but its position names a file.
+        // A declaration in a descriptor has no source file, but its location includes a file name.
         if suppression_key.files.is_empty() {
             return Vec::from_iter(group.location().map(|location| location.file));
         }
         suppression_key.files.clone()
     }
 
-    /// Whether there are files, and a pattern matches each of them.
+    /// Whether `files` is non-empty and every file matches a pattern.
     fn has_only_paths(&self, files: &[Origin], patterns: &PathPatterns) -> bool {
         for file in files {
             if !self
@@ -303,8 +305,8 @@ impl<'a> Suppressor<'a> {
         !files.is_empty()
     }
 
-    /// Returns the paths by which the settings can name a file: from their own directory, or else
-    /// from the top of its repository, and from each directory that is compared with another one.
+    /// Returns the paths that settings can use for `file`: relative to the settings directory (or
+    /// else the repository root), and relative to each directly compared directory.
     fn paths_of(&self, file: &Origin) -> Vec<String> {
         let inputs = &self.subject.inputs;
         let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
@@ -333,7 +335,7 @@ impl SuppressionStatus<'_> {
     }
 }
 
-/// Returns the `[[allow]]` entry to suggest, if teams make the change routinely.
+/// Suggests an `[[allow]]` entry for routine changes.
 pub fn suggest_allow_entry(group: &ViolationGroup<'_>) -> Option<String> {
     let class = group
         .change_class()
@@ -354,7 +356,7 @@ fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
     breaks
 }
 
-/// Whether a group is reported under a rule, and hides no unfinished comparison behind it.
+/// Whether `group` is reported under `rule` and does not mask an undecided violation.
 fn has_rule(group: &ViolationGroup<'_>, rule: &Rule) -> bool {
     let main = group.main().violation;
     main.rule == rule
@@ -371,7 +373,7 @@ fn has_class(group: &ViolationGroup<'_>, classes: &[ChangeClass]) -> bool {
             .is_some_and(|class| classes.contains(&class))
 }
 
-/// Whether there are no kinds, or the element of a violation has one of them.
+/// Whether the violation's element is one of `kinds`. An empty list matches everything.
 fn has_kind(violation: &AnyViolation, kinds: &[ElementKind]) -> bool {
     kinds.is_empty()
         || violation
@@ -381,7 +383,7 @@ fn has_kind(violation: &AnyViolation, kinds: &[ElementKind]) -> bool {
             .is_some_and(|kind| kinds.contains(&kind))
 }
 
-/// Whether a group has changes, and each of them is of a property that a pattern matches.
+/// Whether `group` has changes and all changed properties match. An empty list matches everything.
 fn has_only_properties(group: &ViolationGroup<'_>, patterns: &[String]) -> bool {
     if patterns.is_empty() {
         return true;
@@ -397,7 +399,7 @@ fn has_only_properties(group: &ViolationGroup<'_>, patterns: &[String]) -> bool 
         })
 }
 
-/// Whether a list of patterns is no condition, or one of them matches.
+/// Whether any pattern matches. An empty list matches everything.
 fn meets(patterns: &[String], matches: impl Fn(&String) -> bool) -> bool {
     patterns.is_empty() || patterns.iter().any(matches)
 }

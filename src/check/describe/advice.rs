@@ -10,19 +10,19 @@ use crate::check::merge::{GroupKey, ViolationGroup};
 use crate::lang::{AnyViolation, Pair, Rollout, Usage};
 use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
-/// The violations of each finding in both directions, whether the strategy selects them or not.
+/// An index of each finding's violations in both directions, regardless of the strategy.
 pub struct Advice<'a> {
     context: &'a CheckContext<'a>,
-    /// The violations about reading, and the other errors.
+    /// Directional violations, plus all other errors.
     violations_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyViolation>>,
-    /// For each direction in which all data can be read, the step that makes the check pass.
+    /// For each fully compatible direction, the step that makes the check pass.
     steps: HashMap<Direction, String>,
-    /// The directions in which responses can be read, while requests go the opposite way.
+    /// The directions that are safe for responses when requests flow the opposite way.
     safe_for_responses: Vec<Direction>,
 }
 
 impl<'a> Advice<'a> {
-    /// Indexes the violations about one proposed version.
+    /// Indexes the violations of one proposed version.
     pub fn new(context: &'a CheckContext<'a>, pairs: &'a [Pair]) -> Self {
         let mut violations_by_key: HashMap<_, Vec<_>> = HashMap::default();
         for pair in pairs {
@@ -38,7 +38,7 @@ impl<'a> Advice<'a> {
 
         let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
         let rollout = Rollout::from_pairs(pairs);
-        // If the removal is the error, the order is about that removal.
+        // If the removal is itself the error, the suggested order applies to it.
         let has_passing_removal =
             rollout.has_removals && !all.iter().any(|violation| is_removal(violation));
         let mut steps = HashMap::default();
@@ -62,10 +62,10 @@ impl<'a> Advice<'a> {
         }
     }
 
-    /// Returns another way out of an error than undoing the change, if there is one. `usage` says
-    /// who uses the edited declaration, if that is known.
+    /// Suggests an alternative to reverting the change, if any. `usage` lists the users of the
+    /// changed declaration, if known.
     pub fn for_error(&self, group: &ViolationGroup<'a>, usage: Option<&Usage>) -> Option<String> {
-        // A consumer has no say in the order of upgrades.
+        // A consumer cannot control the upgrade order.
         let broker = self.context.subject.broker.unwrap_or_default();
         if broker.operation == Some(Operation::Consume) {
             return None;
@@ -78,7 +78,8 @@ impl<'a> Advice<'a> {
         let safe = safe_direction(violations)?;
         let is_in_request = usage.is_some_and(|usage| usage.is_in_request);
 
-        // No strategy passes a broken response, because each asks for those in both directions.
+        // Every strategy checks responses in both directions, so switching strategies does not
+        // help.
         if harmful(violations).any(|violation| violation.is_in_response) {
             if group.blocks_deployment() || !self.safe_for_responses.contains(&safe) {
                 return None;
@@ -121,7 +122,7 @@ fn how_to_pass(
         return Some(how_to_set_strategy(context, &strategy));
     }
 
-    // A registry or a broker rejects the schema whatever is accepted here.
+    // Accepting the break locally does not stop a registry or broker from rejecting it.
     let is_rejected = levels.profile.mirrors_broker()
         || errors
             .iter()
@@ -130,7 +131,7 @@ fn how_to_pass(
         return None;
     }
 
-    // Only conservative rules object.
+    // Only conservative rules still fail.
     let wire = LevelPolicy {
         profile: Profile::Wire,
         ..levels.clone()
@@ -186,8 +187,7 @@ fn is_only_in_responses(violation: &AnyViolation) -> bool {
             .is_none_or(|usage| !usage.is_in_request)
 }
 
-/// Returns the direction in which no value is affected, if values are known to be affected in the
-/// other one.
+/// Returns the safe direction, if values are known to be affected in exactly one direction.
 fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
     let broken = harmful(violations).next()?.direction?;
     for violation in harmful(violations) {
@@ -198,7 +198,8 @@ fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
     Some(broken.opposite())
 }
 
-/// Returns the violations that are not known to be harmless. A rejection says nothing about values.
+/// Returns the violations not known to be harmless. Skips registry rejections, which do not
+/// indicate the impact on values.
 fn harmful<'c>(violations: &[&'c AnyViolation]) -> impl Iterator<Item = &'c AnyViolation> {
     violations.iter().copied().filter(|violation| {
         violation.impact != Some(Impact::None) && violation.registry_rejection.is_none()

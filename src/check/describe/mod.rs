@@ -1,6 +1,6 @@
 //! Builds findings from groups of violations: their locations, messages, fixes and status.
 //!
-//! This is the slow part of a finding, so it runs only for those that are reported.
+//! This is expensive, so it only runs for findings that are reported.
 
 mod advice;
 mod acceptance;
@@ -23,7 +23,7 @@ use crate::model::{
 use crate::parallel;
 use crate::vfs::shell_quote;
 
-/// With this many messages, it pays to parse both versions for locations in parallel.
+/// Above this many messages, both versions are parsed for locations in parallel.
 const MANY_MESSAGES: usize = 1_000;
 
 /// Builds the findings of one history.
@@ -33,14 +33,14 @@ pub struct Describer<'a> {
     suppressor: Suppressor<'a>,
 }
 
-/// Whether the occurrences of a finding come with example values.
+/// Whether a finding's occurrences include example values.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Examples {
     Shown,
     Withheld,
 }
 
-/// The action that the help of a finding suggests.
+/// The action suggested in a finding's help.
 enum Remedy<'r> {
     FromRule {
         alternative: Option<String>,
@@ -60,10 +60,10 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Returns a finding for each group of violations about the version with the index `proposed`.
+    /// Builds one finding per violation group for version `proposed`.
     ///
-    /// If whole files are compared, the findings of each level are sorted by position. Otherwise
-    /// they keep the broker's order.
+    /// When comparing whole files, findings are sorted by level and then location. Otherwise, they
+    /// keep the broker's order.
     pub fn findings(
         &mut self,
         proposed: usize,
@@ -77,7 +77,7 @@ impl<'a> Describer<'a> {
         };
         let size = context.size(proposed);
         if size.is_some_and(|size| size.messages > MANY_MESSAGES) {
-            // The first location in a file takes the longest, and fills a cache.
+            // Warm both location caches. The first lookup in a file is the slowest.
             let node = &first.main().violation.node;
             parallel::join(|| node.old_location(), || node.new_location());
         }
@@ -85,7 +85,7 @@ impl<'a> Describer<'a> {
         let advice = LazyCell::new(|| Advice::new(context, pairs));
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
-            // The users of a harmless change do not matter, and may not have been parsed.
+            // Skip usages for harmless changes. The referencing files may not have been parsed.
             let main = group.main().violation;
             let usage = if main.levels == Levels::Info {
                 None
@@ -120,14 +120,14 @@ impl<'a> Describer<'a> {
         let SuppressionStatus { status, unaccepted } =
             self.suppressor.status(group, &suppression_key);
 
-        // If only a part of the finding is accepted, the user needs to see the rest.
+        // If the finding is partially accepted, point to the unaccepted part.
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
         let description = self.description(group, unaccepted.unwrap_or(main), remedy);
 
-        // An example could contradict the words, if they are about another violation or already say
-        // what happens.
+        // An example could contradict a description that covers a different violation or already
+        // states the consequence.
         let examples = if unaccepted.is_none() && description.consequence.is_none() {
             Examples::Shown
         } else {
@@ -168,7 +168,7 @@ impl<'a> Describer<'a> {
         main.violation.node.signature().map(Box::new)
     }
 
-    /// Puts the `shown` violation of a group into words, with a help that fits the whole group.
+    /// Describes the `shown` violation, with help text for the whole group.
     fn description(
         &self,
         group: &ViolationGroup<'_>,
@@ -186,8 +186,8 @@ impl<'a> Describer<'a> {
             }
             Remedy::AcceptUndo(release) => {
                 description.help = format!(
-                    "this restores what the latest release, {release}, has; if no later version is in use, \
-                     run `protoward accept {} --reason TEXT` with the same arguments",
+                    "this reverts to the latest release, {release}; if no later version is in \
+                     use, run `protoward accept {} --reason TEXT` with the same arguments",
                     shell_quote(&shown.violation.element)
                 );
                 description.alternatives.clear();
@@ -196,22 +196,22 @@ impl<'a> Describer<'a> {
         description
     }
 
-    /// Says what to do. A rule says how to correct the proposed version, which does not help if the
-    /// fault is in the past, or if the branch is only behind.
+    /// Returns the help text. The rule's own help explains how to fix the proposed version, which
+    /// is no use if an existing version is at fault or the branch is merely out of date.
     fn help(&self, group: &ViolationGroup<'_>, help_of_rule: &str) -> String {
         let affects_latest = group
             .shown_violations()
             .any(|leveled| leveled.pair.existing.is_none() || leveled.pair.is_latest());
 
-        // If both versions have the fault, it stays when the proposed one is corrected.
+        // If both versions have the problem, fixing the proposed version does not resolve it.
         let is_fault_of_existing = group
             .violations()
             .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
             let help = if affects_latest && group.blocks_deployment() {
-                "an existing version cannot be corrected: use a new topic"
+                "an existing version cannot be changed: use a new topic"
             } else if affects_latest {
-                "an existing version cannot be corrected: accept this, or use a new topic"
+                "an existing version cannot be changed: accept this, or use a new topic"
             } else {
                 "only older versions are affected: use a strategy without `_TRANSITIVE`"
             };
@@ -231,17 +231,17 @@ impl<'a> Describer<'a> {
         {
             let other = self.context.version(existing).name();
             return format!(
-                "if {other} added this after the branch left it, merge or rebase; otherwise, \
+                "if {other} added this after your branch diverged, merge or rebase; otherwise, \
                  {help_of_rule}"
             );
         }
 
-        // A violation that no comparison made already has a help that fits its version.
+        // File-level violations already have version-specific help.
         if affects_latest || main.violation.node.element().is_file_level {
             return help_of_rule.to_owned();
         }
 
-        // Only older versions are affected, so undoing the change may break the latest one.
+        // Only older versions are affected, so reverting the change may break the latest version.
         let latest = self.context.version(main.pair.proposed - 1).name();
         let mut violations = group.violations();
         let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
@@ -249,12 +249,10 @@ impl<'a> Describer<'a> {
         } else {
             "accept it"
         };
-        format!(
-            "{help_of_rule}; but if {latest} already has this change, {way_out} instead of undoing it"
-        )
+        format!("{help_of_rule}; if {latest} already has this change, {way_out} instead")
     }
 
-    /// Says where and how a violation affects one existing version.
+    /// Describes where and how a violation affects one existing version.
     fn occurrence(&self, shown: ShownViolation<'_>, examples: Examples) -> Occurrence {
         let context = self.context;
         let LeveledViolation {
@@ -286,15 +284,15 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Returns the fix of the first violation that has one, even if that violation is hidden: a
-    /// removed field should be reserved, whichever rule reports it.
+    /// Returns the first available fix, even from a hidden violation: a removed field should be
+    /// reserved no matter which rule reports it.
     fn fix(&self, group: &ViolationGroup<'_>, status: &Status) -> Option<Fix> {
         // The versions in an audit are not meant to be edited.
         if self.context.options.mode == Mode::Audit {
             return None;
         }
 
-        // What is accepted as it is needs no correction.
+        // An accepted finding does not need fixing.
         if group.main().violation.node.fixable().is_some() && *status != Status::Open {
             return None;
         }
@@ -306,8 +304,8 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// A fix removes a finding only if no other one at its level takes its place: in `api`, a removed
-/// field fails even if it is reserved.
+/// A fix only removes a finding if it resolves all violations at that level. For example, in `api`
+/// a removed field fails even if it is reserved.
 fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
     let mut violations = group
         .errors_and_warnings()
@@ -353,8 +351,8 @@ pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup
     }
 }
 
-/// Returns the methods that a finding affects. Responses always are, but requests only in the
-/// directions of the strategy.
+/// Returns the methods affected by a finding. Responses are always affected, and requests only in
+/// the strategy's directions.
 fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u UsedBy {
     let affects_requests = group.shown_violations().any(|leveled| {
         leveled
@@ -368,7 +366,7 @@ fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u Use
     }
 }
 
-/// Returns a key that sorts findings by their level, and then as they are in the files.
+/// Sort key for findings: by level, then by source location.
 fn position(finding: &Finding) -> impl Ord {
     (Reverse(finding.level), &finding.location, &finding.element)
 }

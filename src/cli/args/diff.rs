@@ -1,4 +1,4 @@
-//! The arguments of `diff`. Their comments are the help texts.
+//! Arguments of `diff`. Doc comments here become help text.
 
 use clap::{Args, ValueHint};
 
@@ -15,7 +15,7 @@ use crate::source::Source;
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::help("diff"))]
 #[command(mut_arg("deny", |argument| argument.hide(true)))]
-#[command(mut_arg("quiet", |argument| argument.help("Print no notes")))]
+#[command(mut_arg("quiet", |argument| argument.help("Suppress notes")))]
 #[command(mut_arg("verbose", |argument| argument.help("List every declaration, without grouping")))]
 pub struct DiffArgs {
     /// The old file, directory or revision, or a range: A..B.

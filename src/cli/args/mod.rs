@@ -1,4 +1,4 @@
-//! The command line as clap parses it. The comments on arguments are the help texts.
+//! Command-line arguments, parsed by clap. Doc comments here become help text.
 
 #![expect(
     clippy::doc_markdown,
@@ -65,9 +65,9 @@ pub enum Command {
     Inspect(InspectArgs),
     /// Create a protoward.toml, from buf.yaml if there is one.
     ///
-    /// buf.yaml and buf.work.yaml are looked for in this directory, or else up to five levels
-    /// below it. Without them, the file has the default settings, and comments that describe
-    /// others. Existing files are never changed.
+    /// Searches for buf.yaml and buf.work.yaml in this directory, then up to five levels below it.
+    /// If none is found, writes the default settings with explanatory comments. Never modifies
+    /// existing files.
     #[command(after_long_help = examples::help("init"))]
     Init {
         /// Print the file instead of writing it.
@@ -77,10 +77,10 @@ pub enum Command {
     /// Explain a rule, with examples.
     #[command(after_long_help = examples::help("explain"))]
     Explain {
-        /// A rule, a rule of `buf breaking`, or a broker's error. Without it, all rules are listed.
+        /// A rule name, a `buf breaking` rule, or a broker error. Omit to list all rules.
         ///
-        /// Findings show the name in brackets, for example `error[TYPE_CHANGED]`. Case-insensitive;
-        /// `-` and `_` are interchangeable.
+        /// Findings show the rule name in brackets, for example `error[TYPE_CHANGED]`.
+        /// Case-insensitive; `-` and `_` are interchangeable.
         rule: Vec<String>,
         /// When to use colors.
         ///
@@ -92,7 +92,7 @@ pub enum Command {
     /// Print a man page.
     #[command(after_long_help = examples::help("man"))]
     Man {
-        /// Print the page of this command instead of the main page.
+        /// Print this command's page instead of the main page.
         #[arg(value_name = "COMMAND")]
         page: Option<String>,
     },
@@ -105,8 +105,8 @@ pub enum Command {
 
 /// Check schemas against earlier versions.
 ///
-/// In a git repository, `protoward check` compares all schemas with the commit where the branch
-/// left the default branch.
+/// In a git repository, `protoward check` compares all schemas against the merge base with the
+/// default branch.
 #[derive(Debug, Args)]
 #[command(override_usage = "protoward check [OPTIONS] [PROPOSED]... [--against <HISTORY>...]")]
 #[command(after_long_help = examples::help("check"))]
@@ -162,7 +162,7 @@ pub struct CheckArgs {
 }
 
 impl CheckArgs {
-    /// The arguments that `protoward.toml` has keys for, as the topmost layer of the settings.
+    /// Converts the arguments that mirror `protoward.toml` keys to the top settings layer.
     pub fn settings(&self) -> Settings {
         Settings {
             proposed: self.proposed.clone(),
@@ -174,20 +174,20 @@ impl CheckArgs {
         }
     }
 
-    /// Whether the result or one of the other reports has this format.
+    /// Whether `--format` or any `--report` selects `format`.
     pub fn writes(&self, format: Format) -> bool {
         self.format == format || self.report.iter().any(|file| file.format == format)
     }
 }
 
-/// Record that breaks are intended.
+/// Accept intentional breaks.
 ///
-/// Writes a new file in .protoward/ with each error that `check` reports with the same arguments,
-/// and checks again. The file accepts exactly these changes, on this branch and in the next
-/// release. Reports still show them, with the reason.
+/// Records the errors that `check` reports for the same arguments in a new file under .protoward/,
+/// then reruns the check. Only those exact changes are accepted, on this branch and in the next
+/// release. Reports still show them, along with the reason.
 #[derive(Debug, Args)]
 pub struct AcceptArgs {
-    /// Why the breaks are intended. Reviewers see it.
+    /// Why the breaks are intended, for reviewers.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: NonBlank,
 
@@ -195,40 +195,40 @@ pub struct AcceptArgs {
     pub check: CheckArgs,
 }
 
-/// Rewords the help for the positional arguments of `check`, because in `accept` they mostly name
-/// declarations.
+/// Rewords the help for the positional arguments inherited from `check`, which usually name
+/// declarations in `accept`.
 fn describe_as_elements(argument: Arg) -> Arg {
     argument
         .value_name("ELEMENT")
-        .help("Accept only the findings of these: shop.Order.id")
+        .help("Accept only these elements: shop.Order.id")
         .long_help(
-            "Accept only the findings of these declarations, such as shop.Order.id. `*` matches \
+            "Accept only findings for these declarations, such as shop.Order.id. `*` matches \
              any text.\n\n\
-             Warnings and undecided findings are only accepted if they are named. Files, \
-             directories and subjects say what is checked.",
+             Warnings and undecided findings are only accepted when named explicitly. Files, \
+             directories and subjects select the inputs to check.",
         )
 }
 
-/// Show how a schema evolved, and who can read whom.
+/// Check compatibility across a schema's history.
 ///
-/// Checks each version against the earlier ones, and shows the strategies that the history
+/// Checks each version against all earlier versions, and shows which strategies the history
 /// satisfies.
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::help("audit"))]
 pub struct AuditArgs {
     /// Versions from oldest to newest, or a directory.
     ///
-    /// A directory contains one file or directory per version, ordered by number or date:
-    /// `1.proto`, `v2/`, `order-2024-03-01.proto`. Without such names, or as `tree:DIR`, it is a
+    /// A history directory contains one file or subdirectory per version, ordered by number or
+    /// date: `1.proto`, `v2/`, `order-2024-03-01.proto`. Any other directory, or `tree:DIR`, is a
     /// single version.
     ///
     /// In git, a branch or tag is one version. `A..B` is A and every later commit up to B that
     /// changed a schema, and `v*` is all matching tags in version order. `git:v*:PATH` selects one
     /// path.
     ///
-    /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry. With several of
-    /// them, or with a pattern such as 'pulsar:shop/prod/*', the result is a table of those that
-    /// have a problem.
+    /// `pulsar:TOPIC` and `confluent:SUBJECT` fetch the versions from a live registry. Pass
+    /// several, or a pattern such as 'pulsar:shop/prod/*', to get a table of the topics or subjects
+    /// with problems.
     #[arg(required = true, value_hint = ValueHint::AnyPath)]
     pub history: Vec<Source>,
 
@@ -237,7 +237,7 @@ pub struct AuditArgs {
 
     /// Output format.
     ///
-    /// html is one page that needs no network. It shows the findings of each pair of versions.
+    /// html produces a self-contained page with the findings for each pair of versions.
     #[arg(long, default_value = "text", ignore_case = true, value_parser = one_of::<AuditFormat>())]
     #[arg(help_heading = OUTPUT)]
     pub format: AuditFormat,
@@ -254,7 +254,7 @@ pub struct AuditArgs {
 }
 
 impl AuditArgs {
-    /// Whether the result or one of the other reports has this format.
+    /// Whether `--format` or any `--report` selects `format`.
     pub fn writes(&self, format: AuditFormat) -> bool {
         self.format == format || self.report.iter().any(|file| file.format == format)
     }

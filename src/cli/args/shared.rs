@@ -1,4 +1,4 @@
-//! The groups of options that several commands have. The comments on arguments are the help texts.
+//! Option groups shared by several commands. Doc comments here become help text.
 
 use std::env;
 use std::path::PathBuf;
@@ -15,13 +15,13 @@ use crate::settings::Settings;
 use crate::source::{InputType, Inputs, Registries};
 use crate::vfs::{Environment, MaxSize};
 
-// The headings in the help.
+// Help headings.
 const RULES: &str = "Rules";
 const INPUTS: &str = "Inputs";
 pub(super) const REGISTRIES: &str = "Registries";
 pub(super) const OUTPUT: &str = "Output";
 
-/// The options of all commands that compare.
+/// Options for all commands that compare schemas.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
     /// wire, standard, json, api, pulsar or confluent.
@@ -44,7 +44,7 @@ pub struct ComparisonArgs {
     #[arg(long, value_name = "MESSAGE", help_heading = RULES)]
     pub root: Vec<String>,
 
-    /// Leave out packages or paths: 'acme.*.v1alpha1', drafts/, @unstable.
+    /// Exclude packages or paths: 'acme.*.v1alpha1', drafts/, @unstable.
     #[arg(long, value_name = "PATTERN", hide_short_help = true, help_heading = INPUTS)]
     pub exclude: Vec<String>,
 
@@ -62,7 +62,7 @@ pub struct ComparisonArgs {
 }
 
 impl ComparisonArgs {
-    /// The options that `protoward.toml` has keys for, as the topmost layer of the settings.
+    /// Converts the options that mirror `protoward.toml` keys to the top settings layer.
     pub fn settings(&self) -> Settings {
         let mut settings = Settings {
             profile: self.profile,
@@ -77,7 +77,7 @@ impl ComparisonArgs {
             }
         }
 
-        // An empty list would replace the one in the file.
+        // An empty list would override the list in the settings file.
         if !self.exclude.is_empty() {
             settings.exclude = Some(self.exclude.clone());
         }
@@ -87,7 +87,7 @@ impl ComparisonArgs {
         settings
     }
 
-    /// The options that `protoward.toml` has no keys for, as what every subject starts from.
+    /// Builds the template for all subjects from the options that have no `protoward.toml` key.
     pub fn template(&self) -> Subject {
         Subject {
             inputs: self.reading.inputs(),
@@ -97,7 +97,7 @@ impl ComparisonArgs {
     }
 }
 
-/// How inputs are read.
+/// Options for reading inputs.
 #[derive(Debug, Args)]
 pub struct InputArgs {
     /// Search this directory for imports first.
@@ -115,7 +115,7 @@ pub struct InputArgs {
     #[arg(help_heading = INPUTS)]
     pub max_input_size: MaxSize,
 
-    /// The address [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL].
+    /// Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL].
     #[arg(long, value_name = "URL", value_hint = ValueHint::Url, hide_short_help = true)]
     #[arg(help_heading = REGISTRIES)]
     pub registry: Option<String>,
@@ -125,14 +125,14 @@ pub struct InputArgs {
     #[arg(help_heading = REGISTRIES)]
     pub client_cert: Vec<PathBuf>,
 
-    /// The time limit for each request [default: 30].
+    /// Timeout for each request [default: 30].
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600))]
     #[arg(hide_short_help = true, help_heading = REGISTRIES)]
     pub timeout: Option<u64>,
 }
 
 impl InputArgs {
-    /// How to read inputs, as far as no settings can change that.
+    /// Returns the input options that the settings file cannot override.
     pub fn inputs(&self) -> Inputs {
         let registries = Registries {
             address: self.registry.clone(),
@@ -150,7 +150,7 @@ impl InputArgs {
     }
 }
 
-/// Where the output goes, and how much there is.
+/// Output destination, color and verbosity.
 #[derive(Debug, Args)]
 pub struct OutputArgs {
     /// Write to this file instead of standard output.
@@ -173,7 +173,6 @@ pub struct OutputArgs {
 }
 
 impl OutputArgs {
-    /// How much to print.
     pub fn verbosity(&self) -> Verbosity {
         if self.quiet {
             Verbosity::Quiet
@@ -184,12 +183,11 @@ impl OutputArgs {
         }
     }
 
-    /// The style of text in a stream.
     pub fn style(&self, stream: Stream) -> Style {
         stream.style(self.color, self.verbosity())
     }
 
-    /// The style of the result, which goes to `--output` or else to standard output.
+    /// Returns the style for the main report, which goes to `--output` or standard output.
     pub fn result_style(&self) -> Style {
         match self.file {
             Some(_) => self.style(Stream::File),

@@ -1,4 +1,4 @@
-//! The values that options take, and how they are parsed.
+//! Option value types and their parsers.
 
 use std::path::PathBuf;
 
@@ -12,7 +12,7 @@ pub(super) fn parse_reason(text: &str) -> Result<NonBlank, String> {
     NonBlank::try_from(text.to_owned()).map_err(String::from)
 }
 
-/// Parses the name of a choice. Shell completions offer the names with their documentation.
+/// Parses a `Choice` by name. Shell completions show each variant's doc comment.
 pub(super) fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValueParser<Value = T> {
     let values = T::listed().map(|value| {
         let help = value
@@ -23,7 +23,6 @@ pub(super) fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValue
     PossibleValuesParser::new(values).try_map(|name| T::named(&name))
 }
 
-/// The formats of `inspect`.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
@@ -35,11 +34,11 @@ pub enum InspectFormat {
 
 impl Choice for InspectFormat {}
 
-/// What `--deny` turns into errors.
+/// An argument of `--deny`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Denial {
     Warnings,
-    /// The breaks that the branch itself accepts.
+    /// Breaks accepted on the current branch.
     Accepted,
     Rule(&'static Rule),
 }
@@ -56,7 +55,7 @@ impl Denial {
     }
 }
 
-/// A report that `--report` asks for, in a format of `check` or of `audit`.
+/// An argument of `--report`. `F` is the format enum of `check` or `audit`.
 #[derive(Clone, Debug)]
 pub struct ReportFile<F> {
     pub format: F,
@@ -71,7 +70,7 @@ impl<F: Choice> ReportFile<F> {
                 format: F::named(format).map_err(|error| error.to_string())?,
                 path: PathBuf::from(path),
             }),
-            _ => Err("write FORMAT=FILE, for example json=protoward.json".to_owned()),
+            _ => Err("expected FORMAT=FILE, for example json=protoward.json".to_owned()),
         }
     }
 }

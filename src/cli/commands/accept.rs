@@ -1,4 +1,4 @@
-//! `protoward accept`: checks, writes a file that accepts what was found, and checks again.
+//! `protoward accept`: runs a check, records its findings in an accept file, and checks again.
 
 use std::mem;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,6 @@ use crate::source::Source;
 use crate::vfs::path_from_directory;
 use crate::{source, wording};
 
-/// Runs `protoward accept`.
 pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let AcceptArgs {
         reason,
@@ -32,7 +31,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 
-    // If invalid inputs are the reason for finding nothing, report them instead of the elements.
+    // If invalid inputs prevented any findings, report that rather than unknown elements.
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
@@ -55,13 +54,13 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     check::finish(&args, run)
 }
 
-/// Says that no finding was chosen, and how to choose those that are left.
+/// Explains why no finding was accepted, and how to select the remaining findings.
 fn why_nothing_is_accepted(report: &CheckReport) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
     if report.findings().any(|finding| finding.blocks_deployment) {
-        return "cannot accept a change that the registry rejects; change the schema, or the \
-                settings of the registry"
+        return "cannot accept a change that the registry rejects; change the schema or the \
+                registry settings"
             .to_owned();
     }
 
@@ -72,7 +71,7 @@ fn why_nothing_is_accepted(report: &CheckReport) -> String {
     };
     let argument = shlex::try_quote(element).unwrap_or(element.into());
     format!(
-        "{NOTHING_NEW}; warnings and undecided findings count only if you name them, as in \
+        "{NOTHING_NEW}; warnings and undecided findings must be named explicitly, as in \
          `protoward accept {argument}` with the same arguments"
     )
 }
@@ -88,13 +87,13 @@ fn ensure_accept_files_count(args: &CheckArgs) -> anyhow::Result<()> {
         bail!("`--deny accepted` ignores new accepted breaks, so `accept` would have no effect");
     }
     if denials.contains(&Denial::Rule(&settings_changed::RULE)) {
-        bail!("`--deny SETTINGS_CHANGED` is for branches that may accept nothing: leave it out");
+        bail!("`--deny SETTINGS_CHANGED` forbids accepting breaks: remove it to use `accept`");
     }
     Ok(())
 }
 
-/// Removes the elements, which name what to accept, from the positional arguments, and checks the
-/// remaining ones. Returns the elements and the result of that check.
+/// Removes the elements to accept from the positional arguments, and checks the remaining
+/// arguments. Returns the elements and the check result.
 fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>, Run)> {
     // Some elements look like paths or topics. Only a check without arguments can tell them apart.
     let arguments = mem::take(&mut args.proposed);
@@ -115,19 +114,18 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
     Ok((elements, run))
 }
 
-/// Returns the directory for the new file. Fails if the checked paths have several.
+/// Returns the directory for the new accept file. Fails if the paths span several projects.
 fn only_directory(directories: &[PathBuf]) -> anyhow::Result<PathBuf> {
     if let [directory] = directories {
         return Ok(directory.clone());
     }
     let directories = wording::list(directories.iter().map(|path| path.to_string_lossy()));
-    bail!("these paths have different settings, and so {directories}: accept one at a time")
+    bail!("these paths use different accept directories ({directories}): accept one at a time")
 }
 
-/// Whether an argument names what to accept, and not what to check.
+/// Whether `argument` is an element to accept rather than an input to check.
 ///
-/// `args.proposed` has the earlier arguments that name what to check. `report` is that of a check
-/// without arguments.
+/// `args.proposed` holds the preceding inputs. `report` comes from a check without arguments.
 fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool {
     let name = argument.to_string();
     let mut results = report.subjects.iter();
@@ -146,8 +144,8 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
         return false;
     }
 
-    // A missing schema file can be either. As the first thing to check, it may have been deleted.
-    // After a directory, it is the element of a finding, which names files from that directory.
+    // A missing schema file is ambiguous. As the first input, it may be a deleted file. After a
+    // directory, it is an element, since findings name files relative to that directory.
     let may_be_deleted_schema = is_schema(path) && args.proposed.is_empty();
     !may_be_deleted_schema
 }
@@ -166,16 +164,16 @@ fn ensure_known(elements: &[String], report: &CheckReport) -> anyhow::Result<()>
         if known.iter().any(|name| wording::matches(element, name)) {
             continue;
         }
-        let problem = format!("`{element}` is no file or subject, and has no error or warning");
+        let problem = format!("no file, subject, error or warning matches `{element}`");
         if known.is_empty() {
             bail!("{problem}");
         }
-        bail!("{problem}; there are some at {}", wording::list(known));
+        bail!("{problem}; there are findings for {}", wording::list(known));
     }
     Ok(())
 }
 
-/// Returns the chosen findings as breaks, with their paths from a `directory`.
+/// Converts the selected findings to accepted breaks, with paths relative to `directory`.
 fn chosen_breaks(
     report: &CheckReport,
     elements: &[String],
@@ -192,8 +190,8 @@ fn chosen_breaks(
     breaks.into_iter().unique().collect()
 }
 
-/// Returns what accepts exactly one finding: a break for each file that has it, or else one without
-/// a file.
+/// Returns the entries that accept exactly `finding`: one per affected file, or a single entry if
+/// the finding is not tied to a file.
 fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
     let SuppressionKey { changes, files } = &finding.suppression_key;
     let without_file = AcceptedBreak {
@@ -216,7 +214,7 @@ fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
     breaks
 }
 
-/// Writes a new file into a `directory`, and says so.
+/// Creates an accept file in `directory` and prints its path.
 fn write_accept_file(
     directory: &Path,
     reason: &str,
@@ -237,9 +235,9 @@ fn write_accept_file(
     Ok(())
 }
 
-/// Returns the path for a new file: some words of the `reason`, and a hash of its `identity`.
+/// Builds an unused file name from the first words of `reason` and a hash of `identity`.
 ///
-/// So two branches only take the same name for the same text, which git merges without a conflict.
+/// Two branches only pick the same name for identical contents, which git merges cleanly.
 fn free_path(directory: &Path, reason: &str, identity: &str) -> PathBuf {
     const MAX_WORDS: usize = 4;
     const MAX_WORD_LENGTH: usize = 12;
@@ -261,7 +259,7 @@ fn free_path(directory: &Path, reason: &str, identity: &str) -> PathBuf {
     }
 }
 
-/// Whether the user wants to accept a finding. Without elements, that is each open error.
+/// Whether `elements` selects `finding`. An empty list selects all open errors.
 fn is_chosen(finding: &Finding, elements: &[String]) -> bool {
     if elements.is_empty() {
         return finding.level == Level::Error && finding.status == Status::Open;

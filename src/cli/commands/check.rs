@@ -1,5 +1,4 @@
-//! `protoward check`: checks the subjects, applies fixes if the user asks for that, and writes the
-//! reports.
+//! `protoward check`: checks the subjects, optionally applies fixes, and writes the reports.
 
 use std::path::{Path, PathBuf};
 
@@ -15,7 +14,6 @@ use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
 use crate::vfs::{repository_top, shell_quote};
 
-/// Runs `protoward check`.
 pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     let commit = next_commit(&args)?;
     if let Some(commit) = &commit {
@@ -50,7 +48,8 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     finish(&args, run)
 }
 
-/// Returns the commit that is checked in a commit hook or with `--staged`. CI never skips a check.
+/// Returns the pending commit in a commit hook or with `--staged`. In CI, `--staged` alone returns
+/// `None`, so that the check is never skipped.
 fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> {
     let environment = args.comparison.reading.inputs().environment;
     let checked: Option<Vec<_>> = args.proposed.iter().map(Source::path).collect();
@@ -73,8 +72,7 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
     )?)
 }
 
-/// With `--fix`, edits the schemas and, if that has changed a file, checks again. Returns the last
-/// run.
+/// With `--fix`, applies the fixes and reruns the check if a file changed. Returns the last run.
 pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
     if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
         return run::check(args, Purpose::Edit);
@@ -82,9 +80,8 @@ pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
     Ok(run)
 }
 
-/// Returns the canonical paths that `--fix` may edit: the arguments, and the repository or
-/// directory of each project. Paths in the settings do not count, because a pull request can change
-/// them.
+/// Returns the canonical paths that `--fix` can edit: the arguments, and each project's repository
+/// or directory. Paths from the settings are ignored because a pull request can change them.
 fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
     let mut paths = Vec::new();
     for argument in args.proposed.iter().filter_map(Source::path) {
@@ -99,23 +96,23 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
     paths
 }
 
-/// Writes the reports of the last run of a check, and returns its verdict.
+/// Writes the reports for the final run and returns its verdict.
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     let report = run.report;
     let wants_broker_report = args.report.iter().any(|file| file.format == Format::Broker);
     if wants_broker_report && !report.subjects.iter().all(is_about_topic) {
         bail!(
-            "the broker only answers questions about topics: add `--root MESSAGE`, with the \
-             profile `pulsar`"
+            "the `broker` format requires a topic: add `--root MESSAGE` and use the `pulsar` \
+             profile"
         );
     }
 
     reports::write_check(report, args)
 }
 
-/// Whether a result is about a topic: one root message, compared as Pulsar's broker does it.
+/// Whether `result` is a topic check: a single root message under the `pulsar` profile.
 fn is_about_topic(result: &CheckResult) -> bool {
-    // Only a comparison of whole files records their size.
+    // Only whole-file comparisons record a size.
     let compares_whole_files = result.subject.size.is_some();
     result.subject.profile == Profile::Pulsar && !compares_whole_files
 }

@@ -1,5 +1,5 @@
-//! `protoward explain`: the list of rules, or a page. A rule of buf leads to the page of its
-//! counterpart, and a pasted error to the page of its cause.
+//! `protoward explain`: lists the rules or shows one rule's page. Also resolves buf rule names and
+//! pasted error messages to the matching rule.
 
 use anyhow::bail;
 
@@ -8,8 +8,7 @@ use crate::output::{Style, explain};
 use crate::settings::BufRule;
 use crate::wording;
 
-/// Phrases in registry errors that name none of our rules, and the rule for each. The first match
-/// counts.
+/// Maps phrases in registry errors to rules, for errors without a rule name. The first match wins.
 const ERROR_PHRASES: [(&str, &str); 15] = [
     // Pulsar
     ("root message isn't allow change", "ROOT_MESSAGE_CHANGED"),
@@ -52,7 +51,7 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
         return Ok(explain_buf_rule(rule, style));
     }
 
-    // This error quotes both schemas, which may have a symbol such as `ADDED`.
+    // This error quotes both schemas, so a symbol such as `ADDED` could pass for a rule name.
     if AVRO_PHRASES.iter().any(|phrase| query.contains(phrase)) {
         return Ok(AVRO_CAUSES.to_owned());
     }
@@ -60,7 +59,7 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
     let rule = match rule_in_error(query) {
         Some(rule) => rule,
         None if query.contains(' ') || query.contains("IncompatibleSchema") => bail!(
-            "this text names no rule; to find out why a broker rejects a schema, run \
+            "no rule matches this text; to find out why a broker rejects a schema, run \
              `protoward check SCHEMA --against pulsar:TENANT/NAMESPACE/TOPIC`"
         ),
         None => Rule::named(query)?,
@@ -68,7 +67,7 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
     Ok(explain::page(rule, style))
 }
 
-/// Finds the rule for an error of a registry, or for a line of our own output.
+/// Finds the rule for a registry error or a line of our own output.
 fn rule_in_error(text: &str) -> Option<&'static Rule> {
     if let Some((_, id)) = ERROR_PHRASES
         .iter()
@@ -80,7 +79,7 @@ fn rule_in_error(text: &str) -> Option<&'static Rule> {
         .find_map(|word| Rule::all().find(|rule| rule.id == word))
 }
 
-/// Names our counterparts of one of buf's rules, and shows the page of the closest one.
+/// Lists our counterparts of a buf rule and shows the page for the closest match.
 fn explain_buf_rule(rule: BufRule, style: Style) -> String {
     let id = rule.id;
     let Some(closest) = rule.our_rules().next() else {

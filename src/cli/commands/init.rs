@@ -1,5 +1,5 @@
-//! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults.
-//! It never overwrites a file.
+//! `protoward init`: creates a `protoward.toml` from the buf configuration, or with the defaults.
+//! Never overwrites a file.
 
 use std::path::Path;
 
@@ -13,7 +13,7 @@ use crate::vfs::{absolute_path, repository_top};
 use crate::wording;
 
 const BELOW_THE_TOP: &str =
-    "note: it only applies in this directory and below, not at the top of the repository";
+    "note: these settings apply to this directory and below, not to the repository root";
 
 /// Returns the text of a new settings file, for `--print`.
 pub fn preview() -> anyhow::Result<String> {
@@ -25,13 +25,11 @@ pub fn preview() -> anyhow::Result<String> {
 
 /// Writes a new settings file, and returns the text to print.
 pub fn run() -> anyhow::Result<String> {
-    // A new file would also hide the settings in a parent directory.
+    // Also search parent directories, since a new file would shadow their settings.
     let here = Path::new(".");
     if let Some(path) = SettingsFile::nearest(FILE_NAME, here, &Inputs::default())? {
         let path = path.display();
-        bail!(
-            "`{path}` already applies to this directory; `protoward init --print` shows a new one"
-        );
+        bail!("`{path}` already applies to this directory; preview with `protoward init --print`");
     }
 
     let mut lines = create_file()?;
@@ -40,7 +38,7 @@ pub fn run() -> anyhow::Result<String> {
         lines.push(BELOW_THE_TOP.to_owned());
     }
 
-    // The lines can quote the files of buf.
+    // Escape the lines, since they can quote buf configuration files.
     let mut text = String::new();
     for line in &lines {
         text += &escape(line);
@@ -49,12 +47,12 @@ pub fn run() -> anyhow::Result<String> {
     Ok(text)
 }
 
-/// Creates the settings file in the working directory, and returns lines that say what is in it.
+/// Creates the settings file in the working directory and returns the status lines to print.
 fn create_file() -> anyhow::Result<Vec<String>> {
     let path = Path::new(FILE_NAME);
     let Some(translation) = Translation::find()? else {
         files::create(path, NEW_FILE)?;
-        let line = format!("wrote {FILE_NAME}, which contains the defaults");
+        let line = format!("wrote {FILE_NAME} with the default settings");
         return Ok(vec![line]);
     };
 

@@ -1,4 +1,4 @@
-//! `protoward inspect`: shows what a schema contains, without comparing it.
+//! `protoward inspect`: prints the contents of a schema.
 
 use anyhow::bail;
 
@@ -9,7 +9,7 @@ use crate::model::Verdict;
 use crate::output::inspect::{self, Inspection};
 use crate::source::{Input, Inputs, load_all};
 
-/// Prints all schemas that the arguments name, and returns the worst of their verdicts.
+/// Prints the given schemas and returns the worst verdict.
 pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     let schemas = load_schemas(args);
 
@@ -40,7 +40,7 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     Ok(verdicts.max().unwrap_or(Verdict::Compatible))
 }
 
-/// Reads the schemas. One argument can stand for several, such as all versions in a directory.
+/// Loads the schemas. One argument can expand to several, such as all versions in a directory.
 fn load_schemas(args: &InspectArgs) -> Vec<Input> {
     let inputs = Inputs {
         proto_paths: args.reading.proto_path.clone(),

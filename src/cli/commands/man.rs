@@ -1,4 +1,4 @@
-//! `protoward man`: prints the man page of a command, which is generated from its help.
+//! `protoward man`: generates man pages from the help text.
 
 use anyhow::bail;
 use clap::{Command, CommandFactory};
@@ -9,13 +9,13 @@ use crate::cli::args::Cli;
 use crate::cli::examples::{self, Epilogue};
 use crate::wording;
 
-/// The page of a command, or the main page, in the roff format.
+/// Renders a command's man page as roff, or the main page if `name` is `None`.
 pub fn page(name: Option<&str>) -> anyhow::Result<String> {
     let command = find_command(name)?;
     let is_main_page = command.has_subcommands();
     let epilogue = examples::epilogue(command.get_name());
 
-    // The page also has the options that the short help leaves out.
+    // Include the options that `-h` hides.
     let command = command.mut_args(|argument| argument.hide_short_help(false));
     let man = Man::new(command).source(format!("protoward {}", env!("CARGO_PKG_VERSION")));
 
@@ -40,7 +40,7 @@ pub fn page(name: Option<&str>) -> anyhow::Result<String> {
     Ok(preamble + &sections)
 }
 
-/// The subcommand with this name, or the whole program if there is no name.
+/// Looks up a subcommand. Returns the top-level command if `name` is `None`.
 fn find_command(name: Option<&str>) -> anyhow::Result<Command> {
     let mut program = Cli::command();
     program.build();

@@ -1,5 +1,5 @@
-//! One file for each command. `reports` writes the results of `check` and `audit`, and `accept`
-//! builds on `check`.
+//! One module per command. `reports` writes the results of `check` and `audit`, and `accept` builds
+//! on `check`.
 
 mod reports;
 pub mod check;

@@ -1,4 +1,4 @@
-//! Writes the result of a check or an audit, in all formats that the user asks for.
+//! Writes the result of a check or audit in all requested formats.
 
 use std::env;
 use std::path::Path;
@@ -12,7 +12,7 @@ use crate::model::{AuditReport, CheckReport, ErrorKind, Verdict};
 use crate::output::{self, AuditLayout, Destination, Format, ReportView, Style};
 use crate::vfs::{Environment, RepoPaths};
 
-/// Writes the reports of a check, and returns the verdict with which the process should end.
+/// Writes the check reports and returns the verdict for the exit code.
 pub fn write_check(report: CheckReport, args: &CheckArgs) -> anyhow::Result<Verdict> {
     let view = ReportView::Check(leak(report));
     ensure_no_usage_error(view)?;
@@ -24,7 +24,7 @@ pub fn write_check(report: CheckReport, args: &CheckArgs) -> anyhow::Result<Verd
     Ok(view.verdict())
 }
 
-/// Writes the reports of an audit, and returns the verdict with which the process should end.
+/// Writes the audit reports and returns the verdict for the exit code.
 pub fn write_audit(
     report: AuditReport,
     layout: AuditLayout,
@@ -35,7 +35,7 @@ pub fn write_audit(
     ensure_no_usage_error(view)?;
     ensure_nothing_overwritten(view, &args.output, &args.report)?;
 
-    // Standard error is the same in all formats of `audit`.
+    // For `audit`, standard error does not depend on the format.
     print_report_details(view, Format::Text, &args.output);
     let render = |format, style, paths: &RepoPaths| {
         output::render_audit(report, layout, format, style, paths)
@@ -44,7 +44,7 @@ pub fn write_audit(
     Ok(view.verdict())
 }
 
-/// The process is about to end, which frees a large report faster than dropping it.
+/// Avoids the cost of dropping a large report just before the process exits.
 fn leak<R>(report: R) -> &'static R {
     Box::leak(Box::new(report))
 }
@@ -67,8 +67,8 @@ fn write_all<F: Copy>(
     Ok(())
 }
 
-/// Fails if nothing was checked because of an error on the command line. As after the errors
-/// that clap finds, no report is written then, so the reports of earlier runs stay as they are.
+/// Fails if a usage error prevented all checks. As with clap's errors, no report is written, so
+/// existing report files are preserved.
 pub fn ensure_no_usage_error(report: ReportView<'_>) -> anyhow::Result<()> {
     let mut errors = report.run_diagnostics().errors();
     if report.results().next().is_none()
@@ -94,7 +94,7 @@ fn ensure_nothing_overwritten<F>(
     files::reject_overwrite(&outputs, &report.inputs().files)
 }
 
-/// Prints to standard error what a result in this format does not show.
+/// Prints the details that `format` omits to standard error.
 pub fn print_report_details(report: ReportView<'_>, format: Format, args: &OutputArgs) {
     let style = args.style(Stream::Stderr);
     let destination = match args.file {

@@ -1,11 +1,10 @@
 //! The examples and exit codes at the end of each command's help and man page.
 
-const VERDICT_CODES: &str = "0 if everything is compatible, 1 if something is not, 2 if the \
-                             command or an input is invalid, and 3 if something cannot be \
-                             compared.";
+const VERDICT_CODES: &str = "0 if compatible, 1 if incompatible, 2 if the command or an input is \
+                             invalid, and 3 if something cannot be compared.";
 const INSPECT_CODES: &str =
-    "0, or 2 if the command or an input is invalid, or 3 if a registry's data is.";
-const PLAIN_CODES: &str = "0, or 2 if the command or an input is invalid.";
+    "0 on success, 2 if the command or an input is invalid, and 3 if registry data is invalid.";
+const PLAIN_CODES: &str = "0 on success, 2 if the command or an input is invalid.";
 
 /// The end of the top-level help.
 pub const OVERVIEW: &str = "\
@@ -14,15 +13,14 @@ Examples:
   protoward check new.proto --against old.proto  # is the new file compatible?
   protoward diff v1.3.0 v1.4.0                   # what changed in a release?";
 
-/// What follows the options in the help and the man page of a command.
+/// The sections after the options in a command's help and man page.
 pub struct Epilogue {
-    /// Command lines with comments. They must not be wrapped.
+    /// Annotated command lines. Must not be wrapped.
     pub examples: &'static str,
-    /// What the exit codes mean, in one sentence.
+    /// A one-sentence description of the exit codes.
     pub exit_codes: &'static str,
 }
 
-/// The epilogue of a command, if it has one.
 pub fn epilogue(command: &str) -> Option<Epilogue> {
     let (examples, exit_codes) = match command {
         "check" => (include_str!("check.txt"), VERDICT_CODES),
@@ -41,7 +39,7 @@ pub fn epilogue(command: &str) -> Option<Epilogue> {
     })
 }
 
-/// The end of a command's long help.
+/// Renders the epilogue for `--help`.
 pub fn help(command: &str) -> String {
     let Some(epilogue) = epilogue(command) else {
         return String::new();

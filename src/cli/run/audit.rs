@@ -1,4 +1,4 @@
-//! One run of `audit`: of one history, or of several topics or subjects for an overview.
+//! Runs `audit` on a single history, or on several topics or subjects for an overview.
 
 use anyhow::Error;
 use itertools::Itertools;
@@ -13,18 +13,19 @@ use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::settings::{Selection, Settings};
 use crate::source::{self, Locator, Source};
 
-/// Audits one history, or several topics or subjects of a registry.
+/// Audits one history, or several registry topics or subjects.
 ///
 /// # Errors
 ///
-/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+/// Fails if the arguments conflict with each other or with the settings. Input errors are recorded
+/// in the report instead.
 pub fn audit(args: &AuditArgs) -> anyhow::Result<AuditReport> {
     let command_line = Settings {
         against: args.history.clone(),
         ..args.comparison.settings()
     };
 
-    // No report may overwrite an input, even if the run ends before it reads that input.
+    // Protect the inputs from being overwritten by a report, even if the run never reads them.
     let input_paths = named_files(&command_line);
     let mut report = audit_in_project(args, command_line)?;
     report.inputs.files.extend(input_paths);
@@ -39,7 +40,7 @@ pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
     }
 }
 
-/// Runs the audit with the settings and the accepted breaks of the working directory.
+/// Runs the audit with the working directory's settings and accepted breaks.
 fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<AuditReport> {
     let mut template = args.comparison.template();
     // Only the HTML page shows why each pair of versions is incompatible.
@@ -62,7 +63,6 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
     })
 }
 
-/// Audits the histories on the command line, with these settings.
 fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<AuditReport> {
     if let Some(locators) = separate_histories(&args.history) {
         return audit_each(&locators, selection, args.output.verbosity());
@@ -91,7 +91,7 @@ fn audit_each(
     selection: &Selection,
     verbosity: Verbosity,
 ) -> anyhow::Result<AuditReport> {
-    // A pattern that cannot be expanded does not keep the others from being audited.
+    // If a pattern fails to expand, still audit the others.
     let mut histories = Vec::new();
     let mut errors = Vec::new();
     for locator in locators {

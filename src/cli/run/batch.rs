@@ -1,4 +1,4 @@
-//! Runs several subjects at once.
+//! Runs subjects in parallel.
 
 use indicatif::ProgressBar;
 
@@ -6,11 +6,10 @@ use crate::check::Subject;
 use crate::output::Verbosity;
 use crate::parallel;
 
-/// Fewer subjects than this are checked without starting threads.
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
-/// Checks or audits subjects in parallel, and joins their reports. A terminal shows the progress if
-/// there are several.
+/// Checks or audits subjects in parallel and merges their reports. Shows a progress bar on a
+/// terminal if there are several subjects.
 pub(super) fn run_all<R: FromIterator<R> + Send>(
     subjects: &[Subject],
     run: impl Fn(&Subject) -> R + Sync,
@@ -27,7 +26,7 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
         report
     };
 
-    // Waiting for a registry needs no processor, so more subjects can do that at once.
+    // Registry requests are I/O-bound, so allow more concurrency.
     let asks_registry = subjects
         .iter()
         .any(|subject| subject.inputs.live().is_some());

@@ -1,5 +1,5 @@
-//! Finds what the current branch has changed outside of the subjects: settings files, and schemas
-//! that belong to no subject. Either could make a break pass unnoticed.
+//! Finds changes on the current branch that no subject covers: settings files, and schemas outside
+//! all subjects. Either could let a break go unnoticed.
 
 use foldhash::HashSet;
 
@@ -10,8 +10,8 @@ use crate::model::{CheckReport, InputError, Level};
 use crate::settings::{FILE_NAME, Selection};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, SettingsScope, Source};
 
-/// Reports the changes outside the `subjects`, with the settings of the first one. Files in
-/// `reported` are skipped, and the others are added to it.
+/// Reports changes outside `subjects`, using the first subject's settings. `reported` deduplicates
+/// files across calls.
 pub(super) fn check_outside_subjects(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
@@ -21,8 +21,8 @@ pub(super) fn check_outside_subjects(
     let inputs = named_inputs(&selection.command_line, &selection.template);
     let first = subjects.first().unwrap_or(&selection.template);
 
-    // Where no settings file was found, the branch may have deleted it, or added one elsewhere.
-    // Unless the user asks for it, that is only looked into if the check runs git anyway.
+    // Even if no settings file was found, the branch may have deleted it or added one elsewhere.
+    // Only look for that on request, or if the check runs git anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
     let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
     if !settings_matter && !runs_git_anyway {
@@ -49,15 +49,15 @@ pub(super) fn check_outside_subjects(
     }
 }
 
-/// Whether the command line has `--deny SETTINGS_CHANGED`.
+/// Whether `--deny SETTINGS_CHANGED` was passed.
 fn denies_changed_settings(selection: &Selection) -> bool {
     let levels = &selection.command_line.rules;
     levels.contains(&(&settings_changed::RULE, Level::Error))
 }
 
-/// Decides whether only the settings of this project are compared, or all in the repository.
+/// Decides whether to compare only this project's settings file or all in the repository.
 fn settings_scope(selection: &Selection, subjects: &[Subject]) -> SettingsScope {
-    // A comparison of files or with a registry is not about the other projects of a branch.
+    // Other projects are irrelevant when comparing against files or a registry.
     let is_about_branch = subjects
         .iter()
         .any(|subject| Source::are_bare_revisions(&subject.inputs.against));
@@ -68,9 +68,9 @@ fn settings_scope(selection: &Selection, subjects: &[Subject]) -> SettingsScope 
     }
 }
 
-/// Whether a changed schema could lie outside of all subjects without the user meaning it to.
+/// Whether a changed schema could unintentionally fall outside all subjects.
 fn may_miss_schemas(selection: &Selection, subjects: &[Subject]) -> bool {
-    // A user who selects only some subjects leaves out the rest on purpose.
+    // Selecting specific subjects skips the rest on purpose.
     if !selection.selects_all_subjects() {
         return false;
     }

@@ -1,5 +1,4 @@
-//! One run of `check`: the arguments are sorted into projects, and each is checked with its own
-//! settings.
+//! Runs `check`: groups the arguments into projects and checks each with its own settings.
 
 use std::path::{Path, PathBuf};
 
@@ -21,24 +20,25 @@ use crate::vfs::{Revision, repository_top, shell_quote};
 /// The result of checking all projects.
 pub struct Run {
     pub report: CheckReport,
-    /// For each project that was checked, where its accept files belong.
+    /// The accept file directory of each checked project.
     pub accept_directories: Vec<PathBuf>,
 }
 
-/// What a check is run for.
+/// How the check result will be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
-    /// Its findings are only reported.
+    /// The findings are only reported.
     Report,
-    /// Files may be edited afterwards, and then the inputs are read and checked again.
+    /// Files may be edited afterwards, so the inputs must be readable a second time.
     Edit,
 }
 
-/// Checks the subjects that the arguments select. Each path is checked with its own settings.
+/// Checks the selected subjects, each path with its own settings.
 ///
 /// # Errors
 ///
-/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+/// Fails if the arguments conflict with each other or with the settings. Input errors are recorded
+/// in the report instead.
 pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     let mut checker = ProjectChecker {
         args,
@@ -56,7 +56,7 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
         },
     };
 
-    // No report may overwrite an input, even if the run ends before it reads that input.
+    // Protect the inputs from being overwritten by a report, even if the run never reads them.
     run.report
         .inputs
         .files
@@ -64,7 +64,7 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     Ok(run)
 }
 
-/// Returns what every subject starts from: the arguments that have no key in the settings file.
+/// Builds the template for all subjects from the arguments that have no settings key.
 fn template(args: &CheckArgs) -> Subject {
     let mut template = args.comparison.template();
     template.is_brief = !lists_compatible_changes(args);
@@ -75,24 +75,23 @@ fn template(args: &CheckArgs) -> Subject {
     template
 }
 
-/// Whether any of the reports shows additions one by one, instead of only counting them.
+/// Whether any report lists additions individually instead of only counting them.
 fn lists_compatible_changes(args: &CheckArgs) -> bool {
     args.output.verbosity() == Verbosity::Verbose
         || args.writes(Format::Json)
         || args.writes(Format::Markdown)
 }
 
-/// Checks the projects of a run, one after the other.
+/// Checks the projects of a run sequentially.
 struct ProjectChecker<'a> {
     args: &'a CheckArgs,
     purpose: Purpose,
     template: Subject,
-    /// The changed files outside of all subjects that an earlier project has reported.
+    /// Changed files outside all subjects that were already reported for an earlier project.
     reported_files: HashSet<String>,
 }
 
 impl ProjectChecker<'_> {
-    /// Checks each project, and joins the reports.
     fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
@@ -106,7 +105,6 @@ impl ProjectChecker<'_> {
         })
     }
 
-    /// Checks the arguments of a project, with its settings and its accepted breaks.
     fn check_project(&mut self, project: &Project) -> anyhow::Result<CheckReport> {
         let command_line = Settings {
             proposed: project.arguments.clone(),
@@ -129,7 +127,8 @@ impl ProjectChecker<'_> {
         })
     }
 
-    /// With `--staged`, redirects the accepted breaks to the index. `accept` must see its new file.
+    /// With `--staged`, reads accepted breaks from the index, except for `accept`, which must see
+    /// the file it just wrote.
     fn as_committed(&self, directory: Source) -> Source {
         let is_in_repository = directory.path().and_then(repository_top).is_some();
         if self.args.staged && self.purpose == Purpose::Report && is_in_repository {
@@ -138,7 +137,7 @@ impl ProjectChecker<'_> {
         directory
     }
 
-    /// Checks the selected subjects, and what else the branch has changed.
+    /// Checks the selected subjects and the branch's changes outside them.
     fn check_selection(
         &mut self,
         selection: &Selection,
@@ -213,7 +212,7 @@ fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Fails if an input is used up by reading it.
+/// Fails for standard input and pipes, which can only be read once.
 fn ensure_readable_twice(inputs: &Inputs) -> anyhow::Result<()> {
     for source in inputs.proposed.iter().chain(&inputs.against) {
         if *source == Source::Stdin || source.path().is_some_and(is_pipe) {

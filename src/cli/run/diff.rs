@@ -1,4 +1,4 @@
-//! One run of `diff`: a check of NEW against OLD that reports every difference.
+//! Runs `diff`: checks NEW against OLD and reports every difference.
 
 use std::path::{Path, PathBuf};
 
@@ -15,11 +15,12 @@ use crate::settings::Settings;
 use crate::source::{Inputs, NameResolver, Source, place_of};
 use crate::vfs::{Revision, absolute_path, name_or_head, path_below};
 
-/// Compares the two versions that the arguments name.
+/// Compares the two given versions.
 ///
 /// # Errors
 ///
-/// If the arguments contradict the settings. Errors in inputs are part of the report.
+/// Fails if the arguments conflict with the settings. Input errors are recorded in the report
+/// instead.
 pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
     let mut template = args.comparison.template();
     let command_line = match command_line(args, &template.inputs) {
@@ -48,7 +49,7 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
     )
 }
 
-/// Translates the arguments to those of `check`.
+/// Translates the `diff` arguments to their `check` equivalents.
 fn command_line(args: &DiffArgs, inputs: &Inputs) -> Result<Settings> {
     let Some(old) = &args.old else {
         return Ok(args.comparison.settings());
@@ -101,7 +102,7 @@ fn split_range(source: &Source) -> Option<OldNew<Source>> {
         _ => return None,
     };
 
-    // Without a path, the old side follows the new one, even if it was added or moved.
+    // Omit the old path so that it is derived from the new path, which may be added or moved.
     Some(OldNew {
         old: Source::Git {
             revision: old,

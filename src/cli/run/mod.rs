@@ -1,8 +1,8 @@
-//! One run of `check` or `audit`: reads the settings, finds the subjects, and checks them.
+//! Runs `check`, `audit` or `diff`: reads the settings, selects the subjects, and checks them.
 //!
-//! Start with `check` or `audit`. `projects` finds out which settings and accepted breaks apply to
-//! an argument, and `setup` reads these settings. `branch` looks at what else a branch has changed,
-//! and `batch` runs several subjects at once.
+//! Start with `check` or `audit`. `projects` determines which settings and accepted breaks apply to
+//! an argument, and `setup` loads the settings. `branch` finds changes outside the subjects, and
+//! `batch` runs subjects in parallel.
 
 mod projects;
 mod setup;

@@ -1,7 +1,7 @@
-//! Sorts the arguments of `check` by the settings that apply to them.
+//! Groups the arguments of `check` by the settings file that applies to them.
 //!
-//! Settings go with the files, so the result of checking a path does not depend on the working
-//! directory, nor on the other arguments.
+//! Settings are looked up from each path, so its result does not depend on the working directory or
+//! the other arguments.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
@@ -12,13 +12,12 @@ use crate::settings::{self, FILE_NAME, Settings};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, place_of};
 use crate::vfs::{relative_to_here, repository_top};
 
-/// The arguments that have the same settings.
+/// A group of arguments that share a settings file.
 pub struct Project {
-    /// The settings file, if there is one.
     pub settings: Option<PathBuf>,
-    /// The directory for its accepted breaks, which need not exist.
+    /// The directory for accept files. It may not exist yet.
     pub accept_directory: PathBuf,
-    /// Schemas and names of subjects. Without any, all subjects are meant.
+    /// Schemas and subject names. An empty list selects all subjects.
     pub arguments: Vec<Source>,
 }
 
@@ -28,14 +27,14 @@ impl Project {
         Self::for_all(&[], args, inputs)
     }
 
-    /// Returns one project for all arguments, with the settings that the options name, or else
-    /// with those of the first path in a repository.
+    /// Returns a single project for all arguments. Uses `--config` if given, and otherwise the
+    /// settings nearest to the first path that is in a repository.
     pub fn for_all(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
         let mut places = arguments.iter().filter_map(place_of);
         let in_repository = places.find(|place| repository_top(place).is_some());
         let place = in_repository.unwrap_or_else(|| PathBuf::from("."));
 
-        // `--config` does not move the directory, so that a job can bring its own settings.
+        // `--config` does not move the accept directory, so a CI job can supply its own settings.
         let nearest = if args.no_config {
             None
         } else {
@@ -48,10 +47,10 @@ impl Project {
         })
     }
 
-    /// Returns where the accepted breaks that count are read from, or `None` if none count.
-    /// `inputs` are those of the command line.
+    /// Returns the source of the applicable accepted breaks, if any. `inputs` must come from the
+    /// command line.
     ///
-    /// Fails if only those of the target branch count, but the clone does not have that branch.
+    /// Fails if `--deny accepted` needs the target branch and the clone does not contain it.
     pub fn accept_files(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Option<Source>> {
         if args.no_config {
             return Ok(None);
@@ -62,8 +61,8 @@ impl Project {
             return Ok(Some(on_disk));
         }
 
-        // Only the files that the target branch has count. This branch may have edited them, so
-        // they are read from the target.
+        // Only the target branch's accept files apply. Read them from there, since the current
+        // branch may have edited them.
         match Branch::find(inputs, None)? {
             BranchSearch::Found(branch) => Ok(Some(branch.on_target(&on_disk))),
             BranchSearch::Hidden(Incomplete { why, .. }) if directory.exists() => {
@@ -78,7 +77,7 @@ impl Project {
     }
 }
 
-/// Returns the projects in the order of their first arguments. There is at least one.
+/// Groups `arguments` into projects, in order of first appearance. Never returns an empty list.
 pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Vec<Project>> {
     // With `--config` or `--no-config`, all arguments have the same settings.
     if arguments.is_empty() || args.config.is_some() || args.no_config {
@@ -112,8 +111,8 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
     Ok(projects)
 }
 
-/// Returns where the accepted breaks for a `place` belong: next to its settings, or else at the top
-/// of its repository, or else at that of the working directory.
+/// Returns the accept directory for `place`. It is next to the settings file, falling back to the
+/// repository root of `place`, then of the working directory.
 fn accept_directory(settings: Option<&Path>, place: &Path) -> PathBuf {
     if let Some(directory) = settings.and_then(Path::parent) {
         return directory.join(AcceptFile::DIRECTORY);
@@ -126,17 +125,16 @@ fn accept_directory(settings: Option<&Path>, place: &Path) -> PathBuf {
 
 /// The settings of the working directory.
 struct LocalSettings<'a> {
-    /// The file, if there is one.
     path: Option<PathBuf>,
-    /// Its contents, which are only parsed if the nearest settings of an argument are others.
+    /// Parsed lazily, only if an argument's nearest settings file is not `path`.
     top_level: OnceCell<Settings>,
     inputs: &'a Inputs,
 }
 
 impl LocalSettings<'_> {
-    /// Returns the settings file for an argument that is at `place`, or `None` if none applies.
+    /// Returns the settings file for the argument at `place`, if any.
     ///
-    /// That is the nearest one, unless the argument has a reason to use the local settings.
+    /// The nearest file wins, unless the argument names a local subject or `apply_outside` holds.
     fn settings_for(&self, argument: &Source, place: &Path) -> Result<Option<PathBuf>> {
         let nearest = SettingsFile::nearest(FILE_NAME, place, self.inputs)?;
         if nearest == self.path {
@@ -150,13 +148,13 @@ impl LocalSettings<'_> {
         Ok(nearest)
     }
 
-    /// Whether they apply to a place outside of their directory that has no settings of its own.
+    /// Whether the local settings apply to an outside path that has no settings of its own.
     fn apply_outside(&self, place: &Path) -> bool {
         // A pipe or a temporary file belongs to no other project.
         if repository_top(place).is_none() {
             return true;
         }
-        // A subject can name a path outside of the directory of its settings.
+        // A subject can refer to paths outside the settings file's directory.
         let mut subjects = self.top_level().subjects();
         subjects.any(|subject| subject.proposes_around(place))
     }
@@ -167,7 +165,7 @@ impl LocalSettings<'_> {
     }
 }
 
-/// Whether an argument is the name of a subject in the settings of the working directory.
+/// Whether `argument` names a subject in the working directory's settings.
 pub fn is_subject(argument: &Source, args: &ComparisonArgs, inputs: &Inputs) -> Result<bool> {
     let path = Project::here(args, inputs)?.settings;
     Ok(parse_leniently(path.as_deref(), inputs)
@@ -175,8 +173,8 @@ pub fn is_subject(argument: &Source, args: &ComparisonArgs, inputs: &Inputs) -> 
         .is_some())
 }
 
-/// Parses settings to learn their subjects. A file with errors has none here: the errors are
-/// reported if an argument needs it, and must not stop the check of another project.
+/// Parses a settings file to discover its subjects, treating an invalid file as empty. Errors are
+/// reported later if the file is needed, and must not block other projects.
 fn parse_leniently(path: Option<&Path>, inputs: &Inputs) -> Settings {
     let Some(path) = path else {
         return Settings::default();

@@ -1,4 +1,4 @@
-//! Resolves the revisions on the command line that have no `git:` prefix, before a command runs.
+//! Resolves command-line revisions given without a `git:` prefix, before the command runs.
 
 use anyhow::{anyhow, bail};
 

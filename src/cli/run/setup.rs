@@ -1,4 +1,4 @@
-//! What `check` and `audit` both do with the command line and the settings file.
+//! Settings loading shared by `check`, `audit` and `diff`.
 
 use std::path::{Path, PathBuf};
 
@@ -8,13 +8,13 @@ use crate::settings::{self, Selection, Settings};
 use crate::source::{Inputs, SettingsFile, Source, is_input_name};
 use crate::vfs::{reject_secret, repository_top};
 
-/// The run-level parts of a report, which record the loading of the settings.
+/// Access to the run-level parts of a report, for recording the settings file and its errors.
 pub(super) trait RunReport: Default {
     fn diagnostics_mut(&mut self) -> &mut Diagnostics;
 
     fn inputs_mut(&mut self) -> &mut InputLog;
 
-    /// Returns the report of a run that ended before it checked anything.
+    /// Creates a report for a run that failed before checking anything.
     fn failed(error: InputError) -> Self {
         let mut report = Self::default();
         report.diagnostics_mut().push(error);
@@ -42,11 +42,11 @@ impl RunReport for AuditReport {
     }
 }
 
-/// Reads the settings file at `path`, if there is one, and runs a `command` with it.
+/// Loads the settings file at `path`, if any, and calls `command` with it.
 ///
-/// `command_line` and `template` become part of the [`Selection`] that the command gets. If the
-/// settings file is unreadable or invalid, the command does not run. The error is then returned in
-/// a report, so that every output format shows it.
+/// `command_line` and `template` become part of the [`Selection`] passed to `command`. If the file
+/// is unreadable or invalid, returns the error in a report instead, so that every output format
+/// shows it.
 pub(super) fn with_settings<R: RunReport>(
     path: Option<&Path>,
     command_line: Settings,
@@ -83,13 +83,13 @@ pub(super) fn with_settings<R: RunReport>(
         Err(error) => R::failed(error),
     };
 
-    // The file is an input, too, which no report may overwrite.
+    // Record the settings file as an input so that no report overwrites it.
     report.inputs_mut().files.push(file.path);
 
     Ok(report)
 }
 
-/// Parses a settings file. One in a repository is untrusted, and must not name a possible secret.
+/// Parses a settings file. Files in a repository are untrusted and must not refer to secrets.
 fn parse_settings(file: &SettingsFile, inputs: &Inputs) -> Result<Settings, InputError> {
     let top_level = settings::parse(&file.bytes, &file.path, inputs)?;
     if repository_top(&file.path).is_some() {
@@ -113,8 +113,8 @@ pub(super) fn named_files(settings: &Settings) -> Vec<PathBuf> {
         .collect()
 }
 
-/// Returns the inputs as the command line names them. Unlike those of a subject, they cannot have
-/// been changed by a branch that edits the settings.
+/// Returns the inputs given on the command line. Unlike a subject's inputs, a branch cannot change
+/// these by editing the settings.
 pub(super) fn named_inputs(command_line: &Settings, template: &Subject) -> Inputs {
     Inputs {
         proposed: command_line.proposed.clone(),

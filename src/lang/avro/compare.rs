@@ -1,4 +1,4 @@
-//! Compares two versions of a schema, by taking the steps of the other modules in order.
+//! Compares two versions of a schema by running each stage in order.
 
 use foldhash::HashSet;
 
@@ -11,22 +11,21 @@ use super::stack::on_large_stack;
 use super::violation::{self, AvroCollector, AvroNode};
 use crate::model::{Direction, OldNew, Violation};
 
-/// What a comparison is asked.
+/// Options for a comparison.
 #[derive(Clone, Copy, Debug)]
 pub struct AvroRequest<'a> {
-    /// Who must be able to read whom.
+    /// The directions in which the versions must be compatible.
     pub directions: &'a [Direction],
-    /// How the values are encoded.
     pub encoding: AvroEncoding,
 }
 
-/// Returns violations for all that differs between two versions, in this order:
+/// Returns violations for every difference between two versions, in this order:
 ///
-/// 1. Those about reading in the directions of the request, starting with the last. In each
-///    direction, what Avro's own check rejects comes first.
-/// 2. If there are any such violations, those about reading in the other direction.
-/// 3. Those that are the same whichever version reads.
-/// 4. `COMPARISON_LIMIT_EXCEEDED`, for each step that reached a limit.
+/// 1. Read violations in the requested directions, last direction first. Within a direction,
+///    changes rejected by Avro's own check come first.
+/// 2. Read violations in the other direction, if step 1 found any.
+/// 3. Violations that do not depend on the direction.
+/// 4. `COMPARISON_LIMIT_EXCEEDED`, for each stage that hit a limit.
 pub fn compare(
     schemas: OldNew<&AvroSchema>,
     request: &AvroRequest<'_>,
@@ -35,8 +34,8 @@ pub fn compare(
     violations.unwrap_or_else(|| vec![violation::limit_exceeded(schemas.new, None)])
 }
 
-/// Does the work of [`compare`] on the current thread: lists what differs, handles what that does
-/// to readers, and then handles all changes that are left.
+/// Runs [`compare`] on the current thread. Diffs the schemas, handles the changes that affect
+/// readers, then handles the remaining changes.
 fn find_violations(
     schemas: OldNew<&AvroSchema>,
     request: &AvroRequest<'_>,
@@ -55,8 +54,8 @@ fn find_violations(
     if !readings.is_empty() {
         for direction in Direction::BOTH {
             if !request.directions.contains(&direction) {
-                // Nobody asked about this direction, so its violations must not use up any changes.
-                // With a separate collector, `handle_rest` still reports them.
+                // This direction was not requested, so its violations must not mark changes as
+                // handled. A throwaway collector leaves those changes for `handle_rest`.
                 readings.add(direction, &mut AvroCollector::new(schemas, &diff));
             }
         }
@@ -71,13 +70,13 @@ fn find_violations(
     violations
 }
 
-/// Collects the violations about how two versions read each other's values.
+/// Collects the violations that occur when one version reads the other's data.
 struct AvroReadingViolations<'a> {
     matching: &'a AvroMatching<'a>,
     encoding: AvroEncoding,
-    /// What a reader does not get as it was written.
+    /// Violations for values that are not read back as written.
     problems: Vec<Violation<AvroNode>>,
-    /// One violation for each direction that was too complex to be checked completely.
+    /// One violation per direction that was too complex to check completely.
     exceeded_limits: Vec<Violation<AvroNode>>,
 }
 
@@ -91,13 +90,15 @@ impl<'a> AvroReadingViolations<'a> {
         }
     }
 
-    /// Checks one direction, and adds its violations. `collector` notes which changes they explain.
+    /// Checks one direction and adds its violations, marking the changes they explain as handled in
+    /// `collector`.
     fn add(&mut self, direction: Direction, collector: &mut AvroCollector<'_>) {
         let schemas = self.matching.schemas;
         let mut found =
             collector.handle_reading(self.read(schemas, direction), direction, self.encoding);
 
-        // A reader that rejects a renamed type never looks inside it, so read again with equal names.
+        // A reader never looks inside a renamed type that it rejects, so check again with the
+        // renames applied.
         if found
             .iter()
             .any(|violation| violation.node.is_rejected_by_avro())

@@ -1,20 +1,19 @@
-//! The error for a text that is not an Avro schema, whether its JSON or its meaning is at fault.
+//! The error type for schema parsing.
 
 use crate::model::Location;
 
-/// Why a text is not a valid Avro schema.
+/// A syntax or semantic error in an Avro schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
-    /// What is wrong.
     pub message: String,
-    /// Where it is wrong, as a byte offset in the text.
+    /// The byte offset of the error in the source.
     pub offset: usize,
-    /// Whether a type is not defined, so that another file could help.
+    /// Whether the error is an undefined type, which another file could provide.
     pub lacks_type: bool,
 }
 
 impl ParseError {
-    /// Creates an error that no other file could help with.
+    /// Creates an error with `lacks_type` unset.
     pub(super) fn new(offset: usize, message: impl Into<String>) -> Self {
         Self {
             message: message.into(),
@@ -23,7 +22,7 @@ impl ParseError {
         }
     }
 
-    /// Returns the message, followed by the line and the column of the error's `location`.
+    /// Returns the message followed by the line and column of `location`.
     pub fn with_position(&self, location: &Location) -> String {
         let Location { line, column, .. } = location;
         format!("{} (line {line}, column {column})", self.message)

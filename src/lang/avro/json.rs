@@ -1,8 +1,7 @@
-//! Reads JSON with comments, and remembers where each value starts.
+//! A JSON parser that allows comments and records the offset of each value.
 //!
-//! `serde_json` supports neither, so here it only reads the values that contain no others. Parsers
-//! for JSONC accept more than Avro does, such as line breaks in strings, and do not limit the
-//! number of values.
+//! `serde_json` does neither, so it is only used for scalars. JSONC parsers accept more than Avro
+//! does, such as line breaks in strings, and do not limit the number of values.
 
 use std::fmt;
 
@@ -12,10 +11,10 @@ use serde_json::value::RawValue;
 
 use super::error::ParseError;
 
-/// The limit for nested arrays and objects. A nested record takes up to five levels.
+/// The maximum nesting depth of arrays and objects. Each nested record takes up to five levels.
 const MAX_DEPTH: usize = 500;
 
-/// Limits the memory for inputs such as `[0,0,0…`.
+/// Bounds memory use for inputs such as `[0,0,0…`.
 const MAX_VALUES: usize = 2_000_000;
 
 /// A JSON value and its position in the text.
@@ -43,7 +42,7 @@ impl JsonNode {
     }
 }
 
-/// Nodes are equal if their values are, wherever they stand.
+/// Equality ignores offsets.
 impl PartialEq for JsonNode {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
@@ -52,29 +51,28 @@ impl PartialEq for JsonNode {
 
 impl Eq for JsonNode {}
 
-/// A JSON value. Two values are equal if Avro for Java considers them equal, so 1 and 1.0 differ.
+/// A JSON value. Equality follows Avro for Java, so 1 and 1.0 differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum JsonValue {
     Null,
     Bool(bool),
-    /// The text of a number without a fraction and an exponent. It can be of any size.
+    /// A number with no fraction or exponent, stored as text because it can be arbitrarily large.
     Integer(Box<str>),
-    /// The bits of any other number, because Java considers NaN equal to itself.
+    /// Any other number, stored as bits because Java considers NaN equal to itself.
     Float(u64),
     String(Box<str>),
     Array(Box<[JsonNode]>),
-    /// The order of an object's members does not matter, so they are sorted by key.
+    /// Members are sorted by key, since their order is not significant.
     Object(Box<[JsonMember]>),
 }
 
 impl JsonValue {
-    /// Creates a floating-point value. All NaNs get the same bits, so that they are equal.
+    /// Creates a floating-point value. NaNs are canonicalized so that they compare equal.
     pub(super) fn float(number: f64) -> Self {
         let canonical = if number.is_nan() { f64::NAN } else { number };
         Self::Float(canonical.to_bits())
     }
 
-    /// Returns the text of a string, and `None` for any other value.
     pub(super) fn as_str(&self) -> Option<&str> {
         match self {
             Self::String(text) => Some(text),
@@ -82,7 +80,7 @@ impl JsonValue {
         }
     }
 
-    /// Returns whether it is `null`, `[]` or `{}`.
+    /// Returns whether the value is `null`, `[]` or `{}`.
     pub(super) fn is_nothing(&self) -> bool {
         match self {
             Self::Null => true,
@@ -92,7 +90,7 @@ impl JsonValue {
         }
     }
 
-    /// Returns whether two values are the same number in different forms, as 1 and 1.0 are.
+    /// Returns whether two values are different representations of one number, such as 1 and 1.0.
     pub(super) fn is_same_number(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Integer(digits), float @ Self::Float(_))
@@ -113,14 +111,14 @@ impl JsonValue {
     }
 }
 
-/// Writes a value as JSON on one line. Equal values have the same text.
+/// Formats the value as single-line JSON. Equal values produce the same output.
 impl fmt::Display for JsonValue {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Null => formatter.write_str("null"),
             Self::Bool(value) => write!(formatter, "{value}"),
             Self::Integer(digits) => formatter.write_str(digits),
-            // Unlike `Display`, this keeps the fraction of 1.0.
+            // Unlike `Display`, `Debug` keeps the `.0` in 1.0.
             Self::Float(bits) => write!(formatter, "{:?}", f64::from_bits(*bits)),
             Self::String(text) => write!(formatter, "{}", serde_json::Value::from(&**text)),
             Self::Array(items) => {
@@ -132,7 +130,6 @@ impl fmt::Display for JsonValue {
     }
 }
 
-/// A key of a JSON object, and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct JsonMember {
     pub(super) key: Box<str>,
@@ -146,16 +143,16 @@ impl fmt::Display for JsonMember {
     }
 }
 
-/// Finds a key among members that are sorted by key.
+/// Looks up `key` in `members`, which must be sorted by key.
 pub(super) fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
     members
         .binary_search_by_key(&key, |member| &member.key)
         .ok()
 }
 
-/// Parses a text that consists of one JSON value.
+/// Parses `text` as a single JSON value.
 ///
-/// All offsets, including that of an error, count as if the text began at the offset `start`.
+/// All offsets, including error offsets, are shifted by `start`.
 pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
     let mut parser = JsonParser {
         rest: text,
@@ -169,12 +166,13 @@ pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
 
     parser.skip_space()?;
     if !parser.rest.is_empty() {
-        return Err(parser.error("nothing may follow the schema"));
+        return Err(parser.error("unexpected text after the schema"));
     }
     Ok(node)
 }
 
-/// Returns the offset after the last value of an object. `text` starts at any of its values.
+/// Returns the offset just past an object's last value. `text` can start at any value in the
+/// object.
 pub(super) fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
     let mut parser = JsonParser {
         rest: text,
@@ -193,16 +191,16 @@ pub(super) fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
 
 /// A recursive descent parser for JSON with comments.
 struct JsonParser<'a> {
-    /// The part of the text that has not been read yet.
+    /// The remaining input.
     rest: &'a str,
     /// The offset after the last byte of the text.
     end: usize,
-    /// How many values have been started, at any depth.
+    /// The number of values seen so far, at any depth.
     value_count: usize,
 }
 
 impl JsonParser<'_> {
-    /// Parses any value. `depth` is the number of arrays and objects around it.
+    /// Parses any value. `depth` is the number of enclosing arrays and objects.
     fn parse_node(&mut self, depth: usize) -> Result<JsonNode, ParseError> {
         self.skip_space()?;
         let offset = self.offset();
@@ -256,7 +254,7 @@ impl JsonParser<'_> {
         Ok(JsonMember { key, node })
     }
 
-    /// Parses a string in quotes, and resolves its escapes.
+    /// Parses and unescapes a quoted string.
     fn parse_string(&mut self) -> Result<Box<str>, ParseError> {
         let mut strings = serde_json::Deserializer::from_str(self.rest).into_iter();
         let Some(Ok(string)) = strings.next() else {
@@ -288,7 +286,7 @@ impl JsonParser<'_> {
         })
     }
 
-    /// Skips white space, and then `symbol` if it comes next. Returns whether it did.
+    /// Skips whitespace, then consumes `symbol` if it is next. Returns whether it was consumed.
     fn consume(&mut self, symbol: char) -> Result<bool, ParseError> {
         self.skip_space()?;
         let Some(rest) = self.rest.strip_prefix(symbol) else {
@@ -298,7 +296,7 @@ impl JsonParser<'_> {
         Ok(true)
     }
 
-    /// Skips white space and comments. Fails if a `/*` comment is not closed.
+    /// Skips whitespace and comments. Fails on an unterminated `/*` comment.
     fn skip_space(&mut self) -> Result<(), ParseError> {
         loop {
             self.rest = self.rest.trim_start_matches([' ', '\t', '\r', '\n']);
@@ -307,7 +305,7 @@ impl JsonParser<'_> {
                 self.rest = self.rest.trim_start_matches(|c| c != '\r' && c != '\n');
             } else if let Some(comment) = self.rest.strip_prefix("/*") {
                 let Some((_, rest)) = comment.split_once("*/") else {
-                    return Err(self.error("the comment is not closed"));
+                    return Err(self.error("unterminated comment"));
                 };
                 self.rest = rest;
             } else {
@@ -327,9 +325,9 @@ impl JsonParser<'_> {
     }
 }
 
-/// Sorts the members of an object by key. Of several members with the same key, the last one wins.
+/// Sorts object members by key. For duplicate keys, the last member wins.
 pub(super) fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
-    // The sort is stable and `dedup_by` keeps the first of a run, so the last has to come first.
+    // The sort is stable and `dedup_by` keeps the first duplicate, so reverse to keep the last.
     members.reverse();
     members.sort_by(|left, right| left.key.cmp(&right.key));
     members.dedup_by(|left, right| left.key == right.key);
@@ -383,9 +381,9 @@ mod tests {
             ("{\"a\" 2}", 5, "expected `:`"),
             ("\"a\tb\"", 0, "not a valid JSON string"),
             ("\"é\\", 0, "not a valid JSON string"),
-            ("1 /* 2", 2, "the comment is not closed"),
+            ("1 /* 2", 2, "unterminated comment"),
             ("\u{a0}1", 0, "expected a JSON value"),
-            ("1 2", 2, "nothing may follow the schema"),
+            ("1 2", 2, "unexpected text after the schema"),
         ];
         for (text, offset, message) in cases {
             let expected = ParseError::new(offset, message);

@@ -1,24 +1,24 @@
-//! Compares two versions of an Avro schema: what differs, and whether values that were written with
-//! one can be read with the other.
+//! Compares two versions of an Avro schema to find their differences and check whether each can
+//! read the other's data.
 //!
-//! An [`AvroDocument`] has the texts of one version, which `parse` turns into a `schema`.
-//! [`compare`] then takes these steps:
+//! An [`AvroDocument`] holds the sources of one version, which `parse` turns into a `schema`.
+//! [`compare`] then runs these stages:
 //!
-//! 1. `matching` decides which types and fields are versions of each other.
-//! 2. `diff` lists all that differs between them.
-//! 3. `resolve` finds out, for each direction, what a reader does not get as it was written.
-//! 4. `violation` gives those problems to their [`rules`], with the changes that cause them, and
-//!    then reports the other changes.
+//! 1. `matching` pairs each type and field with its counterpart.
+//! 2. `diff` lists every difference.
+//! 3. `resolve` finds values that are not read back as written, in each direction.
+//! 4. `violation` maps those problems and the changes behind them to [`rules`], then reports the
+//!    remaining changes.
 //!
-//! A version can have many schemas. `load` reads their files, `pairing` decides which types are
-//! versions of each other, and `engine` compares those that changed.
+//! A version can contain many schemas. `load` reads their files, `pairing` matches types across
+//! versions, and `engine` compares the types that changed.
 //!
-//! `example` builds a value that shows a problem, and `fix` adds missing defaults.
+//! `example` builds values that demonstrate a problem, and `fix` adds missing defaults.
 //!
-//! `compatibility` is another check of Avro's, which Confluent's registry uses.
+//! `compatibility` implements a separate Avro check, used by Confluent's registry.
 //!
-//! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
-//! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
+//! The behavior was measured against Avro for Java, which Pulsar uses. In this module, "the
+//! contract" means `docs/contributing/avro-contract.md`, not the Protobuf contract.
 
 mod error;
 mod json;

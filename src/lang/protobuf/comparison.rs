@@ -1,4 +1,4 @@
-//! Compares two versions of a schema: matches them, lists what differs, and lets rules handle it.
+//! Runs the rules on the diff between two versions of a schema.
 
 use super::diff::Diff;
 use super::matching::IncompleteMatching;
@@ -13,23 +13,22 @@ use crate::model::{Direction, Work};
 /// The result of a comparison.
 #[derive(Default)]
 pub struct Compared {
-    /// What the rules say. Violations about reading come first, in the order of the directions.
+    /// Readability violations come first, ordered by direction.
     pub violations: Vec<ProtobufViolation>,
-    /// How many declarations were added that no violation is about, because `ADDED` is not wanted.
+    /// The number of additions not reported because `ADDED` was not requested.
     pub unlisted_additions: usize,
     /// The restrictions on the upgrade order.
     pub rollout: Rollout,
-    /// Whether some options were not compared, because a source and a descriptor name them in
-    /// different ways.
+    /// Whether any options were skipped because sources and descriptors name them differently.
     pub skips_options: bool,
-    /// Why not all declarations could be matched, if that is so.
+    /// Set if some declarations could not be matched.
     pub incomplete: Option<IncompleteMatching>,
-    /// The work that a broker's checker has counted, in each direction in which it has finished.
+    /// The work counted by the broker's checker, for each direction it completed.
     pub work: Vec<(Direction, Work)>,
 }
 
 impl Compared {
-    /// Compares the declarations of a diff, as the Protobuf specification reads them.
+    /// Checks a diff using the semantics of the Protobuf specification.
     pub fn new(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Self {
         let mut violations = Collector::new(request);
         for violation in read::violations(diff, &request, Renames::Recognized) {
@@ -38,7 +37,7 @@ impl Compared {
         Self::with_reading_violations(diff, violations)
     }
 
-    /// Completes a comparison whose `violations` about reading are already made.
+    /// Completes a comparison, given its readability `violations`.
     pub fn with_reading_violations(diff: &Diff<'_>, mut violations: Collector<'_>) -> Self {
         let request = violations.request();
         let audience = Audience::new(diff.matching, &request);

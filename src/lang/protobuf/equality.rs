@@ -1,7 +1,7 @@
-//! Tells whether two schemas declare the same, although they were linked separately.
+//! Structural equality for separately linked schemas.
 //!
-//! `==` cannot do that, because the same declaration may have different ids in two pools. Here,
-//! types are compared by their names instead.
+//! `==` is unsuitable because the same declaration can have different ids in different pools, so
+//! this module compares type references by name.
 
 use foldhash::{HashMap, HashSet};
 
@@ -14,11 +14,11 @@ use super::schema::{
 use crate::model::OldNew;
 
 impl Schema {
-    /// Whether both schemas have the same root, and their files and imports the same declarations.
+    /// Whether both schemas have the same root and the same declarations, including imports.
     ///
-    /// All options count, also those of the files. The names of the files do not matter, because
-    /// they depend on where a compiler is run, nor does the visibility of types. The result is
-    /// `false` if either schema uses a type or an option from a missing import.
+    /// All options are compared, including file options. Type visibility is ignored, as are file
+    /// names, which depend on where the compiler was run. Returns `false` if either schema uses a
+    /// type or option from a missing import.
     pub fn is_same(&self, other: &Self) -> bool {
         let pools = PoolComparison {
             left_pool: self.pool(),
@@ -39,16 +39,15 @@ impl Schema {
     }
 }
 
-/// Two pools whose declarations are compared. Each method takes something from the left pool, and
-/// its counterpart from the right one.
+/// Compares declarations across two pools. Each method takes an item from the left pool and its
+/// counterpart from the right.
 struct PoolComparison<'p> {
     left_pool: &'p Pool,
     right_pool: &'p Pool,
 }
 
 impl PoolComparison<'_> {
-    /// Whether two files are the same, and so is everything that they import, directly or
-    /// indirectly. Imports are paired by their position.
+    /// Whether two files and their transitive imports are equal. Imports are paired by position.
     fn is_same_with_imports(&self, left_root: FileId, right_root: FileId) -> bool {
         let left_files = file_ids_by_name(self.left_pool);
         let right_files = file_ids_by_name(self.right_pool);
@@ -58,7 +57,7 @@ impl PoolComparison<'_> {
         while let Some((left_id, right_id)) = pending.pop() {
             let left = &self.left_pool[left_id];
             let right = &self.right_pool[right_id];
-            // Each compiler brings its own version of the files that come with Protobuf.
+            // Each compiler ships its own version of the well-known files.
             if left.is_well_known() && right.is_well_known() {
                 continue;
             }
@@ -88,7 +87,8 @@ impl PoolComparison<'_> {
             && self.has_same_options(left_file, right_file)
     }
 
-    /// Whether two files and their declarations, which must be the same, set the same options.
+    /// Whether two files and their declarations set the same options. The declarations must already
+    /// be known to match.
     fn has_same_options(&self, left_file: FileId, right_file: FileId) -> bool {
         let pools = OldNew {
             old: self.left_pool,
@@ -140,7 +140,7 @@ impl PoolComparison<'_> {
     }
 }
 
-/// A copy of a message and its extension fields that `==` can compare with one from another pool.
+/// A copy of a message and its extension fields that can be compared across pools with `==`.
 #[derive(PartialEq)]
 struct MessageWithoutIds<'p> {
     /// The full name of the message or enum that each field uses.
@@ -177,7 +177,7 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
     pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
-/// Whether two files agree in what matters apart from their declarations.
+/// Whether two files have the same file-level attributes.
 fn has_same_header(left: &File, right: &File) -> bool {
     left.dialect == right.dialect
         && left.package == right.package

@@ -1,15 +1,15 @@
-//! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
+//! Protobuf support: parsing, linking and comparing schemas.
 //!
-//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and
-//! `files` adds their texts and errors, which gives a [`FileSet`]. `options` compares options by
-//! value; `validation` and `http` know what some of them mean.
+//! `syntax` parses a source file into a `descriptor`, `link` combines descriptors into a `schema`,
+//! and `files` adds source text and errors to form a [`FileSet`]. `options` compares options by
+//! value, while `validation` and `http` interpret specific options.
 //!
-//! A comparison has three steps, which `comparison` takes:
+//! A `comparison` has three steps:
 //!
-//! 1. `matching` decides which declarations are versions of each other.
-//! 2. `diff` lists everything that differs between them.
-//! 3. The `rules` violation the changes that they understand, and report the rest. For those about
-//!    who can read whom, `read` chooses the declarations, and `impact` says what happens to values.
+//! 1. `matching` pairs old declarations with new ones.
+//! 2. `diff` lists their differences.
+//! 3. `rules` handles the changes it recognizes and reports the rest. For the readability rules,
+//!    `read` selects the declarations and `impact` determines the effect on values.
 //!
 //! `load` and `engine` connect these steps to the pipeline.
 

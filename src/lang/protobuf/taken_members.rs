@@ -1,7 +1,7 @@
-//! The numbers and names that the types of a source use or reserve.
+//! The numbers and names used or reserved by the types in a source file.
 //!
-//! That is all that a fix has to know about an earlier text of a file. So the text is not linked,
-//! and its imports are not read.
+//! Fixes need nothing else from an earlier version of a file, so it is not linked and its imports
+//! are not loaded.
 
 use foldhash::HashMap;
 
@@ -9,16 +9,16 @@ use super::descriptor::{EnumDescriptor, MessageDescriptor, to_inclusive};
 use super::schema::{ElementId, Pool, Reserved};
 use super::syntax;
 
-/// A file, message or enum, with the numbers and names that it and the types in it have taken.
+/// The numbers and names taken in a file, message or enum, and in its nested types.
 #[derive(Default)]
 pub struct TakenMembers {
     taken: Reserved,
-    /// The types that are declared directly in it, by their simple names.
+    /// Directly nested types, keyed by simple name.
     nested: HashMap<String, Self>,
 }
 
 impl TakenMembers {
-    /// Reads a source, as far as its errors allow.
+    /// Parses as much of `source` as possible, ignoring errors.
     pub fn parse(source: &[u8]) -> Self {
         let file = syntax::parse("", source).file;
         Self {
@@ -27,8 +27,8 @@ impl TakenMembers {
         }
     }
 
-    /// Returns what the namesake of a message or enum in another version has taken, whatever their
-    /// packages are. A member stands for its type.
+    /// Returns the numbers and names taken by the type with the same package-relative name as
+    /// `declaration`. A member resolves to its enclosing type.
     pub fn of_type(&self, pool: &Pool, declaration: ElementId) -> Option<&Reserved> {
         let full_name = pool.target_name(pool.owner(declaration))?;
         let package = &*pool[pool.file(declaration)].package;

@@ -1,7 +1,7 @@
 //! Finds the messages and methods that use a changed declaration.
 //!
-//! A finding names them, so that the reader sees how far the change reaches. It also matters
-//! whether any of them is in *production*, that is, neither a test nor third-party code.
+//! Findings list these users to show how far a change reaches. They also determine whether the
+//! change affects *production* code, meaning anything other than tests and third-party code.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,26 +13,25 @@ use super::schema::{ElementId, FileId, MessageId, Pool, Target};
 use crate::lang::node::Usage;
 use crate::model::{UsedBy, UserKind};
 
-/// How many names [`UsedBy`] contains.
+/// The maximum number of names in a [`UsedBy`].
 const MAX_NAMED_USERS: usize = 3;
 
-/// How many users of one declaration are counted.
+/// The maximum number of users counted per declaration.
 const MAX_USERS: usize = 10_000;
 
-/// How many uses are followed, for all declarations together. Without a limit, cycles of messages
+/// The maximum number of uses followed across all declarations. Without a limit, cyclic messages
 /// would take quadratic time.
 const MAX_STEPS: usize = 10_000_000;
 
-/// An index of who uses which type in a set of files.
+/// A reverse index from types to their users.
 pub struct Users {
     pool: Arc<Pool>,
     /// For each message or enum, the messages with a field of that type.
     messages_using: HashMap<Target, Vec<MessageId>>,
-    /// For each message, the methods whose request or response it is.
+    /// For each message, the methods that use it as a request or response.
     methods: HashMap<MessageId, MethodUses>,
 
     visited: VisitedMessages,
-    /// What is left of [`MAX_STEPS`].
     steps_left: usize,
 }
 
@@ -45,13 +44,13 @@ struct MethodUses {
 
 /// The result of a search for the messages that contain a type.
 struct ContainingMessages {
-    /// The messages that were found, with the nearest first.
+    /// Nearest first.
     messages: Vec<MessageId>,
-    /// How much work the search took, in the units of [`MAX_STEPS`].
+    /// The cost of the search, charged against [`MAX_STEPS`].
     steps: usize,
 }
 
-/// The methods whose requests contain a declaration, and those whose responses do.
+/// The methods whose request or response contains a declaration.
 #[derive(Default)]
 struct AffectedMethods {
     by_request: BTreeSet<ElementId>,
@@ -59,7 +58,6 @@ struct AffectedMethods {
 }
 
 impl Users {
-    /// Indexes the fields of all messages, and all methods.
     pub fn new(pool: &Arc<Pool>) -> Self {
         Self {
             pool: Arc::clone(pool),
@@ -73,7 +71,7 @@ impl Users {
 
     /// Finds the messages and methods that use a changed declaration.
     ///
-    /// Returns `None` if earlier calls have used up [`MAX_STEPS`].
+    /// Returns `None` once [`MAX_STEPS`] is exhausted.
     pub fn usage(&mut self, declaration: ElementId) -> Option<Usage> {
         if self.steps_left == 0 {
             return None;
@@ -88,7 +86,7 @@ impl Users {
         let method_steps = methods.by_request.len() + methods.by_response.len();
         self.steps_left = self.steps_left.saturating_sub(steps + method_steps);
 
-        // The search also finds the owner itself and the entries of maps, which are not users.
+        // Exclude the owner itself and map entries, which the search also returns.
         let other_messages = messages
             .iter()
             .filter(|id| Target::Message(**id) != owner && !pool[**id].map_entry)
@@ -129,10 +127,10 @@ impl Users {
         Some(users.map(|user| self.pool.file(user)).unique().collect())
     }
 
-    /// Returns the messages that contain a type, directly or indirectly, with the nearest first. A
-    /// message also counts as containing itself.
+    /// Returns the messages that transitively contain a type, nearest first. A message is
+    /// considered to contain itself.
     ///
-    /// The search stops once it has found [`MAX_USERS`] or more.
+    /// The search stops after finding at least [`MAX_USERS`] messages.
     fn search_messages_containing(&mut self, target: Target) -> ContainingMessages {
         let mut found = match target {
             Target::Message(id) => vec![id],
@@ -143,7 +141,7 @@ impl Users {
             self.visited.insert(id);
         }
 
-        // The result is also the queue of messages whose users have not been looked up yet.
+        // The result doubles as the work queue.
         let mut next = 0;
         let mut steps = 0;
         while next < found.len() && found.len() < MAX_USERS {
@@ -194,7 +192,7 @@ fn index_fields(pool: &Pool) -> HashMap<Target, Vec<MessageId>> {
     messages_using
 }
 
-/// Maps each message to the methods whose request or response it is.
+/// Maps each message to the methods that use it as a request or response.
 fn index_methods(pool: &Pool) -> HashMap<MessageId, MethodUses> {
     let mut uses: HashMap<MessageId, MethodUses> = HashMap::default();
     for (id, method) in pool.method_ids().zip(pool.methods()) {
@@ -207,7 +205,7 @@ fn index_methods(pool: &Pool) -> HashMap<MessageId, MethodUses> {
     uses
 }
 
-/// Counts messages or methods, and names the first few.
+/// Counts `users` and lists the first few by name.
 fn summarize(
     pool: &Pool,
     kind: UserKind,
@@ -221,8 +219,8 @@ fn summarize(
     }
 }
 
-/// The set of messages that the current search has found. There is one search for each finding, so
-/// clearing the set must not take time for each message of the pool.
+/// The messages visited by the current search. Every finding runs its own search, so clearing the
+/// set must take constant time.
 struct VisitedMessages {
     /// For each message, the number of the last search that found it.
     last_search: Vec<u32>,
@@ -237,7 +235,7 @@ impl VisitedMessages {
         }
     }
 
-    /// Starts a new search. This has to be called before the first one, too.
+    /// Starts a new search. Must also be called before the first search.
     fn clear(&mut self) {
         self.current_search += 1;
     }

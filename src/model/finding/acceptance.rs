@@ -1,6 +1,6 @@
-//! The two ways in which a team lives with a break. Reports still list it, with the reason.
+//! The two ways to accept a breaking change. Accepted breaks are still reported, with their reason.
 //!
-//! A [`AcceptFile`] is about one change, and has a place in time. An [`AllowEntry`] stands until it
+//! An [`AcceptFile`] covers one change at one point in history. An [`AllowEntry`] applies until it
 //! is removed from the settings.
 
 use std::fmt;
@@ -10,85 +10,98 @@ use super::change::Change;
 use crate::model::origin::with_slashes;
 use crate::model::{Choice, Origin, Rule, parse_by_name};
 
-/// Why a finding does not count.
+/// The reason a finding was accepted, and where it is recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Acceptance {
-    /// The reason, in the words of the team.
+    /// The reason given by the user.
     pub reason: String,
-    /// The file in `.protoward/` that says so, if it is one. A relative path starts at the working
-    /// directory.
+    /// The file in `.protoward/` that accepts the finding, if any. The path is absolute or relative
+    /// to the working directory.
     pub file: Option<PathBuf>,
 }
 
-/// Shows the reason, and then the file: `ids stay small, says .protoward/ids-3fa9c1d2.toml`.
+impl Acceptance {
+    /// Returns `accepted in .protoward/x.toml: REASON`, or `accepted: REASON` if there is no file.
+    pub(crate) fn describe(&self) -> String {
+        match &self.file {
+            Some(file) => format!("accepted in {}: {}", with_slashes(file), self.reason),
+            None => format!("accepted: {}", self.reason),
+        }
+    }
+}
+
+/// Formats the reason, followed by the file if any: `ids stay small
+/// (.protoward/ids-3fa9c1d2.toml)`.
 impl fmt::Display for Acceptance {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.reason)?;
         match &self.file {
-            Some(file) => write!(formatter, ", says {}", with_slashes(file)),
+            Some(file) => write!(formatter, " ({})", with_slashes(file)),
             None => Ok(()),
         }
     }
 }
 
-/// A file in `.protoward/`: some breaks that were accepted together.
+/// A file in `.protoward/`, listing breaks that were accepted together.
 #[derive(Clone, Debug)]
 pub struct AcceptFile {
-    /// Where the file is.
+    /// The path of the file.
     pub file: PathBuf,
     /// Why the breaks are intended.
     pub reason: String,
-    /// The breaks.
+    /// The accepted breaks.
     pub breaks: Vec<AcceptedBreak>,
 }
 
 impl AcceptFile {
-    /// The name of the directory that has the files.
+    /// The name of the directory that contains accept files.
     pub const DIRECTORY: &str = ".protoward";
 
-    /// Returns the directory at which the paths in the files of a directory start.
+    /// Returns the base directory for relative paths in the accept files under `directory`.
     pub fn directory_around(directory: &Path) -> &Path {
         directory.parent().unwrap_or(Path::new(""))
     }
 }
 
-/// What an [`AcceptedBreak`] has to name to accept a finding, besides its rule and element.
+/// The details that an [`AcceptedBreak`] must match, in addition to a finding's rule and element.
 #[derive(Clone, Debug, Default)]
 pub struct SuppressionKey {
-    /// The changes of its errors and warnings in all versions, once for each new value.
+    /// The changes behind the finding's errors and warnings in all versions, deduplicated by new
+    /// value.
     pub changes: Vec<Change>,
-    /// The source of its declaration, or of each copy of that. Descriptors have none.
+    /// The source file of each copy of the declaration. Empty for descriptors.
     pub files: Vec<Origin>,
 }
 
-/// Exactly one change to one declaration.
+/// A single accepted change to one declaration.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct AcceptedBreak {
-    /// The rule that reports it.
+    /// The rule that reports the change.
     pub rule: &'static Rule,
     /// The full name of the declaration.
     pub element: String,
-    /// The path of its file, from the directory around `.protoward/`. It tells copies apart.
+    /// The declaring file, relative to the parent of `.protoward/`. Distinguishes copies of a
+    /// declaration.
     pub file: Option<String>,
-    /// The properties that may change. There are none if the finding has none.
+    /// The accepted property changes. Empty if the finding has no changes.
     pub changes: Vec<AcceptedChange>,
 }
 
-/// The new value that a property may have.
+/// An accepted new value for a property.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct AcceptedChange {
-    /// The name of the property, as a [`Property`](crate::model::Property) is displayed.
+    /// The display name of the [`Property`](crate::model::Property).
     pub property: String,
-    /// The old value. It is only for readers, because an older release may have had another.
+    /// The old value. This is informational only, since it can differ between older releases.
     pub from: Option<String>,
-    /// The new value. `None` if there is none.
+    /// The new value, or `None` if the property is now absent.
     pub to: Option<String>,
 }
 
 impl AcceptedChange {
-    /// Accepts a change, and no other.
+    /// Creates an entry that accepts exactly `change`.
     pub fn of(change: &Change) -> Self {
         Self {
             property: change.property.to_string(),
@@ -97,38 +110,38 @@ impl AcceptedChange {
         }
     }
 
-    /// Whether a change gives this property this value.
+    /// Whether `change` sets this property to the accepted value.
     pub fn covers(&self, change: &Change) -> bool {
         self.to == change.values.new && self.property == change.property.to_string()
     }
 }
 
-/// Accepts the findings that meet all of its conditions. In `protoward.toml`, it is an `[[allow]]`
-/// entry.
+/// An `[[allow]]` entry in `protoward.toml`, which accepts findings that meet all of its
+/// conditions.
 ///
-/// A list of patterns is no condition if it is empty. Otherwise, one of them has to match, and `*`
-/// in it matches any text.
+/// An empty pattern list matches everything. Otherwise, at least one pattern must match, with `*`
+/// as a wildcard.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AllowEntry {
-    /// The rule. `None` accepts all rules.
+    /// The rule to match, or `None` for all rules.
     pub rule: Option<&'static Rule>,
-    /// Patterns for the full name of what changed.
+    /// Patterns for the full name of the changed element.
     pub elements: Vec<String>,
-    /// What it may be. If there are none, it may be anything.
+    /// The element kinds to match. An empty list matches any kind.
     pub kinds: Vec<ElementKind>,
-    /// Patterns for its file, or a directory above that. They start at the directory of the
-    /// settings, or at one that is compared with another directory.
+    /// Patterns for the element's file or one of its parent directories. They are relative to the
+    /// settings directory or, when two directories are compared, to the compared directory.
     pub paths: Vec<String>,
-    /// Patterns for properties. Each change of the finding has to match one.
+    /// Patterns for property names. Every change in the finding must match one of them.
     pub properties: Vec<String>,
-    /// The classes of changes to accept. If there are none, any change matches.
+    /// The change classes to match. An empty list matches any change.
     pub changes: Vec<ChangeClass>,
-    /// Why such breaks are fine.
+    /// Why the matching breaks are acceptable.
     pub reason: String,
 }
 
-/// The kind of a declaration. An Avro record counts as a message, and a symbol as a value.
+/// The kind of a declaration. Avro records are treated as messages, and symbols as enum values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]
@@ -137,19 +150,19 @@ pub enum ElementKind {
     File,
     /// A message.
     Message,
-    /// A field that is no extension.
+    /// A field other than an extension.
     Field,
-    /// A field that is declared with `extend`.
+    /// A field declared with `extend`.
     Extension,
     /// A oneof.
     Oneof,
     /// An enum.
     Enum,
-    /// A value of an enum.
+    /// An enum value.
     Value,
     /// A service.
     Service,
-    /// A method of a service.
+    /// A service method.
     Method,
 }
 
@@ -161,7 +174,7 @@ parse_by_name!(ElementKind);
 #[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]
 pub enum ChangeClass {
-    /// A closed enum has a new value, and no required field of an old reader uses the enum.
+    /// A value was added to a closed enum that old readers do not use in a required field.
     EnumValueAdded,
     /// A file was deleted, and its declarations were removed or moved to other files.
     FileDeleted,

@@ -1,7 +1,7 @@
-//! What differs between two versions of a declaration.
+//! Differences between two versions of a declaration.
 //!
-//! A diff lists all changes, whether a rule understands them or not. So a change has no level, no
-//! direction and no prose.
+//! A diff lists every change, whether or not a rule handles it, so changes carry no level,
+//! direction or description.
 
 use std::fmt;
 
@@ -10,40 +10,40 @@ use itertools::Itertools;
 use crate::model::OldNew;
 use crate::wording;
 
-/// How a value that one version lacks is written in tables.
+/// The placeholder for a missing value in tables.
 const ABSENT: &str = "absent";
 
-/// Whether a finding is about an added, a removed or an edited declaration.
+/// Whether a declaration was added, removed or edited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ChangeKind {
-    /// Only the new version has the declaration.
+    /// The declaration exists only in the new version.
     Addition,
-    /// Only the old version has the declaration.
+    /// The declaration exists only in the old version.
     Removal,
     /// The declaration was edited, or the finding is not about a declaration.
     Other,
 }
 
-/// A property of a declaration that has another value now.
+/// A change to one property of a declaration.
 ///
-/// A declaration that is added or removed has one change. For a field or an enum value of
-/// Protobuf, its `number` comes or goes. For anything else, its `name` does.
+/// Adding or removing a declaration is a single change, in which one value is absent. Its property
+/// is `number` for Protobuf fields and enum values, and `name` for everything else.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Change {
-    /// What changed.
+    /// The property that changed.
     pub property: Property,
-    /// The values as users write them, such as `int32`. `None` if a version has no such value.
+    /// The values in source notation, such as `int32`. `None` where the property is absent.
     pub values: OldNew<Option<String>>,
 }
 
 impl Change {
-    /// Makes a change between two values that are both there.
+    /// Creates a change in which both values are present.
     pub(crate) fn new(property: Property, values: OldNew<impl fmt::Display>) -> Self {
         Self::optional(property, values.map(Some))
     }
 
-    /// Makes a change in which a version may lack the value.
+    /// Creates a change in which either value can be absent.
     pub(crate) fn optional(property: Property, values: OldNew<Option<impl fmt::Display>>) -> Self {
         Self {
             property,
@@ -51,17 +51,17 @@ impl Change {
         }
     }
 
-    /// Makes a change for a value that only the new version has.
+    /// Creates a change for a value that exists only in the new version.
     pub(crate) fn added(property: Property, value: impl fmt::Display) -> Self {
         Self::optional(property, OldNew::only_new(value))
     }
 
-    /// Makes a change for a value that only the old version has.
+    /// Creates a change for a value that exists only in the old version.
     pub(crate) fn removed(property: Property, value: impl fmt::Display) -> Self {
         Self::optional(property, OldNew::only_old(value))
     }
 
-    /// Returns this change of an `element` as one of the field or method that uses its type.
+    /// Attributes this change in `element` to the field or method that uses the enclosing type.
     pub(crate) fn inside(&self, element: String) -> Self {
         let property = self.property.clone();
         Self {
@@ -70,8 +70,8 @@ impl Change {
         }
     }
 
-    /// Returns the first changes of a long list, and one more that stands for the others. That one
-    /// differs if any of them does.
+    /// Truncates a long list of changes and appends a summary entry. The summary includes a hash,
+    /// so it differs whenever the omitted changes do.
     pub(crate) fn abridge(mut changes: Vec<Self>) -> Vec<Self> {
         const LISTED: usize = 10;
 
@@ -96,7 +96,7 @@ impl Change {
         }
     }
 
-    /// Returns both values, with the word `absent` for one that is not there.
+    /// Returns both values, substituting `absent` for a missing value.
     pub fn texts(&self) -> OldNew<&str> {
         self.values
             .as_ref()
@@ -104,7 +104,7 @@ impl Change {
     }
 }
 
-/// Shows a change on one line: `type: int32 to int64`.
+/// Formats the change on one line: `type: int32 to int64`.
 impl fmt::Display for Change {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let OldNew { old, new } = self.texts();
@@ -112,38 +112,39 @@ impl fmt::Display for Change {
     }
 }
 
-/// Something that a declaration has. It is shown with the name that users know: `json_name`.
+/// A property of a declaration, displayed by its user-facing name, such as `json_name`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum Property {
-    /// The name. That of a type is its full name, and that of a file its path.
+    /// The name. For a type this is the full name, and for a file it is the path.
     Name,
     /// The number of a field or an enum value.
     Number,
     /// The name of a field in JSON.
     JsonName,
-    /// How a value is written in JSON, such as `a number`.
+    /// The JSON representation of a value, such as `a number`.
     JsonForm,
-    /// The file that declares something.
+    /// The declaring file.
     File,
-    /// The message around the declaration of a type.
+    /// The message that encloses a nested type.
     Parent,
     /// The package of a type or a file. In Avro, the namespace.
     Package,
-    /// The type of a field. In Avro, also that of a whole schema.
+    /// The type of a field, or of a whole Avro schema.
     Type,
     /// `optional`, `required` or `repeated`.
     Label,
-    /// What readers see if a field is missing. For an enum of Protobuf, that is its first value.
+    /// The value that readers use for a missing field. For a Protobuf enum, this is its first
+    /// value.
     Default,
-    /// The order of the fields that both versions of an Avro record have.
+    /// The order of the fields common to both versions of an Avro record.
     FieldOrder,
-    /// The fields that are in a oneof.
+    /// The members of a oneof.
     Oneof,
-    /// Whether readers can tell a missing field from one that is zero.
+    /// Whether readers can distinguish an unset field from a zero value.
     Presence,
-    /// Whether a list of numbers is written as one block.
+    /// Whether a repeated numeric field uses packed encoding.
     Packed,
     /// Whether readers reject a string that is not valid UTF-8.
     Utf8Validation,
@@ -151,28 +152,28 @@ pub enum Property {
     EnumType,
     /// The numbers and names that a message or an enum reserves.
     Reserved,
-    /// The numbers that a message leaves to extensions.
+    /// The extension ranges of a message.
     Extensions,
     /// Whether other files can use a type.
     Visibility,
     /// Whether a declaration is deprecated.
     Deprecated,
-    /// The type of the requests of a method.
+    /// The request type of a method.
     Request,
-    /// The type of the responses of a method.
+    /// The response type of a method.
     Response,
-    /// Whether a method streams its requests, its responses, both or none.
+    /// Whether a method streams requests, responses, both or neither.
     Streaming,
     /// The syntax or edition of a file.
     Syntax,
     /// The files that a file imports with `import public`.
     PublicImports,
-    /// What a file, a link or a submodule contains, where that cannot be taken apart.
+    /// The opaque contents of a file, symlink or submodule.
     Content,
-    /// An option of Protobuf, such as `go_package` or `(acme.auth)`, or an attribute of Avro, such
-    /// as `doc` or `logicalType`.
+    /// A Protobuf option, such as `go_package` or `(acme.auth)`, or an Avro attribute, such as
+    /// `doc` or `logicalType`.
     Option(Box<str>),
-    /// A property of a member of the type that replaces the type of a field or method.
+    /// A property of a member of the new type, when a field or method switches to a different type.
     Inside(Box<InnerProperty>),
 }
 
@@ -182,7 +183,7 @@ impl Property {
         Self::Option(name.into())
     }
 
-    /// Whether it says which declaration something is, and where to find it.
+    /// Whether this property identifies or locates a declaration.
     pub(crate) fn is_identity(&self) -> bool {
         matches!(
             self,
@@ -201,12 +202,12 @@ impl fmt::Display for Property {
     }
 }
 
-/// A property of another declaration than the edited one: `shop.Payment.cents.type`.
+/// A property of a declaration other than the edited one, such as `shop.Payment.cents.type`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct InnerProperty {
-    /// The full name of that declaration.
+    /// The full name of the declaration that has the property.
     pub element: String,
-    /// Its property.
+    /// The property that differs.
     pub property: Property,
 }

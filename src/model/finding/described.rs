@@ -1,4 +1,4 @@
-//! Findings: one for each edit, with its level, its description, and the versions that it affects.
+//! Findings. Each finding describes one edit, its level and the versions it affects.
 
 use std::fmt;
 use std::sync::Arc;
@@ -14,67 +14,67 @@ use crate::model::{
 };
 use crate::wording;
 
-/// An edit that a rule reports.
+/// A schema edit reported by a rule.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Finding {
-    /// The rule that reports it.
+    /// The rule that reported the finding.
     pub rule: &'static Rule,
-    /// How much it matters. Never [`Level::Off`].
+    /// The severity. Never [`Level::Off`].
     pub level: Level,
-    /// Whether it counts, or is accepted.
+    /// Whether the finding is open, undecided or accepted.
     pub status: Status,
-    /// Whether the registry rejects it in a check of a deployment, so that it cannot be accepted.
+    /// Whether the registry rejects the edit in a deployment check. If so, the finding cannot be
+    /// accepted.
     pub blocks_deployment: bool,
-    /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is
-    /// rejected as a whole.
+    /// The full name of the edited declaration, such as `shop.Order.note`, or the name of an input
+    /// that is rejected as a whole.
     pub element: String,
-    /// The package or namespace, which may be empty. Only known if whole files are
-    /// compared.
+    /// The package or namespace, possibly empty. Only set when comparing whole files.
     pub package: Option<Arc<str>>,
     /// The kind and type of the element. Only set for a changelog.
     pub(crate) signature: Option<Box<Signature>>,
-    /// For a removed method or service, the full names of the first types that it used.
+    /// For a removed method or service, the full names of the first few types it used.
     pub(crate) used_types: Vec<String>,
-    /// The part of a `KEY_VALUE` schema that it is in.
+    /// The affected part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
-    /// What happened and what to do, for people.
+    /// The human-readable message and help.
     pub description: Description,
-    /// What differs from the newest existing version that it affects, with the most important
-    /// change first. There are none if a schema is rejected as a whole, or could not be compared.
+    /// The changes since the newest affected version, most important first. Empty if the schema is
+    /// rejected as a whole or could not be compared.
     pub changes: Vec<Change>,
-    /// If a registry with Confluent's interface rejects the edit, its names for the reasons, such
-    /// as `MESSAGE_REMOVED`.
+    /// The reason codes, such as `MESSAGE_REMOVED`, if a Confluent-compatible registry rejects the
+    /// edit.
     pub registry_reasons: Vec<String>,
-    /// What it takes to accept exactly this finding. Empty if it is only information.
+    /// The key needed to accept exactly this finding. Empty for informational findings.
     pub(crate) suppression_key: SuppressionKey,
-    /// An edit of the proposed file that helps. There is none in an audit, or for something that is
-    /// accepted as it is.
+    /// A suggested edit to the proposed file. `None` in audits and for changes that are accepted as
+    /// is.
     pub fix: Option<Box<Fix>>,
-    /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
+    /// The location in the proposed schema. `None` if the file was deleted or has no source
+    /// positions.
     pub location: Option<Location>,
-    /// The messages that use the element, except the one that declares it. Only known if whole
-    /// files are compared.
+    /// The messages that use the element, excluding its parent. Only set when comparing whole
+    /// files.
     pub used_by: Option<UsedBy>,
-    /// The methods that it affects. Only known if whole files are compared.
+    /// The affected methods. Only set when comparing whole files.
     pub methods: Option<UsedBy>,
-    /// The versions and directions in which it was found, in the order of the comparisons. There is
-    /// at least one.
+    /// The affected versions and directions, in comparison order. Never empty.
     pub occurrences: Vec<Occurrence>,
 }
 
 impl Finding {
-    /// Whether it fails the check: it is an error, and not accepted.
+    /// Whether this finding is an unaccepted error, and so fails the check.
     pub fn fails(&self) -> bool {
         self.level == Level::Error && self.accepted().is_none()
     }
 
-    /// Classifies it by its most important change, regardless of its rule and level.
+    /// Classifies the finding by its most important change, regardless of rule and level.
     pub fn kind(&self) -> ChangeKind {
         self.changes.first().map_or(ChangeKind::Other, Change::kind)
     }
 
-    /// Returns why it is accepted, or `None` if it is not.
+    /// Returns the acceptance, or `None` if the finding is not accepted.
     pub fn accepted(&self) -> Option<&Acceptance> {
         match &self.status {
             Status::Accepted(acceptance) => Some(acceptance),
@@ -82,8 +82,8 @@ impl Finding {
         }
     }
 
-    /// Returns what happens to a value in the worst case. `None` if that is not known, or if the
-    /// rule is not about values. Only [`Impact::None`] says that values are known to be safe.
+    /// Returns the worst-case impact on values, or `None` if it is unknown or does not apply to the
+    /// rule. Only [`Impact::None`] guarantees that values are safe.
     pub fn impact(&self) -> Option<Impact> {
         self.occurrences
             .iter()
@@ -91,15 +91,15 @@ impl Finding {
             .max()
     }
 
-    /// Whether the rule is about values, and it is known that none is affected.
+    /// Whether every occurrence is known to leave values intact.
     pub fn affects_no_value(&self) -> bool {
         self.occurrences
             .iter()
             .all(|occurrence| occurrence.impact == Some(Impact::None))
     }
 
-    /// Returns the occurrence that the description is about: the first one with the newest existing
-    /// version.
+    /// Returns the first occurrence for the newest existing version. The description refers to this
+    /// occurrence.
     pub fn newest(&self) -> &Occurrence {
         self.occurrences
             .iter()
@@ -111,46 +111,46 @@ impl Finding {
 /// The kind and type of a declaration.
 #[derive(Debug)]
 pub struct Signature {
-    /// The language's term for it, such as `field` or `record`.
+    /// The language's term for the declaration, such as `field` or `record`.
     pub noun: &'static str,
     /// The type of a field in the new version, such as `repeated string`.
     pub field_type: Option<String>,
 }
 
-/// Whether a finding counts.
+/// How a finding affects the verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Status {
-    /// It counts, at its level.
+    /// The finding applies at its level.
     Open,
-    /// It is an error because something could not be compared.
+    /// The finding is an error because a comparison could not be completed.
     Undecided,
-    /// It does not count, for this reason.
+    /// The finding was accepted and does not affect the verdict.
     Accepted(Acceptance),
 }
 
-/// A finding in words. All texts are lowercase, without a period, and may contain any character of
-/// the input.
+/// The human-readable text of a finding. All strings are lowercase with no trailing period, and can
+/// contain arbitrary characters from the input.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Description {
-    /// What changed.
+    /// A description of the change.
     pub message: String,
-    /// Short texts beside the old and the new line, such as `int32` and `string now`. They may be
+    /// Labels for the old and new source lines, such as `int32` and `string now`. Either can be
     /// empty.
     pub labels: OldNew<String>,
-    /// If the element now uses another type, the worst difference between the two.
+    /// If the element now uses a different type, the most severe difference between the two types.
     pub difference: Option<String>,
-    /// What happens to values, if no example can show it.
+    /// The effect on values, if no example can demonstrate it.
     pub consequence: Option<String>,
-    /// What to do about it.
+    /// The suggested action.
     pub help: String,
-    /// Other actions that resolve it. Each is printed on its own line, after `or`.
+    /// Alternative actions. Each is printed on its own line, after `or`.
     pub alternatives: Vec<String>,
 }
 
 impl Description {
-    /// Says what changed and what to do about it.
+    /// Creates a description from a message and help text.
     pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             message: message.into(),
@@ -159,7 +159,7 @@ impl Description {
         }
     }
 
-    /// Says in plain words that a property of an element changed, and shows both values.
+    /// Creates a generic description of a property change, including both values.
     pub(crate) fn of_change(element: &str, change: &Change, help: impl Into<String>) -> Self {
         let property = &change.property;
         let message = match change.values.as_ref().map(Option::as_deref) {
@@ -172,17 +172,17 @@ impl Description {
             }
             OldNew { old: Some(old), .. } => {
                 let old = wording::cut(old);
-                format!("`{element}` no longer has `{property}`, which was `{old}`")
+                format!("`{element}` no longer has `{property}` (previously `{old}`)")
             }
             OldNew { new, .. } => {
                 let new = wording::cut(new.unwrap_or_default());
-                format!("`{element}` now has `{property}`, which is `{new}`")
+                format!("`{element}` now has `{property}` set to `{new}`")
             }
         };
         Self::new(message, help)
     }
 
-    /// Adds another action that resolves the finding.
+    /// Adds an alternative action that resolves the finding.
     pub(crate) fn or(mut self, alternative: impl Into<String>) -> Self {
         self.alternatives.push(alternative.into());
         self
@@ -195,7 +195,7 @@ impl Description {
             .join("; or ")
     }
 
-    /// Sets the texts beside the old and the new line.
+    /// Sets the labels for the old and new source lines.
     pub(crate) fn labels(mut self, old: impl Into<String>, new: impl Into<String>) -> Self {
         self.labels = OldNew {
             old: old.into(),
@@ -204,13 +204,13 @@ impl Description {
         self
     }
 
-    /// Labels the old and the new line with the value that each has: `int32` and `string now`.
+    /// Labels the old and new source lines with their values: `int32` and `string now`.
     pub(crate) fn label_values(self, values: OldNew<impl fmt::Display>) -> Self {
         let OldNew { old, new } = values;
         self.labels(old.to_string(), format!("{new} now"))
     }
 
-    /// Says what happens to values, for a change that no example can show.
+    /// Describes the effect on values, for a change that no example can demonstrate.
     pub(crate) fn consequence(mut self, text: impl Into<String>) -> Self {
         self.consequence = Some(text.into());
         self
@@ -221,9 +221,9 @@ impl Description {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UsedBy {
-    /// How many there are.
+    /// The total number of users.
     pub count: usize,
-    /// The full names of the first ones.
+    /// The full names of the first few users.
     pub first: Vec<String>,
     pub(crate) kind: UserKind,
 }
@@ -255,7 +255,7 @@ impl UserKind {
         }
     }
 
-    /// How many users a finding lists in text.
+    /// The maximum number of users listed in text output.
     pub fn max_shown(self) -> usize {
         match self {
             Self::Message => 2,
@@ -269,48 +269,50 @@ impl UserKind {
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Occurrence {
-    /// The existing version. `None` if the proposed schema is rejected whatever exists.
+    /// The existing version. `None` if the proposed schema is rejected regardless of existing
+    /// versions.
     pub existing: Option<Arc<Version>>,
-    /// How many versions there are between it and the proposed one.
+    /// The number of versions between the existing and proposed versions.
     pub age: usize,
     /// In an audit, the later of the two versions.
     pub proposed: Option<Arc<Version>>,
-    /// Which version reads the other. `None` if the rule is not about reading.
+    /// The direction of the comparison. `None` if the rule does not concern reading data.
     pub direction: Option<Direction>,
-    /// The position in the existing schema, if it is known.
+    /// The location in the existing schema, if known.
     pub location: Option<Location>,
-    /// What differs from the existing version.
+    /// The changes relative to the existing version.
     pub changes: Vec<Change>,
-    /// What happens to a value in the worst case, if that is known.
+    /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
-    /// What [`Self::example`] needs to show the impact.
+    /// The data that [`Self::example`] needs to demonstrate the impact.
     pub(crate) evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
-    /// The values in the broker's line. There are none unless the broker is asked, and rejects it.
+    /// The values in the broker's log line. Empty unless the broker check runs and rejects the
+    /// change.
     pub facts: BrokerFacts,
-    /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker
-    /// accepts it.
+    /// The line that Pulsar's broker logs. `None` in other profiles, or if the broker accepts the
+    /// change.
     pub broker_line: Option<String>,
 }
 
 impl Occurrence {
-    /// Returns a small message that shows the impact, if one is found.
+    /// Returns a small message that demonstrates the impact, if one can be found.
     ///
-    /// It is only made on request, because that takes a while.
+    /// Examples are expensive to generate, so this is done on demand.
     pub fn example(&self) -> Option<Example> {
         let evidence = self.evidence.as_ref()?;
         evidence.example(self.impact?)
     }
 
-    /// Says where both versions are, in words that fit into a sentence: `on main` and `here`.
+    /// Returns a phrase for each version, for use in a sentence: `on main` and `here`.
     pub fn places(&self) -> OldNew<String> {
         Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
     }
 
-    /// Says where two versions are, in words that fit into a sentence: `on main` and `here`.
+    /// Returns a phrase for each version, for use in a sentence: `on main` and `here`.
     ///
-    /// `proposed` is only given in an audit. In a check, the new version is simply `here`.
+    /// `proposed` is only set in an audit. In a check, the new version is always `here`.
     pub(crate) fn places_of(
         existing: Option<&Version>,
         proposed: Option<&Version>,
@@ -328,25 +330,25 @@ impl Occurrence {
     }
 }
 
-/// Can write a message with one schema, and read it with the other.
+/// Generates examples by writing a message with one schema and reading it with the other.
 pub trait Evidence: fmt::Debug + Send + Sync {
     /// Tries a few simple messages, and returns the first one that shows the impact.
     fn example(&self, impact: Impact) -> Option<Example>;
 }
 
-/// A message as it is written and as it is read.
+/// An example message, as written and as read.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Example {
-    /// The message in JSON.
+    /// The written message, as JSON.
     pub written: serde_json::Value,
-    /// What the reader gets, or `None` if it cannot parse the message.
+    /// The message as the reader decodes it, or `None` if parsing fails.
     pub read: Option<serde_json::Value>,
-    /// Replaces the JSON in messages, if that would be too long or too raw.
+    /// Text to display instead of the JSON when the JSON is too long or hard to read.
     pub(crate) text: Option<ExampleText>,
 }
 
-/// An [`Example`] as it is shown to people.
+/// The human-readable form of an [`Example`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExampleText {
     pub written: String,

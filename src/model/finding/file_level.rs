@@ -1,7 +1,7 @@
-//! Violations that no comparison of declarations makes: those about whole schemas, files, links,
-//! submodules and settings.
+//! File-level violations, which apply to whole schemas, files, symlinks, submodules and settings
+//! rather than to declarations.
 //!
-//! There are few of them, so whoever makes one states its words and its position right away.
+//! They are rare, so their description and location are computed eagerly.
 
 use std::sync::Arc;
 
@@ -11,25 +11,25 @@ use super::violation::Violation;
 use crate::model::layout::SourceFile;
 use crate::model::{Location, OldNew, Origin, Rule, Version};
 
-/// A violation that is already put into words. Its element is usually a path.
+/// A violation that carries its own description. Its element is usually a path.
 pub type FileViolation = Violation<FileNode>;
 
-/// The words and the position of a [`FileViolation`].
+/// The description and location of a [`FileViolation`].
 #[derive(Clone, Debug)]
 pub struct FileNode {
-    /// What happened, and what to do.
+    /// The message and help.
     pub description: Description,
-    /// Where to look.
+    /// The location to report.
     pub location: Option<Location>,
-    /// The existing version that it is about. If there is one, the violation only counts for a
-    /// strategy that selects it.
+    /// The affected existing version. If set, the violation applies only to strategies that select
+    /// this version.
     pub existing: Option<Arc<Version>>,
-    /// The files that declare or use the element. Empty if they are unknown.
+    /// The files that declare or use the element. Empty if unknown.
     pub affected_files: Vec<SourceFile>,
 }
 
 impl FileViolation {
-    /// Makes a violation that has no position, and that counts for every strategy.
+    /// Creates a violation that has no location and applies to every strategy.
     pub(crate) fn file_level(
         rule: &'static Rule,
         element: impl Into<String>,
@@ -44,7 +44,7 @@ impl FileViolation {
         Self::new(rule, element.into(), Vec::new(), node)
     }
 
-    /// Points the violation at a position, if that is known.
+    /// Sets the location of the violation.
     pub(crate) fn located(mut self, location: Option<Location>) -> Self {
         self.node.location = location;
         self
@@ -68,14 +68,14 @@ impl FileViolation {
         self
     }
 
-    /// Says which existing version the violation is about, if any.
+    /// Sets the existing version that the violation applies to, if any.
     pub(crate) fn against(mut self, existing: Option<Arc<Version>>) -> Self {
         self.node.existing = existing;
         self
     }
 
-    /// Adds what stands for the old and the new content, such as the commits of a submodule. A
-    /// accept file can then accept exactly this change.
+    /// Records identifiers for the old and new content, such as submodule commits, so that an
+    /// accept file can match exactly this change.
     pub(crate) fn with_content(mut self, values: OldNew<String>) -> Self {
         self.changes.push(Change::new(Property::Content, values));
         self

@@ -1,36 +1,35 @@
-//! Fixes: edits of a proposed file that cannot hurt. They are data, which only `check --fix`
-//! applies.
+//! Safe edits to a proposed file. Fixes are plain data, and only `check --fix` applies them.
 
 use std::sync::Arc;
 
 use crate::model::Location;
 
-/// An edit that inserts some text into a file.
+/// An edit that inserts text into a file.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Fix {
-    /// What it does, in lowercase and without a period.
+    /// A description of the fix, in lowercase and without a trailing period.
     pub title: String,
-    /// Whether the finding is gone afterwards. A break stays, even if the number of the removed
-    /// field is reserved.
+    /// Whether the fix resolves the finding. For example, a breaking field removal is still a break
+    /// after its number is reserved.
     pub is_complete: bool,
-    /// Where the text goes. The range is empty.
+    /// The insertion point, as an empty range.
     pub location: Location,
-    /// The same place, in bytes from the start of the file.
+    /// The insertion point, as a byte offset into the file.
     pub offset: usize,
-    /// The text, in parts. If several fixes have the same part at the same place, it is needed only
-    /// once.
+    /// The text to insert, split into parts. A part that several fixes share at the same offset
+    /// should be inserted only once.
     pub parts: Vec<String>,
     /// The content of the file when it was checked.
     pub original: Arc<[u8]>,
 }
 
-/// What becomes of a finding once its fix is applied.
+/// The effect of applying a fix on its finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FixEffect {
-    /// The finding is gone.
+    /// The finding is resolved.
     RemovesFinding,
-    /// The finding stays. For example, if removing a field is a breaking change, reserving its
-    /// number does not undo that.
+    /// The finding remains. For example, reserving a field's number does not undo a breaking
+    /// removal.
     LeavesFinding,
 }

@@ -1,9 +1,10 @@
-//! How bad a change is for the values that programs exchange, whatever level a profile gives it.
+//! The impact of a change on the values that programs exchange, independent of its level in any
+//! profile.
 
 use serde::Serialize;
 use strum::{Display, IntoStaticStr};
 
-/// What happens to a value, from harmless to worst.
+/// The effect of a change on a value, ordered from least to most severe.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, IntoStaticStr, Display, Serialize,
 )]
@@ -14,7 +15,7 @@ pub enum Impact {
     None,
     /// The reader does not see the value.
     Lost,
-    /// The reader sees another value.
+    /// The reader sees a different value.
     Misread,
     /// The reader fails to parse the message, or the call fails.
     Refused,

@@ -1,5 +1,5 @@
-//! From a difference to a finding: a rule makes a `violation` about a `change`, and `described` is
-//! what users get in the end.
+//! The path from a difference to a finding: a rule reports a `violation` for a `change`, and
+//! `described` holds the finding that users see.
 
 pub mod change;
 pub mod impact;

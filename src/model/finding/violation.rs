@@ -1,52 +1,53 @@
-//! What a rule says about some changes.
+//! Violations, the raw output of rules.
 //!
-//! Violations have no level and no prose. `check` judges them, merges those about the same
-//! deduplication key, and only then puts them into words as findings.
+//! A violation has no level or description. `check` resolves levels and merges violations with the
+//! same deduplication key before describing them as findings.
 
 use super::change::{Change, ChangeKind, Property};
 use super::impact::Impact;
 use crate::model::{BrokerFacts, Direction, Levels, Rule};
 
-/// Some changes of one declaration that a rule understands, and whom they affect.
+/// A rule's report on changes to one declaration, including the readers they affect.
 ///
-/// `S` is the node of the violation: whatever its schema language needs to find the declaration in
-/// the text, and to put the violation into words.
+/// `S` is the node type: the language-specific data needed to locate the declaration and describe
+/// the violation.
 #[derive(Clone, Debug)]
 pub struct Violation<S> {
-    /// The rule that makes the violation.
+    /// The rule that reported the violation.
     pub rule: &'static Rule,
-    /// Usually the levels of the rule. They are raised for a rule about JSON if a method with an
-    /// HTTP route uses the element.
+    /// Usually the rule's levels. They are raised for JSON rules when a method with an HTTP route
+    /// uses the element.
     pub levels: Levels,
-    /// The full name of the edited declaration, as in the proposed schema if it is still there.
+    /// The full name of the edited declaration, taken from the proposed schema unless it was
+    /// removed.
     pub element: String,
-    /// The changes, with the most important one first. There are none if a schema is rejected as a
-    /// whole, or could not be compared.
+    /// The changes, most important first. Empty if the schema is rejected as a whole or could not
+    /// be compared.
     pub changes: Vec<Change>,
-    /// Reports about the same element with the same deduplication key become one finding.
+    /// Violations with the same element and key are merged into one finding.
     pub dedup_key: DedupKey,
-    /// Whether the violation is that something could not be compared.
+    /// Whether this violation reports an incomplete comparison.
     pub is_undecided: bool,
-    /// Whether the existing version is at fault, so that no edit of the proposed one can help: it
-    /// is invalid, or has a construct that is not supported.
+    /// Whether the existing version is invalid or uses an unsupported construct, in which case
+    /// editing the proposed version cannot help.
     pub blames_existing: bool,
-    /// Which readers it affects. `None` if the rule is not about reading.
+    /// The affected direction. `None` if the rule does not concern reading data.
     pub direction: Option<Direction>,
-    /// Whether the response of a method contains the element. Responses go the opposite way, so the
-    /// violation counts in any direction.
+    /// Whether the element appears in a method's response. Responses flow the opposite way, so the
+    /// violation then applies in both directions.
     pub is_in_response: bool,
-    /// What happens to a value in the worst case, if that is known.
+    /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
-    /// What Pulsar's broker logs, if it is asked and rejects the change. Only `pulsar` sets this.
+    /// The values that Pulsar's broker logs when it rejects the change. Only `pulsar` sets this.
     pub broker_rejection: Option<Box<BrokerFacts>>,
-    /// Set if the violation is that a registry with Confluent's interface rejects the change.
+    /// Set if a Confluent-compatible registry rejects the change.
     pub registry_rejection: Option<Box<RegistryRejection>>,
-    /// Where the declaration is, and how to describe the violation.
+    /// The data needed to locate and describe the violation.
     pub node: S,
 }
 
 impl<S> Violation<S> {
-    /// Makes a violation that is not about reading. Its deduplication key follows from the first
+    /// Creates a violation with no direction. The deduplication key is derived from the first
     /// change.
     pub fn new(rule: &'static Rule, element: String, changes: Vec<Change>, node: S) -> Self {
         let dedup_key = match changes.first() {
@@ -70,7 +71,7 @@ impl<S> Violation<S> {
         }
     }
 
-    /// Marks the violation as a rejection, for which the registry may have a name.
+    /// Marks the violation as a registry rejection, with an optional reason code.
     #[must_use]
     pub fn rejected_as(mut self, name: Option<&str>) -> Self {
         let name = name.map(str::to_owned);
@@ -78,14 +79,14 @@ impl<S> Violation<S> {
         self
     }
 
-    /// Says that it only counts for a strategy with this direction.
+    /// Restricts the violation to strategies that check `direction`.
     #[must_use]
     pub fn in_direction(mut self, direction: Direction) -> Self {
         self.direction = Some(direction);
         self
     }
 
-    /// Converts the node, so that violations about different languages fit into one list.
+    /// Converts the node, so that violations from different languages can share a list.
     pub fn map_node<T>(self, convert: impl FnOnce(S) -> T) -> Violation<T> {
         Violation {
             rule: self.rule,
@@ -104,58 +105,57 @@ impl<S> Violation<S> {
         }
     }
 
-    /// Whether the violation is about a removed declaration.
+    /// Whether the violation reports a removed declaration.
     pub fn is_removal(&self) -> bool {
         self.changes.first().map(Change::kind) == Some(ChangeKind::Removal)
     }
 
-    /// Whether the rules of Pulsar's broker or of Confluent's registry object to the change.
+    /// Whether Pulsar's broker or Confluent's registry would reject the change.
     pub fn is_rejected_by_server(&self) -> bool {
         self.broker_rejection.is_some() || self.registry_rejection.is_some()
     }
 
-    /// Whether the violation counts for a strategy that asks about this direction.
+    /// Whether the violation applies to a strategy that checks `direction`.
     pub fn counts_for(&self, direction: Direction) -> bool {
         let counts_in_any_direction = self.is_in_response || self.direction.is_none();
         counts_in_any_direction || self.direction == Some(direction)
     }
 
-    /// Whether the violation counts for a strategy that asks about these directions.
+    /// Whether the violation applies to any of the given directions.
     pub fn counts_for_any(&self, asked: &[Direction]) -> bool {
         asked.iter().any(|direction| self.counts_for(*direction))
     }
 
-    /// Whether the violation would count for these directions even if it were in no response.
+    /// Whether the violation applies to the given directions when `is_in_response` is ignored.
     pub fn is_asked_directly(&self, asked: &[Direction]) -> bool {
         self.direction
             .is_none_or(|direction| asked.contains(&direction))
     }
 }
 
-/// Why a registry with Confluent's interface rejects a change.
+/// The reason a Confluent-compatible registry rejects a change.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RegistryRejection {
-    /// The registry's name for it, such as `MESSAGE_REMOVED`. Some registries give none.
+    /// The reason code, such as `MESSAGE_REMOVED`. Not all registries provide one.
     pub name: Option<String>,
 }
 
-/// What a violation is about. Several rules may have something to say about it, but users get only
-/// one finding: a removed field is not also reported as one that is not reserved.
+/// Key for merging violations when several rules report the same edit. For example, a removed field
+/// is not also reported as unreserved.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum DedupKey {
     /// The declaration was added, removed, moved, renamed or renumbered.
     Identity,
-    /// Any other of its properties changed.
+    /// Some other property of the declaration changed.
     Property(Property),
-    /// The root message was replaced. All such violations belong together, even if their elements
-    /// differ.
+    /// The root message was replaced. These violations are merged even if their elements differ.
     Root,
-    /// Something that only the rule with this id describes.
+    /// A violation specific to the rule with this id.
     Rule(&'static str),
 }
 
 impl DedupKey {
-    /// Returns the deduplication key of a violation about this property.
+    /// Returns the deduplication key for a change to `property`.
     pub fn of(property: &Property) -> Self {
         if property.is_identity() {
             Self::Identity

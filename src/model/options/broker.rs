@@ -1,5 +1,4 @@
-//! What can be asked of Pulsar's broker, and the terms of its answers (contract, sections 3, 5
-//! and 8).
+//! Options and result types for Pulsar's broker (contract, sections 3, 5 and 8).
 
 use std::fmt;
 
@@ -8,11 +7,11 @@ use strum::Display;
 
 use super::choice::{Choice, parse_by_name};
 
-/// How the broker is set up, and what it is asked to do.
+/// The broker's configuration and the operation to perform.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Broker {
-    /// What the registry is asked to do. If it is `None`, only its checker is called.
+    /// The registry operation. If `None`, only the checker runs.
     pub operation: Option<Operation>,
     /// The checker for native schemas.
     pub checker: Checker,
@@ -20,7 +19,7 @@ pub struct Broker {
     pub no_auto_update: bool,
 }
 
-/// What a registry is asked to do.
+/// A schema registry operation.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
@@ -56,7 +55,7 @@ pub enum Checker {
     /// All rules of PIP-246.
     #[default]
     Advanced,
-    /// Only the names of the root messages. Brokers use it unless they are configured otherwise.
+    /// Compare only root message names. This is the default on brokers.
     RootName,
 }
 
@@ -68,9 +67,9 @@ parse_by_name!(Checker);
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
 pub enum Component {
-    /// The schema of keys.
+    /// The key schema.
     Key,
-    /// The schema of values.
+    /// The value schema.
     Value,
 }
 
@@ -90,27 +89,27 @@ pub enum Side {
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
-    /// A version that is already there.
+    /// An existing version.
     Existing,
-    /// The new one.
+    /// The proposed version.
     Proposed,
 }
 
-/// The values in the line that the broker logs, in its order and shortened as it shortens them.
+/// The values in the broker's log line, ordered and truncated as the broker logs them.
 ///
-/// Which of them a line has depends on the rule (contract, section 3).
+/// The rule determines which values are present (contract, section 3).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct BrokerFacts {
-    /// The schema that is invalid, or that has an unsupported construct.
+    /// The schema that is invalid or uses an unsupported construct.
     pub schema: Option<Role>,
-    /// The root message, and the names of the reader's fields that lead to the change.
+    /// The path from the root message to the change, using the reader's field names.
     pub path: Option<String>,
     /// The field number.
     pub field: Option<i32>,
-    /// What the writer has.
+    /// The value in the writer's schema.
     pub writer: Option<String>,
-    /// What the reader has.
+    /// The value in the reader's schema.
     pub reader: Option<String>,
     /// The side with an unsupported construct.
     pub side: Option<Side>,
@@ -120,7 +119,7 @@ pub struct BrokerFacts {
     pub work: Option<u64>,
     /// The limit that was exceeded.
     pub limit: Option<u64>,
-    /// How they become a line.
+    /// The format of the log line.
     #[serde(skip)]
     pub(crate) form: LineForm,
 }
@@ -128,16 +127,16 @@ pub struct BrokerFacts {
 /// The kinds of lines that the broker logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum LineForm {
-    /// The checker for native schemas names its rule, the comparison and the facts.
+    /// The native schema checker logs the rule, the comparison and the facts.
     #[default]
     Native,
-    /// The checker for Avro only names the strategy.
+    /// The Avro checker logs only the strategy.
     Avro,
-    /// This whole line. It does not depend on a comparison, because none is made.
+    /// A fixed line, logged when no comparison takes place.
     Verbatim(String),
 }
 
-/// The work of a comparison, in the units in which the broker limits it (contract, section 5).
+/// The cost of a comparison, in the broker's work units (contract, section 5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Work {
@@ -145,11 +144,11 @@ pub struct Work {
     pub graph: u64,
     /// The cost of the whole comparison.
     pub total: u64,
-    /// The most that the comparison may cost.
+    /// The maximum allowed cost.
     pub limit: u64,
 }
 
-/// The SHA-256 of stored bytes. It is shown in hexadecimal.
+/// The SHA-256 hash of a stored schema, displayed in hexadecimal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Fingerprint(pub [u8; 32]);
 

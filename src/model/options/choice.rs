@@ -1,4 +1,4 @@
-//! The enums whose values users name, in options and in the settings.
+//! Enums that users select by name, on the command line or in the settings.
 
 use std::fmt;
 
@@ -9,17 +9,17 @@ use crate::wording;
 
 /// An enum whose values are displayed as users write them.
 pub trait Choice: Copy + fmt::Display + VariantArray {
-    /// Returns another name for the value, if it has one.
+    /// Returns the value's alias, if any.
     fn alias(self) -> Option<&'static str> {
         None
     }
 
-    /// Whether lists leave the value out, although it can be named.
+    /// Whether the value is accepted as input but hidden from lists of choices.
     fn is_hidden(self) -> bool {
         false
     }
 
-    /// Returns the values that users are told about.
+    /// Returns the values that are not hidden.
     fn listed() -> impl Iterator<Item = Self> {
         Self::VARIANTS
             .iter()
@@ -27,7 +27,7 @@ pub trait Choice: Copy + fmt::Display + VariantArray {
             .filter(|value| !value.is_hidden())
     }
 
-    /// Returns the value with a name. Case does not matter, and `-` is the same as `_`.
+    /// Looks up a value by name, ignoring case and treating `-` and `_` as equal.
     fn named(name: &str) -> Result<Self, UnknownName> {
         let is_meant = |known: &str| wording::is_same_name(known, name);
         for &value in Self::VARIANTS {
@@ -42,7 +42,8 @@ pub trait Choice: Copy + fmt::Display + VariantArray {
     }
 }
 
-/// The error for a text that names no profile, strategy, rule or the like. It says which exist.
+/// An error for an unknown profile, strategy, rule or similar name. The message lists the valid
+/// names.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct UnknownName(pub(crate) String);
@@ -50,7 +51,7 @@ pub struct UnknownName(pub(crate) String);
 /// Implements `FromStr` for a [`Choice`].
 macro_rules! parse_by_name {
     ($choice:ty) => {
-        /// Parses the name that users write. Case does not matter, and `-` is the same as `_`.
+        /// Parses a name, ignoring case and treating `-` and `_` as equal.
         impl std::str::FromStr for $choice {
             type Err = $crate::model::UnknownName;
 

@@ -1,4 +1,4 @@
-//! What a check is asked: who must read whom, what the broker does, and how much each rule matters.
+//! Check options: the compatibility strategy, broker behavior and rule levels.
 
 pub mod choice;
 pub mod strategy;

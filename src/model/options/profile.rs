@@ -1,9 +1,9 @@
-//! How much changes matter. Each rule has a level, and a profile sets the levels of all rules.
+//! Levels and profiles. Each rule has a level, and a profile sets the levels of all rules.
 
 use super::choice::{Choice, parse_by_name};
 use super::strategy::Strategy;
 
-/// How much a finding matters, from least to most.
+/// The severity of a finding, ordered from lowest to highest.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display, strum::VariantArray,
 )]
@@ -22,7 +22,8 @@ pub enum Level {
 impl Choice for Level {}
 parse_by_name!(Level);
 
-/// What counts as a break. Each of the first four includes the one before.
+/// Determines which changes are breaking. Each of the first four profiles includes the previous
+/// one.
 #[derive(
     Clone,
     Copy,
@@ -39,16 +40,16 @@ parse_by_name!(Level);
 pub enum Profile {
     /// A value is lost, misread or refused, or a call fails.
     Wire,
-    /// Also what a conservative rule rejects, such as int32 to int64 with BACKWARD.
+    /// Also changes that conservative rules reject, such as int32 to int64 with BACKWARD.
     #[default]
     Standard,
-    /// Also a changed name or form in JSON.
+    /// Also changes to JSON names or representations.
     Json,
-    /// Also what may change generated code, or the meaning of a number.
+    /// Also changes that can affect generated code or the meaning of a number.
     Api,
-    /// Exactly what Pulsar's broker rejects.
+    /// Exactly the changes that Pulsar's broker rejects.
     Pulsar,
-    /// Like standard, and also whatever Confluent's Schema Registry refuses.
+    /// Like standard, plus any change that Confluent's Schema Registry rejects.
     Confluent,
 }
 
@@ -61,8 +62,8 @@ impl Profile {
         self == Self::Pulsar
     }
 
-    /// Returns the strategy that applies if neither the user nor a live registry names one:
-    /// `BACKWARD` for [`Self::Confluent`], as in its registry, and otherwise `FULL`.
+    /// Returns the strategy to use when neither the user nor a live registry specifies one:
+    /// `BACKWARD` for [`Self::Confluent`], matching that registry's default, and `FULL` otherwise.
     pub fn default_strategy(self) -> Strategy {
         match self {
             Self::Confluent => Strategy::Backward,

@@ -1,4 +1,4 @@
-//! What all rules have in common: a name, a page, and a level in each profile.
+//! Rule metadata: a name, a documentation page and a level in each profile.
 
 use super::profile::{Level, Profile};
 
@@ -8,16 +8,16 @@ use super::profile::{Level, Profile};
 pub struct Rule {
     /// The name, such as `TYPE_CHANGED`.
     pub id: &'static str,
-    /// What the rule reports, in one line.
+    /// A one-line summary of the rule.
     pub summary: &'static str,
     /// The documentation, in Markdown.
     pub page: &'static str,
-    /// How much its findings matter.
+    /// The rule's level in each profile.
     pub levels: Levels,
 }
 
-/// Makes a [`Rule`] from its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the
-/// file that calls this.
+/// Creates a [`Rule`] from its id, [`Levels`] and summary. The documentation is read from `ID.md`,
+/// next to the calling file.
 macro_rules! rule {
     ($id:ident, $levels:ident, $summary:literal) => {
         $crate::model::Rule {
@@ -31,42 +31,42 @@ macro_rules! rule {
 
 pub(crate) use rule;
 
-/// The levels of a rule in all profiles.
+/// The level of a rule in each profile.
 ///
-/// The order of the variants matters. If several rules describe one edit at the same level, the one
-/// whose variant comes first is reported.
+/// Variant order matters: if several rules report one edit at the same level, the earliest variant
+/// wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Levels {
-    /// An error. But the profile `wire` lowers it to an info if no value is affected.
+    /// An error, except that `wire` lowers it to info if no value is affected.
     Break,
-    /// An error, except in `pulsar`: the broker does not look for it.
+    /// An error, except in `pulsar`, because the broker does not check for it.
     Loss,
-    /// Like [`Self::Loss`], for a rule about JSON in a type that a method with an HTTP route uses.
-    /// It ranks after the rules about binary data.
+    /// Like [`Self::Loss`], for JSON rules on types used by a method with an HTTP route. Ranks
+    /// below the rules for binary data.
     Route,
     /// An error in `json` and `api`, and otherwise off, unless [`Self::Route`] applies.
     Json,
-    /// A warning, and an error in `api`.
+    /// An error in `api`, and a warning otherwise.
     Risk,
-    /// An info, a warning in `json`, and an error in `api`. [`Self::Risk`] applies instead to a
-    /// type that is known to be read as JSON.
+    /// An error in `api`, a warning in `json` and info otherwise. Types known to be read as JSON
+    /// use [`Self::Risk`] instead.
     Removal,
-    /// An info, and an error in `api`.
+    /// An error in `api`, and info otherwise.
     Api,
     /// A warning in all profiles.
     Warning,
-    /// An info in all profiles.
+    /// Info in all profiles.
     Info,
-    /// Something could not be compared. This is always an error, which can only be accepted.
+    /// An incomplete comparison. Always an error, which can be accepted but not lowered.
     Undecided,
 }
 
 impl Levels {
-    /// Returns the highest level that a finding has in a profile.
+    /// Returns the highest level that a finding can have in a profile.
     ///
-    /// A single finding may get a lower level later: in the profile `wire` if no value is affected,
-    /// and in `pulsar` if the broker accepts the change.
+    /// Individual findings can be lowered later: in `wire` if no value is affected, and in `pulsar`
+    /// if the broker accepts the change.
     pub fn in_profile(self, profile: Profile) -> Level {
         match self {
             Self::Break | Self::Undecided => Level::Error,
@@ -96,7 +96,8 @@ impl Levels {
         }
     }
 
-    /// Whether the rule is about what readers get, and so decides who can read whom.
+    /// Whether the rule concerns reading data, and so determines which versions can read each
+    /// other.
     pub fn is_about_reading(self) -> bool {
         matches!(
             self,

@@ -1,34 +1,35 @@
-//! Which versions must be able to read each other's data (contract, sections 1 and 9).
+//! Compatibility strategies, which define the versions that must be able to read each other's data
+//! (contract, sections 1 and 9).
 
 use super::choice::{Choice, parse_by_name};
 
-/// Which readers must understand which writers. The names are those of schema registries.
+/// A compatibility strategy. The names match those used by schema registries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 #[non_exhaustive]
 pub enum Strategy {
-    /// The proposed schema reads data of the latest version.
+    /// The proposed schema can read data written with the latest version.
     Backward,
-    /// The proposed schema reads data of all versions.
+    /// The proposed schema can read data written with any version.
     BackwardTransitive,
-    /// The latest version reads data of the proposed schema.
+    /// The latest version can read data written with the proposed schema.
     Forward,
-    /// All versions read data of the proposed schema.
+    /// All versions can read data written with the proposed schema.
     ForwardTransitive,
-    /// Both directions with the latest version.
+    /// Backward and forward compatible with the latest version.
     Full,
-    /// Both directions with all versions.
+    /// Backward and forward compatible with all versions.
     FullTransitive,
     /// Every change is accepted.
     AlwaysCompatible,
     /// Every change is rejected.
     AlwaysIncompatible,
-    /// What Pulsar shows for a topic that inherits its strategy. The checker rejects it.
+    /// Reported by Pulsar for a topic that inherits its strategy. The checker rejects it.
     Undefined,
 }
 
 impl Choice for Strategy {
-    /// Kafka's registries have the same names, except for this one.
+    /// Kafka registries use the same names, except for `NONE`.
     fn alias(self) -> Option<&'static str> {
         match self {
             Self::AlwaysCompatible => Some("NONE"),
@@ -43,8 +44,7 @@ impl Choice for Strategy {
 parse_by_name!(Strategy);
 
 impl Strategy {
-    /// Returns the directions in which the proposed schema is compared with an existing one, in the
-    /// broker's order.
+    /// Returns the directions that this strategy checks, in the broker's order.
     pub fn directions(self) -> &'static [Direction] {
         match self {
             Self::Backward | Self::BackwardTransitive => &[Direction::Backward],
@@ -54,7 +54,7 @@ impl Strategy {
         }
     }
 
-    /// Whether all versions are compared, and not only the latest.
+    /// Whether the strategy checks all versions rather than just the latest.
     pub fn is_transitive(self) -> bool {
         matches!(
             self,
@@ -62,9 +62,9 @@ impl Strategy {
         )
     }
 
-    /// Whether a history that satisfies this strategy always satisfies the other one, too.
+    /// Whether every history that satisfies this strategy also satisfies `other`.
     ///
-    /// Both must be strategies that compare versions.
+    /// Both strategies must check at least one direction.
     pub(crate) fn implies(self, other: Self) -> bool {
         let covers_directions = other
             .directions()
@@ -75,13 +75,13 @@ impl Strategy {
     }
 }
 
-/// Which schema reads data of the other one.
+/// The direction of a comparison, which determines the reader and the writer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::Display)]
 #[strum(serialize_all = "UPPERCASE")]
 pub enum Direction {
-    /// The proposed schema reads what the existing one wrote.
+    /// The proposed schema reads data written with the existing schema.
     Backward,
-    /// The existing schema reads what the proposed one wrote.
+    /// The existing schema reads data written with the proposed schema.
     Forward,
 }
 

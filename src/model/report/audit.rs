@@ -19,7 +19,7 @@ use crate::model::{Finding, InputError, Version};
 pub struct AuditReport {
     /// One result for each history and root message.
     pub histories: Vec<AuditResult>,
-    /// Errors and notes that belong to no subject, such as an error in the settings.
+    /// Run-level errors and notes, such as an error in the settings.
     pub diagnostics: Diagnostics,
     /// The inputs that were read.
     pub inputs: InputLog,
@@ -42,16 +42,16 @@ impl AuditReport {
             .flat_map(|result| &result.subject.findings)
     }
 
-    /// Returns all input errors without duplicates, run-level errors first.
+    /// Returns all input errors, deduplicated, with run-level errors first.
     ///
-    /// There may be some even if the verdict is [`Verdict::Incompatible`].
+    /// Errors can be present even if the verdict is [`Verdict::Incompatible`].
     pub fn all_errors(&self) -> impl Iterator<Item = &InputError> {
         let results = self.histories.iter();
         let subject_errors = results.flat_map(|result| result.subject.diagnostics.errors());
         self.diagnostics.errors().chain(subject_errors).unique()
     }
 
-    /// Returns the versions if all histories have the same ones, as the roots of one subject do.
+    /// Returns the version list if all histories share it, as the roots of one subject do.
     pub(crate) fn shared_versions(&self) -> Option<&[Arc<Version>]> {
         let mut lists = self
             .histories
@@ -80,18 +80,18 @@ impl FromIterator<Self> for AuditReport {
 pub struct AuditResult {
     /// The settings, comparisons and findings.
     pub subject: SubjectResult,
-    /// The history as the user named it: `git:v*`.
+    /// The history as the user specified it, such as `git:v*`.
     pub sources: Vec<String>,
     /// All versions, oldest first.
     pub versions: Vec<Arc<Version>>,
-    /// Which versions can read which others. `None` if the history is too large or has no schema.
+    /// The compatibility matrix. `None` if the history is too large or contains no schema.
     pub matrix: Option<Matrix>,
     /// For a topic, the clients that the broker rejects.
     pub rejected_clients: Option<RejectedClients>,
 }
 
 impl AuditResult {
-    /// Returns the worst verdict of its findings, errors and rejections.
+    /// Returns the worst verdict across findings, errors and rejections.
     pub fn verdict(&self) -> Verdict {
         self.rejections()
             .map(|rejection| rejection.verdict)
@@ -124,7 +124,7 @@ impl AuditResult {
         timeline
     }
 
-    /// Returns the versions that the broker rejects, which only the audit of a topic finds.
+    /// Returns the versions that the broker rejects. Empty unless a topic was audited.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.rejected_clients
             .iter()

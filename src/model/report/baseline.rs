@@ -1,8 +1,8 @@
-//! The baseline that was chosen from git.
+//! Baselines selected automatically from git.
 
 use std::fmt;
 
-/// A baseline from git whose commit the user did not name.
+/// A git baseline that was selected automatically rather than specified by the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct GitBaseline {
@@ -10,12 +10,12 @@ pub struct GitBaseline {
     pub commit: Option<String>,
     /// The branch that the commit was taken from. `None` for a tag.
     pub branch: Option<String>,
-    /// Why it was chosen: `the previous release`.
+    /// Why the commit was selected, such as `the previous release`.
     pub reason: String,
 }
 
 impl GitBaseline {
-    /// The commit where the checked branch left `branch`.
+    /// Creates a baseline for the commit where the checked branch diverged from `branch`.
     pub(crate) fn fork_point(commit: String, branch: &str) -> Self {
         Self::on_branch(commit, branch, &format!("where this branch left {branch}"))
     }
@@ -54,7 +54,7 @@ impl GitBaseline {
     }
 }
 
-/// Shows the commit and the reason: `4f2a91c, where this branch left main`.
+/// Formats the commit and the reason: `4f2a91c, where this branch left main`.
 impl fmt::Display for GitBaseline {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let commit = self.commit.as_deref().unwrap_or("nothing");

@@ -17,11 +17,11 @@ use crate::model::{Finding, InputError, Level, OldNew};
 pub struct CheckReport {
     /// One result for each proposed schema and root message.
     pub subjects: Vec<CheckResult>,
-    /// Run-level findings, which belong to no subject: changed settings and uncovered files. Each
-    /// has one occurrence, without an existing version. [`Self::findings()`] also returns all
-    /// others.
+    /// Run-level findings: changed settings and files that no subject covers. Each has one
+    /// occurrence, with no existing version. Use [`Self::findings()`] to include per-subject
+    /// findings.
     pub findings: Vec<Finding>,
-    /// Errors and notes that belong to no subject, such as an error in the settings.
+    /// Run-level errors and notes, such as an error in the settings.
     pub diagnostics: Diagnostics,
     /// The inputs that were read.
     pub inputs: InputLog,
@@ -37,7 +37,7 @@ impl CheckReport {
             .fold(run_verdict, Verdict::max)
     }
 
-    /// Returns the findings of all subjects, and then the run-level findings.
+    /// Returns the findings of all subjects, followed by the run-level findings.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.subjects
             .iter()
@@ -45,20 +45,20 @@ impl CheckReport {
             .chain(&self.findings)
     }
 
-    /// Returns all input errors without duplicates, run-level errors first.
+    /// Returns all input errors, deduplicated, with run-level errors first.
     ///
-    /// There may be some even if the verdict is [`Verdict::Incompatible`].
+    /// Errors can be present even if the verdict is [`Verdict::Incompatible`].
     pub fn all_errors(&self) -> impl Iterator<Item = &InputError> {
         let results = self.subjects.iter();
         let subject_errors = results.flat_map(|result| result.subject.diagnostics.errors());
         self.diagnostics.errors().chain(subject_errors).unique()
     }
 
-    /// Whether there is an error, a warning or a removal anywhere, accepted or not, or the check is
-    /// incomplete.
+    /// Whether the check is incomplete or found any error, warning or removal, even an accepted
+    /// one.
     ///
-    /// A program may use several of the schemas. So if one of them needs attention, a compatible
-    /// one cannot promise that programs can be upgraded in some order.
+    /// A program can use several schemas, so if any schema needs attention, no upgrade order can be
+    /// guaranteed for the others.
     pub fn needs_attention(&self) -> bool {
         let mut results = self.subjects.iter();
         let is_incomplete = self.diagnostics.is_incomplete()
@@ -92,17 +92,18 @@ impl FromIterator<Self> for CheckReport {
 pub struct CheckResult {
     /// The settings, comparisons and findings.
     pub subject: SubjectResult,
-    /// Which commit the schema was compared with, and why, unless the user named it.
+    /// The baseline commit and why it was selected. `None` if the user specified the baseline.
     pub compared_with: Option<GitBaseline>,
     /// Whether the schema is known to have no earlier version.
     pub is_new: bool,
-    /// How many harmless additions are only counted, because the user did not ask to list them.
+    /// The number of harmless additions that were counted but not listed, because no list was
+    /// requested.
     pub unlisted: usize,
-    /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted
-    /// breaks do not change it.
+    /// The line that Pulsar's broker would log if it rejects the schema. Unaffected by levels and
+    /// accepted breaks.
     pub broker_line: Option<String>,
-    /// Why the broker rejects a consumer with a schema that it accepts from a producer.
-    /// This does not affect the verdict.
+    /// Set if the broker accepts the schema from a producer but rejects it from a consumer. Does
+    /// not affect the verdict.
     pub rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
@@ -113,7 +114,7 @@ pub struct CheckResult {
 }
 
 impl CheckResult {
-    /// Returns the worst verdict of its findings and errors.
+    /// Returns the worst verdict across findings and errors.
     pub fn verdict(&self) -> Verdict {
         self.subject.verdict()
     }

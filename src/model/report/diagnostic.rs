@@ -11,9 +11,10 @@ use crate::model::InputError;
 pub enum Diagnostic {
     /// An input could not be checked. This fails the run.
     Error(InputError),
-    /// Some data was unavailable. The run can pass, but promises no upgrade order.
+    /// Some data was unavailable. The run can still pass, but reports no upgrade order.
     Incomplete(Incomplete),
-    /// A sentence in lower case, without a period. It does not affect the verdict.
+    /// An informational message, in lowercase and without a trailing period. Does not affect the
+    /// verdict.
     Note(String),
 }
 
@@ -44,7 +45,7 @@ impl Diagnostics {
         self.push(Diagnostic::Note(text.into()));
     }
 
-    /// Returns the diagnostics of all kinds.
+    /// Iterates over all diagnostics.
     pub fn iter(&self) -> std::slice::Iter<'_, Diagnostic> {
         self.0.iter()
     }
@@ -77,12 +78,12 @@ impl Diagnostics {
             .any(|diagnostic| matches!(diagnostic, Diagnostic::Incomplete(_)))
     }
 
-    /// Whether there is no diagnostic of any kind.
+    /// Whether there are no diagnostics.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Keeps the first of equal diagnostics.
+    /// Removes duplicates, keeping the first occurrence.
     #[must_use]
     pub fn deduplicated(self) -> Self {
         self.into_iter().unique().collect()

@@ -1,49 +1,49 @@
-//! What a check could not look at, although that may have changed its result.
+//! Data that was unavailable to a check and might have changed its result.
 //!
-//! That is no error, because most clones in CI lack something. But it is always said, and the
-//! summary then promises no order of upgrades.
+//! This is not an error, because most CI clones are incomplete. It is always reported, however, and
+//! the summary then omits the upgrade order.
 
 use std::fmt;
 
-/// Something that was not seen, and why.
+/// A record of unavailable data and its cause.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Incomplete {
-    /// What is missing.
+    /// The missing data.
     pub what: MissingData,
-    /// Why it is.
+    /// Why the data is missing.
     pub why: IncompleteCause,
 }
 
-/// What a check may be unable to look at.
+/// The kinds of data that can be unavailable to a check.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum MissingData {
-    /// Some commits of a range, which is written like `v1..main`.
+    /// Some commits in a range such as `v1..main`.
     Commits(String),
     /// Some tags that match a pattern.
     Tags,
-    /// The versions before the compared one, which show whether a number or a name was used before.
+    /// Versions older than the baseline, needed to detect reused numbers and names.
     EarlierVersions,
-    /// The commit that the branch builds on, which shows whether it edits the settings.
+    /// The branch's base commit, needed to detect edits to the settings.
     Settings,
-    /// The same commit, which shows which accepted breaks are new.
+    /// The branch's base commit, needed to identify newly accepted breaks.
     AcceptedBreaks,
-    /// This many unchanged files, which may use the changed ones.
+    /// The given number of unchanged files, which might depend on changed files.
     Files(usize),
 }
 
-/// Why something cannot be looked at.
+/// The reason data is unavailable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum IncompleteCause {
-    /// The clone lacks older commits or other branches. This command gets them.
+    /// The clone is missing older commits or other branches. Holds the command that fetches them.
     ShallowClone(String),
-    /// The clone lacks the contents of files. This command gets them.
+    /// The clone is missing file contents. Holds the command that fetches them.
     PartialClone(String),
-    /// The clone has not fetched the target branch. This command gets it.
+    /// The target branch has not been fetched. Holds the command that fetches it.
     MissingBranch(String),
-    /// The history has more versions or bytes than a search reads.
+    /// The history exceeds the search limit on versions or bytes.
     SearchLimit,
 }
 
@@ -53,7 +53,7 @@ impl Incomplete {
         Self { what, why }
     }
 
-    /// Says what was not seen and why. Lowercase, without a period.
+    /// Describes the missing data and its cause, in lowercase and without a trailing period.
     pub fn message(&self) -> String {
         let subject = match self.why {
             IncompleteCause::ShallowClone(_) => "this shallow clone",
@@ -62,8 +62,10 @@ impl Incomplete {
             IncompleteCause::SearchLimit => "the history search stopped at its limit, so it",
         };
         match &self.what {
-            MissingData::Commits(range) => format!("{subject} may lack commits of `git:{range}`"),
-            MissingData::Tags => format!("{subject} may lack tags"),
+            MissingData::Commits(range) => {
+                format!("{subject} may be missing commits in `git:{range}`")
+            }
+            MissingData::Tags => format!("{subject} may be missing tags"),
             MissingData::EarlierVersions => {
                 format!("{subject} cannot show whether new numbers and names were used before")
             }
@@ -74,12 +76,12 @@ impl Incomplete {
                 format!("{subject} cannot show which accepted breaks are new")
             }
             MissingData::Files(count) => {
-                format!("{subject} lacks {count} of the files that may use the changed ones")
+                format!("{subject} is missing {count} of the files that may use changed files")
             }
         }
     }
 
-    /// Says how to get it.
+    /// Suggests how to obtain the missing data.
     pub fn help(&self) -> String {
         match &self.why {
             IncompleteCause::ShallowClone(command)
@@ -90,7 +92,7 @@ impl Incomplete {
     }
 }
 
-/// Shows the message and the help as one sentence.
+/// Formats the message and help as one sentence.
 impl fmt::Display for Incomplete {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{}: {}", self.message(), self.help())

@@ -6,10 +6,10 @@ use std::path::PathBuf;
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct InputLog {
-    /// One line for each input that was read, or skipped and why.
+    /// One line per input that was read or skipped, including the reason for skipping.
     pub lines: Vec<String>,
-    /// The paths of all files that were read or tried, on disk or in memory, including imports.
-    /// They have no order, and may repeat.
+    /// Every path that the run tried to read, on disk or in memory, including imports. Unordered,
+    /// and can contain duplicates.
     pub files: Vec<PathBuf>,
 }
 

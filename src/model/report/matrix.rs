@@ -1,4 +1,4 @@
-//! Which versions of a history can read which others, and the strategies that follow from it.
+//! The compatibility matrix of a history, and the strategies it satisfies.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::model::{Change, Choice, Impact, OldNew, Rule, Strategy, Version, Writ
 
 /// The result of an audit for each pair of versions.
 ///
-/// It depends on the profile, but not on the levels of single rules or on accepted breaks.
+/// The matrix depends on the profile, but not on per-rule levels or accepted breaks.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Matrix {
@@ -17,14 +17,14 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// The first [`Incompatibility::MAX_PER_CELL`] reasons for the verdict of each cell, if the
-    /// subject asks for them. The keys are the indices of the writer and the reader.
+    /// The first [`Incompatibility::MAX_PER_CELL`] reasons for each cell's verdict, keyed by writer
+    /// and reader index. Only collected on request.
     pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
 impl Matrix {
-    /// Returns the first reasons for the verdict of a cell. There are only some for the latest
-    /// versions, as many as the subject asks to explain.
+    /// Returns the first few reasons for a cell's verdict. Reasons are collected only for the
+    /// latest versions, up to the number set on the subject.
     pub fn incompatibilities(&self, indices: WriterReader<usize>) -> &[Incompatibility] {
         self.incompatibilities
             .get(&indices)
@@ -36,10 +36,10 @@ impl Matrix {
         Strategy::listed().filter(|strategy| !strategy.directions().is_empty())
     }
 
-    /// Returns the indices of the two versions that violate a strategy the most, or `None` if the
-    /// history satisfies the strategy.
+    /// Returns the indices of the pair that violates `strategy` most severely, or `None` if the
+    /// history satisfies it.
     ///
-    /// Of several pairs that are equally bad, the one whose newer version is the oldest wins.
+    /// Ties go to the pair whose newer version comes first.
     pub fn worst_pair(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let mut worst_pair = None;
         let mut worst_cell = None;
@@ -60,8 +60,9 @@ impl Matrix {
         worst_pair
     }
 
-    /// Returns the indices of the latest two versions that are not compatible in a direction of a
-    /// strategy, whether they are neighbors or not. All versions after the older one are.
+    /// Returns the indices of the latest pair, adjacent or not, that is not compatible in a
+    /// direction checked by `strategy`. All versions after the older of the two are compatible with
+    /// each other.
     pub fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let count = self.versions.len();
         for old in (0..count).rev() {
@@ -77,8 +78,8 @@ impl Matrix {
         None
     }
 
-    /// Returns the indices of the versions that a strategy compares as the history grows: each
-    /// version with the one before it and, if the strategy is transitive, with ever older ones.
+    /// Returns the index pairs that `strategy` compares as the history grows: each version with its
+    /// predecessor or, for a transitive strategy, with all earlier versions, newest first.
     fn compared_versions(&self, strategy: Strategy) -> impl Iterator<Item = OldNew<usize>> {
         (1..self.versions.len()).flat_map(move |new| {
             let oldest = if strategy.is_transitive() { 0 } else { new - 1 };
@@ -88,8 +89,7 @@ impl Matrix {
 
     /// Returns the strictest strategies that the history satisfies.
     ///
-    /// There may be two of which neither implies the other, such as `BACKWARD_TRANSITIVE` and
-    /// `FULL`.
+    /// There can be two if neither implies the other, as with `BACKWARD_TRANSITIVE` and `FULL`.
     pub fn strictest(&self) -> Vec<Strategy> {
         let satisfied: Vec<Strategy> = Self::strategies()
             .filter(|strategy| self.worst_pair(*strategy).is_none())
@@ -108,44 +108,44 @@ impl Matrix {
     }
 }
 
-/// One reason why a version cannot read another one.
+/// A reason why one version cannot read another version's data.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Incompatibility {
     /// The id of the rule.
     pub rule: &'static str,
-    /// The declaration, as in a finding.
+    /// The full name of the declaration, as in a finding.
     pub element: String,
     /// The most important change from the earlier to the later version.
     pub change: Option<Change>,
-    /// What happens to a value in the worst case, if that is known.
+    /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
 }
 
 impl Incompatibility {
-    /// How many incompatibilities are kept for one cell.
+    /// The maximum number of incompatibilities stored per cell.
     pub const MAX_PER_CELL: usize = 40;
 }
 
-/// Whether one version can read what another one wrote.
+/// The compatibility of one writer version with one reader version.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Cell {
-    /// The answer. It is [`Verdict::Invalid`] if one of the two versions could not be loaded.
+    /// The verdict, which is [`Verdict::Invalid`] if either version failed to load.
     pub verdict: Verdict,
-    /// The worst that happens to a value, if it is known. An incompatible verdict with
-    /// [`Impact::None`] means that only a conservative rule objects.
+    /// The worst-case impact on values, if known. An incompatible verdict with [`Impact::None`]
+    /// means that only a conservative rule rejects the pair.
     pub impact: Option<Impact>,
-    /// The rule behind the verdict, unless that is compatible.
+    /// The rule responsible for the verdict. `None` if the pair is compatible.
     pub rule: Option<&'static Rule>,
-    /// Whether that rule is about a service or a method. Then no other rule has found a message
-    /// that cannot be read.
+    /// Whether `rule` concerns a service or method. If so, no other rule found an unreadable
+    /// message.
     pub is_about_calls: bool,
 }
 
 impl Cell {
-    /// Whether this cell has a worse verdict than another one. With equal verdicts, it is worse if
-    /// only the other cell is known to be harmless.
+    /// Whether this cell has a worse verdict than `other`. On a tie, it is worse if only `other` is
+    /// known to be harmless.
     fn is_worse_than(self, other: Self) -> bool {
         if self.verdict == other.verdict {
             other.is_harmless() && !self.is_harmless()

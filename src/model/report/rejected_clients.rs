@@ -1,8 +1,8 @@
-//! Which clients of an existing topic Pulsar's broker rejects once it applies PIP-246, the proposal
-//! that adds a strict checker for native Protobuf schemas.
+//! Clients of an existing topic that Pulsar's broker rejects under PIP-246, the proposal that adds
+//! a strict checker for native Protobuf schemas.
 //!
-//! Before PIP-246, brokers only compare the names of root messages. So a topic may have versions
-//! that the stricter checker would never have accepted, and clients that still use them.
+//! Without PIP-246, brokers compare only root message names. A topic can therefore contain versions
+//! that the strict checker would never have accepted, and clients may still use them.
 
 use std::sync::Arc;
 
@@ -15,33 +15,34 @@ use crate::model::{Rule, Version};
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct RejectedClients {
-    /// The versions with which a consumer cannot connect, oldest first.
+    /// The versions that consumers cannot connect with, oldest first.
     pub rejected_consumers: Vec<Rejection>,
-    /// Set if even the latest version would be rejected as a new schema, as happens when a client
-    /// encodes it in other bytes. Then no schema that resembles it can be registered.
+    /// Set if even the latest version would be rejected as a new schema, for example when a client
+    /// serializes it differently. In that case, no similar schema can be registered.
     pub blocked: Option<Rejection>,
 }
 
-/// The first reason for which the broker rejects a version.
+/// The broker's first reason for rejecting a version.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Rejection {
-    /// The version that is rejected.
+    /// The rejected version.
     pub version: Arc<Version>,
-    /// The rule that it breaks.
+    /// The violated rule.
     pub rule: &'static Rule,
-    /// The declaration that it is about, as in a finding.
+    /// The full name of the declaration, as in a finding.
     pub element: String,
     /// The line that the broker logs.
     pub broker_line: String,
     /// Whether the rejection is new with PIP-246: the older root-name checker accepts the version.
     pub is_new: bool,
-    /// What it means for the audit. It is compatible if the settings accept or lower the break.
+    /// The effect on the audit's verdict. Compatible if the settings accept the break or lower its
+    /// level.
     pub verdict: Verdict,
 }
 
 impl Rejection {
-    /// Says why the version is rejected: `TYPE_CHANGED at shop.Order.id`.
+    /// Returns the reason for the rejection: `TYPE_CHANGED at shop.Order.id`.
     pub fn cause(&self) -> String {
         let rule = self.rule.id;
         if self.element == rule {
@@ -50,7 +51,8 @@ impl Rejection {
         format!("{rule} at {}", self.element)
     }
 
-    /// Says who rejects the version: any broker, or only one with the strict checker.
+    /// Describes the broker that rejects the version, mentioning PIP-246 if only the strict checker
+    /// does.
     pub fn broker_name(&self) -> &'static str {
         if self.is_new {
             "the broker with PIP-246"
@@ -66,17 +68,17 @@ impl RejectedClients {
         self.assumes_pip_246().then_some(ASSUMES_PIP_246)
     }
 
-    /// Returns the rejected consumers, and then the latest version if that is blocked.
+    /// Returns the rejected consumers, followed by the latest version if it is blocked.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.rejected_consumers.iter().chain(&self.blocked)
     }
 
-    /// Whether anything is rejected that a broker without PIP-246 accepts.
+    /// Whether any rejection occurs only with PIP-246.
     pub fn assumes_pip_246(&self) -> bool {
         self.rejections().any(|rejection| rejection.is_new)
     }
 }
 
-/// The note for an answer that a broker with its default settings would not give.
+/// The note shown when a broker with default settings would give a different result.
 pub const ASSUMES_PIP_246: &str = "this assumes a broker with PIP-246, which is not on by default: \
                                    without it, only the names of root messages are compared";

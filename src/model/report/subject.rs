@@ -12,14 +12,14 @@ use crate::model::{
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct SubjectResult {
-    /// The name of the subject in `protoward.toml`. In an audit of a live registry, that of the
-    /// topic or subject there.
+    /// The subject's name in `protoward.toml` or, when auditing a live registry, the topic or
+    /// subject name.
     pub name: Option<String>,
     /// The proposed schema. In an audit, the latest version.
     pub proposed: Arc<Version>,
     /// The full name of the root message or record. `None` if whole files were compared.
     pub root: Option<String>,
-    /// Which readers had to understand which writers.
+    /// The compatibility strategy that was checked.
     pub strategy: Strategy,
     /// Whether a live registry supplied the strategy.
     pub is_strategy_of_registry: bool,
@@ -27,18 +27,18 @@ pub struct SubjectResult {
     pub profile: Profile,
     /// The broker operation and checker, if the user chose them.
     pub broker: Option<Broker>,
-    /// How large the proposed files are. `None` if there is a root, or if they could not be read.
+    /// The size of the proposed files. `None` if a root is set or the files could not be read.
     pub size: Option<SchemaSize>,
-    /// The comparisons that the strategy asked for, in the order in which they were made.
+    /// The comparisons required by the strategy, in the order they ran.
     pub comparisons: Vec<Comparison>,
-    /// The findings, with errors first. For a topic, the first occurrence of the first error is
-    /// what the broker reports, unless its level was changed.
+    /// The findings, errors first. For a topic, the broker reports the first occurrence of the
+    /// first error, unless its level was overridden.
     pub findings: Vec<Finding>,
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,
-    /// Whether the registry takes the schema or, in an audit, all versions. Levels and accepted
-    /// breaks do not change it. `None` if the profile has no registry and none was asked, or if
-    /// errors kept it from being found out.
+    /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
+    /// and accepted breaks. `None` if the profile models no registry and none was queried, or if
+    /// errors prevented a result.
     pub registry_accepts: Option<bool>,
     /// Qualifies a compatible verdict, for example with an upgrade order.
     pub summary: Option<Summary>,
@@ -52,19 +52,19 @@ impl SubjectResult {
             .any(|finding| finding.blocks_deployment)
     }
 
-    /// Ignores the clients that a broker rejects, which an audit also counts.
+    /// Returns the verdict, ignoring rejected clients. Audits account for those separately.
     pub(super) fn verdict(&self) -> Verdict {
         Verdict::of(&self.findings, &self.diagnostics)
     }
 }
 
-/// The size of the proposed files. Excluded files and those with errors do not count.
+/// The size of the proposed files, not counting excluded or invalid files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SchemaSize {
     /// The number of files.
     pub files: usize,
-    /// How many files were edited, added or deleted. `None` unless two directories were compared.
+    /// The number of edited, added or deleted files. `None` unless two directories were compared.
     pub changed: Option<usize>,
     /// The number of messages.
     pub messages: usize,
@@ -72,8 +72,8 @@ pub struct SchemaSize {
     pub services: usize,
     /// The number of files that were excluded.
     pub excluded: usize,
-    /// How many of the files were not read, because no change can affect them. Their messages and
-    /// services are not counted.
+    /// The number of files skipped because no change can affect them. Their messages and services
+    /// are not counted.
     pub unread: usize,
 }
 
@@ -81,19 +81,19 @@ pub struct SchemaSize {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Summary {
-    /// The breaks are accepted or lowered here, but the broker rejects them.
+    /// The breaks are accepted or downgraded locally, but the broker rejects them.
     BrokerRejects,
-    /// The breaks are accepted or lowered here, but a registry with Confluent's interface rejects
+    /// The breaks are accepted or downgraded locally, but a Confluent-compatible registry rejects
     /// them.
     RegistryRejects,
-    /// Producers can use the schema, because it is registered. But the broker rejects consumers.
+    /// Producers can use the schema because it is already registered, but the broker rejects
+    /// consumers.
     ConsumerRejected,
-    /// The strategy of the registry compares nothing.
+    /// The registry's strategy disables compatibility checks.
     RegistryAcceptsAll,
     /// There was no version to compare with.
     NothingCompared,
-    /// There is no change, not even a harmless one. Comments, the layout and the order of
-    /// declarations may differ.
+    /// Nothing changed, except possibly comments, formatting and declaration order.
     Unchanged,
     /// Programs can be upgraded in this order.
     Order(UpgradeOrder),
@@ -128,16 +128,17 @@ pub struct Comparison {
     pub existing: Arc<Version>,
     /// In an audit, the later of the two versions.
     pub proposed: Option<Arc<Version>>,
-    /// The part of a `KEY_VALUE` schema.
+    /// The compared part of a `KEY_VALUE` schema.
     pub component: Option<Component>,
-    /// Which version reads data of the other one.
+    /// The direction of the comparison.
     pub direction: Direction,
-    /// Whether the schemas are identical, so that nothing had to be compared.
+    /// Whether the comparison was skipped because the schemas are identical.
     pub identical: bool,
-    /// Whether the profile accepts it. Single levels and accepted breaks do not change that.
+    /// The verdict under the profile, ignoring per-rule levels and accepted breaks.
     pub verdict: Verdict,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
-    /// The work of the broker. `None` if it makes no such comparison, or does not finish it.
+    /// The cost to the broker. `None` if the broker does not run or does not finish this
+    /// comparison.
     pub work: Option<Work>,
 }

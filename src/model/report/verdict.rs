@@ -1,4 +1,4 @@
-//! The answer to a check, and its exit code.
+//! Verdicts and their exit codes.
 
 use std::fmt;
 
@@ -18,9 +18,9 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Returns the worst verdict that any of the findings and errors calls for.
+    /// Returns the worst verdict implied by the findings and errors.
     ///
-    /// All formats and the exit code get their verdict from here.
+    /// All output formats and the exit code derive their verdict from this function.
     pub fn of<'f>(
         findings: impl IntoIterator<Item = &'f Finding>,
         diagnostics: &Diagnostics,
@@ -54,9 +54,9 @@ impl Verdict {
         }
     }
 
-    /// Returns the name in reports.
+    /// Returns the name used in reports.
     ///
-    /// Reports call an invalid input undecided, too, and list its errors separately.
+    /// Invalid input is also reported as `undecided`, with its errors listed separately.
     pub fn name(self) -> &'static str {
         match self {
             Self::Compatible => "compatible",

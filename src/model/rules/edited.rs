@@ -1,13 +1,11 @@
-//! A change is known to hurt nobody.
+//! A change is known to be harmless.
 
 use crate::model::finding::change::Change;
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
-pub static RULE: Rule = rule!(EDITED, Info, "something changed that hurts nobody");
+pub static RULE: Rule = rule!(EDITED, Info, "a declaration changed in a harmless way");
 
-/// Says what changed about an element.
 pub fn describe(element: &str, change: &Change) -> Description {
     Description::of_change(element, change, "")
 }

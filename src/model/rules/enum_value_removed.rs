@@ -2,5 +2,4 @@
 
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Removal, "an enum value was removed");

@@ -3,13 +3,12 @@
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(FIELD_REMOVED, Removal, "a field was removed");
 
-/// For how long a declaration has to stay.
+/// Help text fragment stating how long to keep a declaration.
 pub const WHILE_USED: &str = "as long as other programs use it";
 
-/// Says that a field or a symbol of Avro was removed. Avro cannot mark them as deprecated.
+/// Describes a removed Avro field or symbol. Avro has no way to deprecate them instead.
 pub fn describe(noun: &str, name: &str) -> Description {
     Description::new(
         format!("{noun} `{name}` was removed"),

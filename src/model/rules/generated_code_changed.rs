@@ -2,7 +2,6 @@
 
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     GENERATED_CODE_CHANGED,
     Api,

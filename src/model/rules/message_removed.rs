@@ -3,10 +3,9 @@
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");
 
-/// Says that a message or an Avro schema was removed.
+/// Describes a removed message or Avro schema.
 pub fn describe_removed(noun: &str, name: &str) -> Description {
     Description::new(
         format!("{noun} `{name}` was removed"),

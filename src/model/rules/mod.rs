@@ -1,4 +1,5 @@
-//! Rules that do not belong to one language or registry. Each has a source file and a page.
+//! Rules that are not specific to one language or registry. Each has a source file and a
+//! documentation page.
 
 pub mod added;
 pub mod always_incompatible;
@@ -20,5 +21,6 @@ pub mod unknown_strategy;
 
 use super::options::rule::Rule;
 
-/// The rules about whole files. Languages and registries list the other rules among their own.
+/// The file-level rules. The other rules in this module are listed by the languages and registries
+/// that use them.
 pub static FILE_RULES: &[&Rule] = &[&file_skipped::RULE, &settings_changed::RULE];

@@ -1,11 +1,10 @@
-//! A field or enum value has the name of a removed one, or of one on another branch, but a
-//! different number. In Avro, a field cannot read the values of a removed one with its name.
+//! A field or enum value reuses a name, either removed or taken on another branch, with a different
+//! number. In Avro, a field reuses the name of a removed field whose values it cannot read.
 
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     NAME_REUSED,
     Risk,
-    "a removed name is back, with another number or type"
+    "a removed name is reused with a different number or type"
 );

@@ -4,14 +4,13 @@ use crate::model::finding::described::Description;
 use crate::model::finding::file_level::FileViolation;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     NOT_COMPARED,
     Undecided,
     "something changed, but cannot be compared"
 );
 
-/// Reports something other than a pair of declarations, such as a submodule.
+/// Reports a change outside any declaration, such as an updated submodule.
 pub fn change(
     element: impl Into<String>,
     message: String,

@@ -1,20 +1,19 @@
-//! An option changed, and nothing says what that means.
+//! An option changed, and its effect is unknown.
 
 use crate::model::finding::change::Change;
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     OPTION_CHANGED,
     Warning,
-    "an option changed, and its effect is not known"
+    "an option changed, and its effect is unknown"
 );
 
-pub const HELP: &str = "find out what it means for the programs that use the schema; \
-                    if it hurts none of them, accept the change";
+pub const HELP: &str = "check the effect on programs that use the schema, \
+                        and accept the change if it is safe";
 
-/// Shows both values of an attribute of Avro.
+/// Describes a changed Avro attribute, including both values.
 pub fn describe(element: &str, change: &Change) -> Description {
     Description::of_change(element, change, HELP)
 }

@@ -1,17 +1,16 @@
-//! Messages are in a package with a different name.
+//! Messages moved to a different package.
 
 use crate::model::finding::described::Description;
 use crate::model::old_new::OldNew;
 use crate::model::options::rule::{Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     PACKAGE_RENAMED,
     Risk,
-    "messages are in a package with a different name"
+    "messages were moved to a different package"
 );
 
-/// Says that `types` were moved to another `scope`: a package or a namespace.
+/// Describes a move of `types` to a different `scope` (a package or namespace).
 pub fn describe_names(types: &str, scope: &str, names: OldNew<&str>) -> Description {
     let OldNew { old, new } = names.map(|name| {
         if name.is_empty() {
@@ -22,6 +21,6 @@ pub fn describe_names(types: &str, scope: &str, names: OldNew<&str>) -> Descript
     });
     Description::new(
         format!("{types} were moved from {old} to {new}"),
-        format!("keep the {scope} if generated classes or the names of subjects depend on it"),
+        format!("keep the {scope} if generated classes or subject names depend on it"),
     )
 }

@@ -1,16 +1,15 @@
-//! Stored data is not a valid schema. `SCHEMA_RECONSTRUCTION_FAILED.md` explains it to users.
+//! Stored data is not a valid schema.
 
 use crate::model::{Description, Rule, Version, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     SCHEMA_RECONSTRUCTION_FAILED,
     Undecided,
     "stored data is not a valid schema"
 );
 
-/// Says that a version cannot be read, and why.
+/// Describes why a version cannot be read.
 pub fn describe(version: &Version, why: &str) -> Description {
     let message = format!("`{}` is not a valid schema: {why}", version.name());
-    Description::new(message, "correct the schema, or generate it again")
+    Description::new(message, "fix or regenerate the schema")
 }

@@ -1,4 +1,4 @@
-//! The branch edits the settings. `SETTINGS_CHANGED.md` explains it to users.
+//! The branch edits the settings.
 
 use std::ops::Range;
 
@@ -7,22 +7,21 @@ use itertools::Itertools;
 use crate::model::{Description, FileViolation, Location, OldNew, Origin, Rule, rule};
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the settings");
 
-/// What a settings file means for the running check.
+/// The role of a settings file in the current check.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SettingsRole {
-    /// The check follows it.
+    /// The check uses this file.
     Followed,
-    /// It was deleted, or applies to other paths.
+    /// The file was deleted or applies to other paths.
     Other,
 }
 
-/// Reports that a settings file differs between a commit and now. A text is `None` where the file
-/// does not exist.
+/// Reports a settings file that changed since `commit`. In `texts`, `None` means that the file does
+/// not exist.
 ///
-/// Returns `None` if both have the same lines. Line endings do not count, as git may convert them.
+/// Returns `None` if the contents are equal. Line endings are ignored, since git may convert them.
 pub fn compare(
     file: &Origin,
     role: SettingsRole,
@@ -32,7 +31,7 @@ pub fn compare(
     let old_text = String::from_utf8_lossy(texts.old.unwrap_or_default());
     let new_text = String::from_utf8_lossy(texts.new.unwrap_or_default());
 
-    // Even an empty file matters, because it hides the settings above it.
+    // Even an empty file matters, because it shadows the settings in parent directories.
     let verb = match (texts.old, texts.new) {
         (None, None) => return None,
         (None, Some(_)) => "added",
@@ -42,7 +41,7 @@ pub fn compare(
     };
     let mut message = format!("`{file}` was {verb} since {commit}");
     if role == SettingsRole::Followed {
-        message.push_str(", and this check already follows that");
+        message.push_str(", and this check already uses the new settings");
     }
     let help = "review it together with the schemas: settings can hide a break";
     let mut violation =
@@ -56,7 +55,7 @@ pub fn compare(
     Some(violation)
 }
 
-/// Returns what stands for the lines of a text, so that accepting one edit accepts no other.
+/// Hashes the lines of a file, so that accepting one edit does not accept any other.
 fn fingerprint(text: Option<&[u8]>) -> String {
     match text {
         Some(text) => wording::short_hash(&String::from_utf8_lossy(text).lines().join("\n")),
@@ -65,7 +64,7 @@ fn fingerprint(text: Option<&[u8]>) -> String {
 }
 
 /// Returns the byte range of the first line of `new` that differs from `old`, without its line
-/// ending. Returns `None` if there is no such line, because `new` only lacks lines at its end.
+/// ending. Returns `None` if only trailing lines were removed.
 fn first_changed_line(old: &str, new: &str) -> Option<Range<usize>> {
     let equal_lines = old
         .lines()

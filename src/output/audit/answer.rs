@@ -1,8 +1,8 @@
-//! The answer of an audit, for all formats: since which version everything is compatible, and
-//! which packages have the breaks.
+//! The conclusion of an audit, shared by all formats: how far back the history is compatible, and
+//! which packages contain breaks.
 //!
-//! The answer covers all root messages together. A *position* is an index into
-//! [`AuditResult::versions`], which they share.
+//! It covers all root messages together. A *position* is an index into their shared
+//! [`AuditResult::versions`].
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,16 +15,15 @@ use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::{scope, words};
 use crate::wording;
 
-/// The most packages of which a sentence says that they have all recent breaks.
+/// The maximum number of packages named in the sentence about recent breaks.
 const MAX_NAMED_PARTS: usize = 3;
 
-/// The answer of an audit.
 pub struct AuditAnswer<'a> {
     report: &'a AuditReport,
     pub versions: &'a [Arc<Version>],
     /// `None` if all versions are compatible.
     latest_problem: Option<LatestProblem>,
-    /// The packages and types with breaks. The one with the latest break comes first.
+    /// The packages and types with breaks, most recently broken first.
     pub parts: Vec<BrokenPart<'a>>,
 }
 
@@ -50,15 +49,15 @@ impl<'a> AuditAnswer<'a> {
         })
     }
 
-    /// Says since which version everything is compatible and, if few packages have all recent
-    /// breaks, which ones.
+    /// Describes how far back the history is compatible. If recent breaks are confined to a few
+    /// packages, a second sentence names them.
     pub fn sentences(&self) -> Vec<VerdictSentence> {
         let mut sentences = vec![self.describe_compatibility()];
         sentences.extend(self.describe_recent_breaks());
         sentences
     }
 
-    /// Says since which version everything is compatible, or that not even the last two are.
+    /// Describes how far back the history is compatible, or the problem with the latest version.
     fn describe_compatibility(&self) -> VerdictSentence {
         let latest_position = self.versions.len() - 1;
         match self.latest_problem {
@@ -86,8 +85,8 @@ impl<'a> AuditAnswer<'a> {
         }
     }
 
-    /// Says that the versions from `position` on are compatible with each other: `compatible since
-    /// v7: the last 3 of 9 versions`.
+    /// Describes the mutually compatible versions starting at `position`: `compatible since v7: the
+    /// last 3 of 9 versions`.
     fn describe_compatible_since(&self, position: usize) -> VerdictSentence {
         let total = self.versions.len();
         let versions = if position > 0 {
@@ -96,7 +95,7 @@ impl<'a> AuditAnswer<'a> {
             format!("all {total} versions")
         };
 
-        // An error need not belong to a version, so it may hide a break anywhere.
+        // Errors are not always tied to a version, so they could hide a break anywhere.
         let (verdict, caveat) = if self.report.all_errors().next().is_some() {
             (Verdict::Undecided, ", as far as they could be read")
         } else {
@@ -121,8 +120,8 @@ impl<'a> AuditAnswer<'a> {
         }
     }
 
-    /// Names the few packages that have all breaks after some version, for the oldest version of
-    /// which that is true. Returns `None` if there is none, or if these are all broken packages.
+    /// Finds the oldest version after which all breaks are confined to a few packages, and names
+    /// them. Returns `None` if there is no such version or no other package has breaks.
     ///
     /// ```text
     /// after v2, all breaks are in 1 package: `shop.beta`
@@ -139,8 +138,8 @@ impl<'a> AuditAnswer<'a> {
         })
     }
 
-    /// Counts how many of the first parts have a later break than any other part. Returns the
-    /// highest such number up to [`MAX_NAMED_PARTS`] that leaves another part, or `None`.
+    /// Returns the largest `n`, up to [`MAX_NAMED_PARTS`], such that the first `n` parts broke more
+    /// recently than all the rest. At least one part must remain.
     fn count_recently_broken(&self) -> Option<usize> {
         let max_count = MAX_NAMED_PARTS.min(self.parts.len().saturating_sub(1));
         (1..=max_count)
@@ -148,13 +147,14 @@ impl<'a> AuditAnswer<'a> {
             .find(|&count| self.parts[count].latest_break() < self.parts[count - 1].latest_break())
     }
 
-    /// Returns the titles of the columns in the table of breaks.
+    /// Returns the column headers for the table of breaks.
     pub fn head(&self) -> Vec<String> {
         let titles = [noun(&self.parts), "breaks", "in versions"];
         titles.map(str::to_owned).to_vec()
     }
 
-    /// Returns the cells for the first `max_rows` packages, each with its latest `max_versions`.
+    /// Returns rows for the first `max_rows` packages, each listing up to `max_versions` recent
+    /// versions.
     pub fn rows(&self, max_rows: usize, max_versions: usize) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
         for part in self.parts.iter().take(max_rows) {
@@ -169,7 +169,7 @@ impl<'a> AuditAnswer<'a> {
         rows
     }
 
-    /// Counts the packages that a table with `max_rows` lacks: `and 4 more packages`.
+    /// Summarizes the packages beyond `max_rows`: `and 4 more packages`.
     pub fn describe_omitted(&self, max_rows: usize) -> Option<String> {
         if self.parts.len() <= max_rows {
             return None;
@@ -179,13 +179,12 @@ impl<'a> AuditAnswer<'a> {
         Some(format!("and {how_many}"))
     }
 
-    /// Returns the name of the version at a position.
     pub fn version_name(&self, position: usize) -> String {
         self.versions[position].name()
     }
 }
 
-/// Says what was audited, and how: `2 schemas, 32 versions (BACKWARD)`.
+/// Describes the scope and settings of the audit: `2 schemas, 32 versions (BACKWARD)`.
 pub fn describe_scope(report: &AuditReport) -> String {
     let mut items = Vec::new();
     if report.histories.len() > 1 {
@@ -199,7 +198,7 @@ pub fn describe_scope(report: &AuditReport) -> String {
     words::commas(items) + &settings.unwrap_or_default()
 }
 
-/// The last thing in a history that is not known to be compatible. A later one is greater.
+/// The most recent incompatible or undecided change in a history. Later problems compare greater.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LatestProblem {
     /// The position of the first version that is compatible with all later ones.
@@ -208,9 +207,9 @@ pub struct LatestProblem {
 }
 
 impl LatestProblem {
-    /// Returns `None` if all versions of a result are compatible.
+    /// Returns `None` if all versions are compatible.
     ///
-    /// Accepted breaks count, because they hurt old programs like any other.
+    /// Accepted breaks are included, since they still affect old programs.
     pub fn find(result: &AuditResult) -> Option<Self> {
         let positions = VersionPositions::new(&result.versions);
         let errors = result
@@ -224,11 +223,11 @@ impl LatestProblem {
             .max()
     }
 
-    /// Returns the problem that a finding with the level of an error stands for.
+    /// Converts an error-level finding.
     fn from_finding(positions: &VersionPositions<'_>, finding: &Finding) -> Self {
         let introduced = positions.introducing(finding);
-        // The problem is over after the newest version that it affects. If the user named that
-        // version twice, its position may be after the edit.
+        // Compatibility resumes after the newest affected version. If the user listed that version
+        // twice, its position can come after the edit.
         let compatible_since = match &finding.newest().existing {
             Some(existing) => introduced.min(positions.of(existing) + 1),
             None => introduced,
@@ -243,8 +242,8 @@ impl LatestProblem {
         }
     }
 
-    /// Returns the latest conflict between any two versions. The findings do not always have it,
-    /// because they may only be about neighbors.
+    /// Returns the latest conflict between any two versions. The findings can miss it when they
+    /// cover only adjacent versions.
     fn from_matrix(result: &AuditResult) -> Option<Self> {
         let matrix = result.matrix.as_ref()?;
         let pair = matrix.latest_conflict(result.subject.strategy)?;
@@ -259,20 +258,20 @@ impl LatestProblem {
 /// A package or a type with breaks.
 pub struct BrokenPart<'a> {
     name: PartName<'a>,
-    /// How many breaks it has, including the accepted ones.
+    /// The number of breaks, including accepted ones.
     breaks: usize,
     accepted: usize,
-    /// The positions of the versions that introduced them.
+    /// The positions of the versions that introduced the breaks.
     pub break_positions: BTreeSet<usize>,
 }
 
 impl BrokenPart<'_> {
-    /// Returns the position of its latest break.
+    /// Returns the position of the latest break.
     pub fn latest_break(&self) -> usize {
         self.break_positions.last().copied().unwrap_or(0)
     }
 
-    /// Counts its breaks: `3`, `3 (1 accepted)`.
+    /// Formats the number of breaks: `3`, `3 (1 accepted)`.
     fn describe_count(&self) -> String {
         match self.accepted {
             0 => self.breaks.to_string(),
@@ -281,12 +280,12 @@ impl BrokenPart<'_> {
     }
 }
 
-/// What a break is counted for.
+/// Key for grouping breaks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PartName<'a> {
-    /// Its package or Avro namespace, if whole files are compared. That may be empty.
+    /// The package or Avro namespace, possibly empty. Used when comparing whole files.
     Package(&'a str),
-    /// The root message or record, wherever the edited declaration is.
+    /// The root message or record, regardless of where the edited declaration is.
     Type(&'a str),
 }
 
@@ -342,12 +341,12 @@ fn broken_parts(report: &AuditReport) -> Vec<BrokenPart<'_>> {
     parts
 }
 
-/// Returns `type` if the audit has root messages, or else `package`.
+/// Returns `type` if the audit has root messages, and `package` otherwise.
 fn noun(parts: &[BrokenPart<'_>]) -> &'static str {
     parts.first().map_or("package", |part| part.name.noun())
 }
 
-/// Looks up positions without searching a long history for each finding.
+/// Maps versions to positions, avoiding a linear search of the history for each finding.
 pub struct VersionPositions<'a> {
     by_version: HashMap<&'a Version, usize>,
     latest: usize,

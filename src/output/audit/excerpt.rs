@@ -1,7 +1,7 @@
-//! Chooses what is shown of an audit that is too long to read.
+//! Abridges audits that are too long to show in full.
 //!
-//! Breaks come before warnings and harmless changes, and recent versions before old ones. What is
-//! left out is always counted. A short history is shown as a whole.
+//! Breaks take priority over warnings and harmless changes, and recent versions over old ones.
+//! Omitted items are always counted. Short histories are shown in full.
 
 use std::cmp::Reverse;
 
@@ -15,25 +15,24 @@ use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::view::ResultView;
 use crate::output::parts::words;
 
-/// How much a format shows of an audit, at most.
+/// Per-format limits on the size of audit output.
 #[derive(Clone, Copy)]
 pub struct AuditRoom {
-    /// The results that get a timeline and a grid.
+    /// The maximum number of results shown with a timeline and grid.
     pub results: usize,
-    /// The rows of a timeline, without those of changes.
+    /// The maximum number of version rows in a timeline.
     pub versions: usize,
-    /// The changes in a timeline.
+    /// The maximum number of changes in a timeline.
     pub changes: usize,
-    /// The versions in a grid.
+    /// The maximum number of versions in a grid.
     pub grid_versions: usize,
-    /// The rows in the table of breaks.
+    /// The maximum number of rows in the table of breaks.
     pub packages: usize,
-    /// The versions that one of those rows names.
+    /// The maximum number of versions per row in the table of breaks.
     pub package_versions: usize,
 }
 
 impl AuditRoom {
-    /// Room for everything.
     const UNLIMITED: Self = Self {
         results: usize::MAX,
         versions: usize::MAX,
@@ -43,7 +42,7 @@ impl AuditRoom {
         package_versions: usize::MAX,
     };
 
-    /// Returns this room, or with `--verbose` room for everything.
+    /// Lifts all limits if `--verbose` is set.
     pub fn unless_verbose(self, style: Style) -> Self {
         if style.is_verbose() {
             Self::UNLIMITED
@@ -52,7 +51,7 @@ impl AuditRoom {
         }
     }
 
-    /// Returns the room that each of several histories gets.
+    /// Divides the limits evenly among several histories.
     pub fn shared_by(self, histories: usize) -> Self {
         let histories = histories.max(1);
         Self {
@@ -64,18 +63,19 @@ impl AuditRoom {
     }
 }
 
-/// The results of an audit, divided into those that are shown and those that are only counted.
+/// Audit results, split by whether they are shown or only counted.
 pub struct AuditExcerpt<'a> {
-    /// The results that get a timeline and a grid.
+    /// The results shown with a timeline and grid.
     pub shown: Vec<&'a AuditResult>,
-    /// The results with a problem for which there is no room.
+    /// The results with problems that were omitted for lack of space.
     left_out: Vec<&'a AuditResult>,
-    /// The results without any problem.
+    /// The results with no problems.
     pub unbroken: Vec<&'a AuditResult>,
 }
 
 impl<'a> AuditExcerpt<'a> {
-    /// Shows the `max_shown` results with the latest problems. A single result is always shown.
+    /// Selects the `max_shown` results with the most recent problems. A lone result is always
+    /// shown.
     pub fn new(report: &'a AuditReport, max_shown: usize) -> Self {
         if report.histories.len() == 1 {
             return Self::showing(&report.histories);
@@ -94,7 +94,7 @@ impl<'a> AuditExcerpt<'a> {
         }
     }
 
-    /// Does the same as [`Self::new`], but with `--verbose` it shows all results.
+    /// Like [`Self::new`], but selects all results if `--verbose` is set.
     pub fn in_style(report: &'a AuditReport, max_shown: usize, style: Style) -> Self {
         if style.is_verbose() {
             return Self::showing(&report.histories);
@@ -102,7 +102,7 @@ impl<'a> AuditExcerpt<'a> {
         Self::new(report, max_shown)
     }
 
-    /// Shows exactly these results, and counts no others.
+    /// Creates an excerpt of exactly these results, with nothing omitted.
     pub fn showing(results: impl IntoIterator<Item = &'a AuditResult>) -> Self {
         Self {
             shown: results.into_iter().collect(),
@@ -111,7 +111,7 @@ impl<'a> AuditExcerpt<'a> {
         }
     }
 
-    /// Counts the results that are not shown, with a sentence for each reason.
+    /// Summarizes the omitted results, with one sentence per category.
     ///
     /// ```text
     /// 2 more schemas with problems
@@ -135,7 +135,7 @@ impl<'a> AuditExcerpt<'a> {
         sentences
     }
 
-    /// Returns the warnings in the timelines of the results without any problem.
+    /// Returns the timeline warnings from results that have no problems.
     pub fn other_warnings(&self) -> impl Iterator<Item = Entry<'a>> {
         self.unbroken
             .iter()
@@ -144,24 +144,25 @@ impl<'a> AuditExcerpt<'a> {
     }
 }
 
-/// Returns whether a result fails the audit, or has a break that does not, as an accepted one.
+/// Whether a result fails the audit or contains any break, even an accepted one.
 fn has_problem(result: &AuditResult) -> bool {
     result.verdict() != Verdict::Compatible || LatestProblem::find(result).is_some()
 }
 
-/// One version in a timeline, or several that follow each other.
+/// A timeline row, covering one version or a run of consecutive versions.
 pub struct TimelineRow<'a> {
-    /// The name of the version, or `…` for several.
+    /// The version name, or `…` for a run of versions.
     pub name: String,
     pub result: VerdictSentence,
-    /// The changes that are listed.
+    /// The listed changes.
     pub entries: Vec<Entry<'a>>,
-    /// How many more changes of the same levels had no room.
+    /// The number of changes at the listed levels that did not fit.
     pub omitted: usize,
 }
 
 impl<'a> TimelineRow<'a> {
-    /// Makes the row of one version, with its first `max_changes` of at least the level `lowest`.
+    /// Creates the row for one version, listing up to `max_changes` changes at level `lowest` or
+    /// above.
     fn from_step(step: &TimelineStep<'a>, lowest: Level, max_changes: usize) -> Self {
         let mut entries: Vec<Entry<'a>> = changes(step, lowest).collect();
         let omitted = entries.len().saturating_sub(max_changes);
@@ -174,12 +175,12 @@ impl<'a> TimelineRow<'a> {
         }
     }
 
-    /// Makes one row for several versions, with the worst of their verdicts. Returns `None` if
-    /// there are no versions.
+    /// Collapses several versions into one row with their worst verdict. Returns `None` if `steps`
+    /// is empty.
     ///
     /// ```text
-    /// …  no new breaks in 6 versions (v3 to v8), 2 warnings
-    /// …  new breaks in 4 of 90 versions (v1 to v90)
+    /// … no new breaks in 6 versions (v3 to v8), 2 warnings
+    /// … new breaks in 4 of 90 versions (v1 to v90)
     /// ```
     fn from_steps(steps: &[TimelineStep<'a>]) -> Option<Self> {
         let (first, last) = (steps.first()?, steps.last()?);
@@ -192,7 +193,7 @@ impl<'a> TimelineRow<'a> {
                 let breaking = steps.iter().filter(|step| step.result.verdict == verdict);
                 format!("new breaks in {} of {versions}", breaking.count())
             }
-            Verdict::Undecided | Verdict::Invalid => format!("not all of {versions} were compared"),
+            Verdict::Undecided | Verdict::Invalid => format!("{versions} not fully compared"),
         };
 
         let entries = steps.iter().flat_map(|step| &step.entries);
@@ -217,7 +218,7 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
     let lowest = lowest_listed_level(steps, room);
     let groups = group_versions(steps, room);
 
-    // Only a version with a row of its own lists its changes.
+    // Collapsed rows do not list their changes.
     let mut change_counts = Vec::new();
     for group in &groups {
         if let [step] = group {
@@ -236,8 +237,8 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
     rows
 }
 
-/// Decides down to which level a timeline lists changes. It leaves out the harmless ones if not all
-/// changes fit. It also leaves out the warnings if they still do not fit and there are errors.
+/// Returns the lowest level to list in a timeline. If the changes do not all fit, harmless changes
+/// are dropped first. Warnings are dropped next, but only if there are errors.
 fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
     let count = |lowest| steps.iter().flat_map(|step| changes(step, lowest)).count();
     if count(Level::Info) <= room.changes {
@@ -249,10 +250,10 @@ fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
     Level::Error
 }
 
-/// Returns the versions of each row.
+/// Groups versions into timeline rows.
 ///
-/// If there is no row for each version, those with only harmless changes share a row with their
-/// neighbors. If that is not enough, so do those with warnings, and finally the oldest ones.
+/// If there are too many versions, adjacent versions with only harmless changes are collapsed
+/// first, then those with warnings, and finally the oldest versions.
 fn group_versions<'s, 'a>(
     steps: &'s [TimelineStep<'a>],
     room: AuditRoom,
@@ -269,7 +270,7 @@ fn group_versions<'s, 'a>(
     }
 
     if groups.len() > room.versions {
-        // The oldest groups are replaced by a single one, which also needs a row.
+        // Add one, because the merged group needs a row of its own.
         let merged_groups = groups.len() - room.versions + 1;
         let merged_versions = groups.drain(..merged_groups).map(<[_]>::len).sum();
         groups.insert(0, &steps[..merged_versions]);
@@ -277,14 +278,13 @@ fn group_versions<'s, 'a>(
     groups
 }
 
-/// Whether a version is compatible, and has no change of at least the level `noteworthy`.
+/// Whether a version is compatible and has no changes at level `noteworthy` or above.
 fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
     step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
 }
 
-/// Returns how many changes a version may list, given how many each one has and how many there is
-/// room for in all. What some versions do not need of their share is left to the others. Each one
-/// may list at least one.
+/// Returns the per-version limit on listed changes, given each version's change count and the total
+/// budget. Unused shares are redistributed, and the limit is at least one.
 fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
     counts.sort_unstable();
     for (index, &count) in counts.iter().enumerate() {
@@ -297,7 +297,7 @@ fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
     usize::MAX
 }
 
-/// Returns the changes of a version that have at least the level `lowest`, accepted or not.
+/// Returns a version's changes at level `lowest` or above, including accepted ones.
 fn changes<'a>(step: &TimelineStep<'a>, lowest: Level) -> impl Iterator<Item = Entry<'a>> {
     step.entries.iter().copied().filter(move |entry| {
         entry

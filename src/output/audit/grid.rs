@@ -1,4 +1,4 @@
-//! Prints the grid of an audit as text: a row for each writer, and a column for each reader.
+//! Prints an audit's compatibility grid as text, with a row per writer and a column per reader.
 
 use super::excerpt::AuditRoom;
 use super::history::{AuditedHistory, GridSign};
@@ -6,7 +6,7 @@ use crate::output::parts::printer::{Color, Printer};
 use crate::output::parts::words;
 use crate::output::text;
 
-/// Prints who can read whom. The oldest versions are left out if they do not fit.
+/// Prints the compatibility grid, omitting the oldest versions if they do not fit.
 ///
 /// ```text
 /// rows are writers, columns are readers
@@ -33,19 +33,17 @@ pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: Audit
     print_legend(out, &history.legend(layout.first_shown));
     if layout.first_shown > 0 {
         let older = words::count(layout.first_shown, "older version");
-        let note = format!("{older} did not fit; `--format html` has more");
+        let note = format!("{older} did not fit; `--format html` shows more");
         text::print_aside(out, "note", &note);
     }
     out.end_line();
 }
 
-/// The measures of a grid. All widths count characters.
+/// Grid dimensions. All widths are in characters.
 struct GridLayout {
-    /// The width of the longest version number.
     number_width: usize,
-    /// The width of the longest version name.
     name_width: usize,
-    /// The width of what precedes the cells of a row: a number and a name, each with a space.
+    /// The width of a row label: the number and the name, each followed by a space.
     label_width: usize,
     /// The index of the oldest version that fits.
     first_shown: usize,
@@ -55,8 +53,7 @@ impl GridLayout {
     /// A cell is a space and a symbol.
     const CELL_WIDTH: usize = 2;
 
-    /// Fits as many of the latest versions as possible into the room and the terminal, but at
-    /// least one.
+    /// Fits as many recent versions as `room` and the terminal width allow, with a minimum of one.
     fn new(history: &AuditedHistory<'_>, room: AuditRoom, terminal_width: Option<usize>) -> Self {
         let mut number_width = 0;
         let mut name_width = 0;
@@ -81,8 +78,8 @@ impl GridLayout {
     }
 }
 
-/// Prints the number of each reader above its column. The digits of a number run from top to
-/// bottom, so that columns stay narrow. These are the versions 8 to 11:
+/// Prints the number of each reader above its column. Digits are stacked vertically to keep
+/// the columns narrow. For versions 8 to 11:
 ///
 /// ```text
 ///     1 1
@@ -126,7 +123,6 @@ fn print_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayo
     }
 }
 
-/// Prints the symbols with their meanings, all on one line.
 fn print_legend(out: &mut Printer, signs: &[GridSign]) {
     for (index, &sign) in signs.iter().enumerate() {
         if index > 0 {

@@ -1,5 +1,4 @@
-//! What all formats say about an audit: the timeline, the signs of the grid, and the strategies
-//! that follow from it.
+//! Audit data shared by all formats: the timeline, the grid symbols and the satisfied strategies.
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -11,7 +10,6 @@ use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::view::ResultView;
 use crate::output::parts::words;
 
-/// The audit of one history of versions.
 pub struct AuditedHistory<'a> {
     pub result: &'a AuditResult,
     pub matrix: &'a Matrix,
@@ -20,10 +18,10 @@ pub struct AuditedHistory<'a> {
 }
 
 impl<'a> AuditedHistory<'a> {
-    /// Arranges the findings of an audit by version.
+    /// Groups an audit's findings by version.
     ///
-    /// Returns `None` if the result has no matrix, because its history is too large. Also returns
-    /// `None` if no version could be read, because the input errors then say all there is to say.
+    /// Returns `None` if the history is too large to have a matrix, or if no version could be read
+    /// and there are only input errors to report.
     pub fn new(result: &'a AuditResult) -> Option<Self> {
         let matrix = result.matrix.as_ref()?;
         let any_was_read = (0..matrix.versions.len()).any(|index| was_read(matrix, index));
@@ -56,7 +54,7 @@ impl<'a> AuditedHistory<'a> {
         })
     }
 
-    /// Names the strictest strategies that the history satisfies, if there are any.
+    /// Describes the strictest strategies that the history satisfies, if any.
     pub fn describe_strategies(&self) -> Option<VerdictSentence> {
         let strictest = self.matrix.strictest();
         if strictest.is_empty() {
@@ -75,8 +73,7 @@ impl<'a> AuditedHistory<'a> {
         self.steps.len() > 2
     }
 
-    /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
-    /// the order in which its legend explains them.
+    /// Returns the signs used in the grid from version `first_shown` onward, in legend order.
     pub fn legend(&self, first_shown: usize) -> Vec<GridSign> {
         self.matrix.cells[first_shown..]
             .iter()
@@ -91,16 +88,16 @@ impl<'a> AuditedHistory<'a> {
 /// One version in the timeline of an audit, with the changes that it introduced.
 pub struct TimelineStep<'a> {
     pub name: String,
-    /// The number of the version or, if not all versions have one, its position from 1.
+    /// The version number, or the 1-based position if any version is unnumbered.
     pub number: u64,
-    /// What the changes mean: `2 changes break v1, 1 warning`.
+    /// A summary of the changes: `2 changes break v1, 1 warning`.
     pub result: VerdictSentence,
     /// The changes, most serious first.
     pub entries: Vec<Entry<'a>>,
 }
 
 impl<'a> TimelineStep<'a> {
-    /// Makes the step for the version at `index` in the matrix, which introduced `findings`.
+    /// Creates the step for the version at `index`, given the findings it introduced.
     fn new(
         result: &'a AuditResult,
         matrix: &Matrix,
@@ -128,15 +125,14 @@ impl<'a> TimelineStep<'a> {
     }
 }
 
-/// Returns whether the version at an index could be read. If it could not, even the cell that
-/// compares the version with itself is invalid.
+/// Whether the version at `index` could be read. An unreadable version is invalid even when
+/// compared with itself.
 fn was_read(matrix: &Matrix, index: usize) -> bool {
     matrix.cells[index][index].verdict != Verdict::Invalid
 }
 
-/// Says how the version at `index` affects the earlier ones, given the findings that it
-/// introduced: `2 changes break v1.proto`, `no new breaks`. Also returns the verdict that goes with
-/// these words.
+/// Returns the verdict for the version at `index` and a description of its effect on earlier
+/// versions: `2 changes break v1.proto`, `no new breaks`.
 fn describe_effect(
     result: &AuditResult,
     matrix: &Matrix,
@@ -166,8 +162,8 @@ fn describe_effect(
         return (verdict, "first version".to_owned());
     }
 
-    // Nothing fails, but that proves nothing if the previous version is unreadable, or if the
-    // strategy asks for no comparison, as `ALWAYS_COMPATIBLE` does.
+    // The absence of failures proves nothing if the previous version is unreadable or the strategy
+    // skips comparisons, as `ALWAYS_COMPATIBLE` does.
     let was_compared =
         was_read(matrix, index - 1) && !result.subject.strategy.directions().is_empty();
     if !was_compared {
@@ -185,7 +181,7 @@ fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Fi
         .collect()
 }
 
-/// Names the newest version that some findings affect, and counts the others: `v3.proto and 2 other
+/// Names the newest version affected by `findings` and counts the rest: `v3.proto and 2 other
 /// versions`.
 fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
     let affected: HashSet<_> = findings
@@ -205,20 +201,19 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
     words::abridged_list([name], affected.len(), "version")
 }
 
-/// What a cell of the grid says about its reader and its writer. It is displayed as its class in
-/// HTML.
+/// The status shown in a grid cell. Its `Display` form is the CSS class name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum GridSign {
-    /// The reader can read what the writer writes.
+    /// The reader can read the writer's data.
     Reads,
     /// No value is affected, but a conservative rule rejects the reader.
     Policy,
-    /// The messages can be read, but a service or a method has changed so that old clients fail.
+    /// Messages are readable, but a service or method change breaks old clients.
     Calls,
-    /// The reader cannot read what the writer writes.
+    /// The reader cannot read the writer's data.
     Breaks,
-    /// Something in the two versions could not be compared.
+    /// The two versions could not be fully compared.
     Undecided,
     /// One of the two versions could not be read.
     Invalid,
@@ -236,7 +231,6 @@ impl GridSign {
         }
     }
 
-    /// Returns the character that stands for the sign in text.
     pub fn symbol(self) -> &'static str {
         match self {
             Self::Reads => ".",
@@ -248,11 +242,11 @@ impl GridSign {
         }
     }
 
-    /// Returns how the legend explains the sign.
+    /// Returns the legend text.
     pub fn meaning(self) -> &'static str {
         match self {
             Self::Reads => "can read",
-            Self::Policy => "can read, but a conservative rule objects",
+            Self::Policy => "can read, but a conservative rule rejects it",
             Self::Calls => "can read, but calls break",
             Self::Breaks => "cannot read",
             Self::Undecided => "undecided",

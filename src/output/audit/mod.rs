@@ -1,9 +1,9 @@
-//! What all formats say about an audit, and its text for people.
+//! Audit presentation shared by all formats, plus the text output.
 //!
-//! Start with `text`, which prints it. `history` says what each version changed and who can read
-//! whom, `answer` since when all is compatible, and `admission` whom Pulsar's broker rejects.
-//! `excerpt` chooses how much of that is shown. `overview` replaces all of it by one table if there
-//! are many topics or subjects. `table` and `grid` lay out text for a terminal.
+//! Start with `text`. `history` builds the timeline and grid, `answer` determines how far back the
+//! history is compatible, and `rejected_clients` describes rejections by Pulsar's broker. `excerpt`
+//! limits how much is shown. For many topics or subjects, `overview` replaces all of this with a
+//! single table. `table` and `grid` handle terminal layout.
 
 pub mod history;
 pub mod answer;

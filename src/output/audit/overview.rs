@@ -1,6 +1,6 @@
-//! The audit of many topics or subjects, as a table with a row for each one that has a problem.
+//! The overview table for an audit of many topics or subjects. Only those with a problem get a row.
 //!
-//! This file makes the table for all formats, and prints it as text.
+//! This module builds the table for all formats and prints it as text.
 
 use itertools::Itertools;
 
@@ -14,10 +14,10 @@ use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::words;
 use crate::output::text;
 
-/// What a cell shows if its column does not apply.
+/// The placeholder for a cell that does not apply.
 const NO_VALUE: &str = "-";
 
-/// Prints the table and, unless the style is quiet, the notes and a summary.
+/// Prints the table and, except in quiet mode, the notes and a summary.
 ///
 /// ```text
 /// subject  strategy  versions  cause
@@ -45,23 +45,21 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
 
 /// A table of the topics or subjects that have a problem, most urgent first.
 pub struct OverviewTable<'a> {
-    /// The titles of the columns.
+    /// The column headers.
     pub head: Vec<String>,
     pub rows: Vec<OverviewRow<'a>>,
-    /// The line below the table. It counts all topics or subjects, and gives the command that shows
-    /// the details of the first row.
+    /// The line below the table, with totals and the command to audit the first row in detail.
     pub summary: String,
 }
 
 /// A topic or subject that has a problem.
 pub struct OverviewRow<'a> {
     pub result: &'a AuditResult,
-    /// A text for each column. The first one is the name.
+    /// One cell per column, starting with the name.
     pub cells: Vec<String>,
 }
 
 impl<'a> OverviewTable<'a> {
-    /// Makes the table for the audit of many topics or subjects.
     pub fn new(report: &'a AuditReport) -> Self {
         let kind = OverviewKind::from_report(report);
 
@@ -89,10 +87,7 @@ impl<'a> OverviewTable<'a> {
 }
 
 impl<'a> OverviewRow<'a> {
-    /// Makes the row of a result: its name, strategy and versions, for a topic also the rejected
-    /// consumers and whether new versions are possible, and finally the cause of its problem.
-    ///
-    /// The cells must be in the order of [`OverviewKind::head`].
+    /// Creates the row for a result. The cell order must match [`OverviewKind::head`].
     fn new(result: &'a AuditResult, kind: OverviewKind) -> Self {
         let mut cells = vec![result.subject.name.clone().unwrap_or_default()];
 
@@ -121,12 +116,12 @@ impl<'a> OverviewRow<'a> {
     }
 }
 
-/// What an overview lists, which decides its columns.
+/// The kind of item in an overview, which determines its columns.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OverviewKind {
-    /// Pulsar's topics, of which the broker may reject consumers and new versions.
+    /// Pulsar topics, where the broker can reject consumers and new versions.
     Topics,
-    /// The subjects of another registry.
+    /// Subjects in any other registry.
     Subjects,
 }
 
@@ -150,14 +145,14 @@ impl OverviewKind {
         }
     }
 
-    /// Returns the titles of the columns.
+    /// Returns the column headers.
     fn head(self) -> &'static [&'static str] {
         match self {
             Self::Topics => &[
                 "topic",
                 "strategy",
                 "versions",
-                "consumers refused",
+                "consumers rejected",
                 "new versions",
                 "cause",
             ],
@@ -166,16 +161,16 @@ impl OverviewKind {
     }
 }
 
-/// How a topic or subject is doing. The most urgent state sorts first.
+/// The status of a topic or subject, ordered from most to least urgent.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum SubjectHealth {
-    /// The broker rejects something or, if there is no broker to ask, the history has a break.
+    /// The broker rejects a client or, without a broker, the history contains a break.
     Affected,
     /// The history has a break, but the broker rejects nothing.
     BrokenEarlier,
     /// Something could not be read or compared.
     Unchecked,
-    /// Nothing was compared, because the strategy of the registry accepts everything.
+    /// Nothing was compared, because the registry's strategy accepts every schema.
     AcceptsAll,
     Fine,
 }
@@ -201,7 +196,7 @@ impl SubjectHealth {
     }
 }
 
-/// Counts the topics or subjects by how they are doing.
+/// Counts the topics or subjects by status.
 ///
 /// ```text
 /// 2 of 140 topics are affected, 1 only had breaks in the past, 3 could not be checked
@@ -240,8 +235,8 @@ fn audit_command(result: &AuditResult) -> Option<String> {
     Some(format!("protoward audit {quoted}"))
 }
 
-/// Returns the numbers of the first and the last version: `v0-v3`, or `v0` if there is only one.
-/// Returns `None` if the result has no history, or no version has a number.
+/// Formats the range of version numbers: `v0-v3`, or `v0` for a single version. Returns `None` if
+/// there is no history or no numbered version.
 fn describe_version_range(result: &AuditResult) -> Option<String> {
     let versions = &result.matrix.as_ref()?.versions;
     let mut numbers = versions.iter().filter_map(|version| version.number);
@@ -253,7 +248,7 @@ fn describe_version_range(result: &AuditResult) -> Option<String> {
     }
 }
 
-/// Lists the versions with which a consumer cannot connect, or says `none`.
+/// Lists the versions that consumers cannot connect with, or returns `none`.
 fn describe_rejected_consumers(rejected_clients: &RejectedClients) -> String {
     if rejected_clients.rejected_consumers.is_empty() {
         return "none".to_owned();
@@ -261,7 +256,6 @@ fn describe_rejected_consumers(rejected_clients: &RejectedClients) -> String {
     rejected_clients::list_consumers(&rejected_clients.rejected_consumers)
 }
 
-/// Says whether new versions are `possible` or `blocked`.
 fn describe_new_versions(rejected_clients: &RejectedClients) -> String {
     match &rejected_clients.blocked {
         Some(rejection) => format!("blocked{}", rejected_clients::not_new_marker(rejection)),
@@ -269,8 +263,8 @@ fn describe_new_versions(rejected_clients: &RejectedClients) -> String {
     }
 }
 
-/// Says why a result has a row: the first thing that the broker rejects, or else the first input
-/// error, or else the most serious finding. Returns `None` if it has no problem.
+/// Returns the cause column. In order of preference, this is the first broker rejection, the first
+/// input error or the most severe failing finding.
 fn describe_cause(result: &AuditResult) -> Option<String> {
     if let Some(rejection) = result.rejections().next() {
         return Some(rejected_clients::describe_cause(rejection));

@@ -1,15 +1,13 @@
-//! What all formats say about the consumers and new versions of a topic that Pulsar's broker
-//! rejects.
+//! Describes the consumers and new versions that Pulsar's broker rejects. Shared by all formats.
 
 use crate::model::{AuditResult, Rejection, Verdict};
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
-/// The most items in a list of rejected consumers.
 const MAX_LISTED_CONSUMERS: usize = 8;
 
-/// Says which consumers and new versions of a topic the broker rejects, or that it accepts all of
-/// them. Returns no sentence unless the result is the audit of a topic.
+/// Describes the consumers and new versions that the broker rejects, or states that it accepts them
+/// all. Empty unless a topic was audited.
 ///
 /// ```text
 /// rejected by the broker with PIP-246: consumers with v0, v1: TYPE_CHANGED at shop.Key.id
@@ -29,13 +27,13 @@ pub fn describe(result: &AuditResult) -> Vec<VerdictSentence> {
 
     let mut sentences = Vec::new();
 
-    // Consecutive versions that are rejected for the same cause share a sentence.
+    // Consecutive versions rejected for the same reason share a sentence.
     let groups = rejected_clients.rejected_consumers.chunk_by(|one, next| {
         one.is_new == next.is_new && describe_cause(one) == describe_cause(next)
     });
     for group in groups {
         let consumers = format!("consumers with {}", list_consumers(group));
-        sentences.push(describe_rejection("refused", &consumers, &group[0]));
+        sentences.push(describe_rejection("rejected", &consumers, &group[0]));
     }
 
     if let Some(rejection) = &rejected_clients.blocked {
@@ -63,12 +61,12 @@ pub fn list_consumers(rejected: &[Rejection]) -> String {
         return words::commas(names);
     }
 
-    // `9 other versions` counts as an item of the list, too.
+    // Reserve one item for the trailing `9 other versions`.
     let first_names = names.take(MAX_LISTED_CONSUMERS - 1);
     words::abridged_list(first_names, rejected.len(), "version")
 }
 
-/// Returns the number or else the name of a rejected version, with its [`not_new_marker`].
+/// Returns a rejected version's number, or its name if unnumbered, plus its [`not_new_marker`].
 fn consumer_name(rejection: &Rejection) -> String {
     let name = match rejection.version.number {
         Some(number) => format!("v{number}"),
@@ -77,14 +75,14 @@ fn consumer_name(rejection: &Rejection) -> String {
     name + not_new_marker(rejection)
 }
 
-/// Returns ` (not new)` if a broker rejects the version even with the old checker, which brokers
-/// use before PIP-246. Otherwise, it returns an empty string.
+/// Returns ` (not new)` if the pre-PIP-246 checker also rejects the version, and an empty string
+/// otherwise.
 pub fn not_new_marker(rejection: &Rejection) -> &'static str {
     if rejection.is_new { "" } else { " (not new)" }
 }
 
-/// Says why the broker rejects a version: `TYPE_CHANGED at shop.Order.id`. If the settings let the
-/// break pass, ` (accepted)` follows.
+/// Returns the reason for a rejection, such as `TYPE_CHANGED at shop.Order.id`. Appends `
+/// (accepted)` if the settings allow the break.
 pub fn describe_cause(rejection: &Rejection) -> String {
     let mut cause = rejection.cause();
     if rejection.verdict == Verdict::Compatible {

@@ -1,22 +1,21 @@
-//! Prints tables as text, in columns that are as wide as their longest cells.
+//! Prints text tables, sizing each column to its widest cell.
 
 use itertools::Itertools;
 
 use crate::output::parts::printer::{Color, Printer};
 use crate::output::parts::words;
 
-/// What stands between two columns.
+/// The separator between columns.
 const GAP: &str = "  ";
 
-/// The columns of a table.
 pub(super) struct TableLayout<'a> {
     titles: &'a [String],
-    /// The number of characters in the longest cell or title of each column.
+    /// The width of each column, in characters.
     widths: Vec<usize>,
 }
 
 impl<'a> TableLayout<'a> {
-    /// Makes the columns wide enough for their titles and for the cells of all rows.
+    /// Sizes the columns to fit the titles and all rows.
     pub(super) fn new(
         titles: &'a [String],
         rows: impl IntoIterator<Item = &'a Vec<String>>,
@@ -34,7 +33,6 @@ impl<'a> TableLayout<'a> {
         self.print_line(out, self.titles, Color::Bold, Color::Bold);
     }
 
-    /// Prints a row. Only its first cell has a color.
     pub(super) fn print_row(&self, out: &mut Printer, cells: &[String], first_color: Color) {
         self.print_line(out, cells, first_color, Color::Plain);
     }

@@ -1,8 +1,8 @@
-//! Text for `audit`: what each version changed, the latest errors in full, who can read whom, and
-//! the answer.
+//! Text output for `audit`: the timeline, the latest errors in full, the compatibility grid and the
+//! conclusion.
 //!
-//! The answer is at the end, because that is what a terminal shows first. Without `--verbose`, all
-//! that precedes it has a limit, however long the history is.
+//! The conclusion comes last so that it stays visible in a terminal. Without `--verbose`, the
+//! output is bounded regardless of the length of the history.
 
 use std::cmp::Reverse;
 
@@ -20,7 +20,7 @@ use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::{diagnostic, summary, words};
 use crate::output::{short, text};
 
-/// What is printed without `--verbose`.
+/// The output limits without `--verbose`.
 const ROOM: AuditRoom = AuditRoom {
     results: 5,
     versions: 25,
@@ -29,12 +29,12 @@ const ROOM: AuditRoom = AuditRoom {
     packages: 10,
     package_versions: 6,
 };
-/// How many errors of the timelines are repeated in full without `--verbose`.
+/// The maximum number of timeline errors repeated in full without `--verbose`.
 const MAX_IN_FULL: usize = 3;
-/// How many warnings about schemas without breaks are listed.
+/// The maximum number of warnings listed for schemas without breaks.
 const MAX_OTHER_WARNINGS: usize = 5;
 
-/// Prints the result of an audit. With `--quiet`, that is only what fails it.
+/// Prints an audit report. With `--quiet`, only failures are printed.
 pub fn print(out: &mut Printer, report: &AuditReport) {
     let view = ReportView::Audit(report, AuditLayout::Detailed);
     let findings = entry::distinct_findings(view);
@@ -49,7 +49,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
         .unless_verbose(out.style)
         .shared_by(excerpt.shown.len());
 
-    // A result that is shown may have no history, for example if no version could be read.
+    // A result can have no history, for example if no version could be read.
     let histories: Vec<Option<AuditedHistory<'_>>> = excerpt
         .shown
         .iter()
@@ -80,7 +80,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     print_summary(out, report);
 }
 
-/// Counts the results that are not shown, and lists their first warnings.
+/// Summarizes the omitted results and lists their first few warnings.
 fn print_other_results(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
     let sentences = excerpt.describe_others();
     if sentences.is_empty() {
@@ -98,7 +98,7 @@ fn print_other_results(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
     out.end_line();
 }
 
-/// Prints which packages have the breaks, and since which version everything is compatible.
+/// Prints the packages with breaks, and how far back the history is compatible.
 ///
 /// ```text
 /// package    breaks  in versions
@@ -131,7 +131,8 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
     out.end_line();
 }
 
-/// Prints the totals. Several roots share one line, because the answer names those with breaks.
+/// Prints the totals. Multiple roots share one line, since the conclusion already names the broken
+/// ones.
 fn print_summary(out: &mut Printer, report: &AuditReport) {
     let view = ReportView::Audit(report, AuditLayout::Detailed);
     if report.histories.len() <= 1 || out.style.is_verbose() {
@@ -144,8 +145,7 @@ fn print_summary(out: &mut Printer, report: &AuditReport) {
         .line(format!(" in {scope}"));
 }
 
-/// Prints the consumers and new versions that Pulsar's broker rejects. Prints nothing for a topic
-/// of which it accepts everything.
+/// Prints the consumers and new versions that Pulsar's broker rejects, if any.
 fn print_rejections(out: &mut Printer, report: &AuditReport) {
     for sentence in report.histories.iter().flat_map(rejected_clients::describe) {
         if sentence.verdict != Verdict::Compatible {
@@ -154,8 +154,7 @@ fn print_rejections(out: &mut Printer, report: &AuditReport) {
     }
 }
 
-/// Prints a line for each version, and below it a line for each of its changes, as far as there is
-/// room.
+/// Prints each version followed by its changes, within the limits of `room`.
 ///
 /// ```text
 /// v1.proto  first version
@@ -184,7 +183,7 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRo
     out.end_line();
 }
 
-/// Prints the name of a row, padded to `name_width`, and its result. Its changes follow below.
+/// Prints a row's name and result, followed by its changes.
 fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usize) {
     let name = words::pad(&row.name, name_width);
     out.paint(Color::Bold, format!("{name}  "));
@@ -202,8 +201,8 @@ fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usiz
 
 /// Prints the findings that follow the timelines.
 ///
-/// A timeline gives a finding one line, so only the latest errors are repeated in full, and with
-/// `--verbose` all errors and warnings. Findings that are in no timeline are printed as in a check.
+/// Timeline findings already have a line each, so only the latest errors are repeated in full (all
+/// errors and warnings with `--verbose`). Other findings are printed as in a check.
 fn print_findings_in_full(out: &mut Printer, report: &AuditReport, findings: &[Entry<'_>]) {
     let (mut in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
         findings.iter().partition(|entry| entry.is_in_timeline());
@@ -228,8 +227,7 @@ fn print_findings_in_full(out: &mut Printer, report: &AuditReport, findings: &[E
     text::print_findings(out, &outside_timeline);
 }
 
-/// Prints which strategies a history satisfies and whom the broker rejects, followed by an empty
-/// line. Prints nothing if neither is known.
+/// Prints the satisfied strategies and rejected clients, if any, followed by a blank line.
 fn print_conclusions(
     out: &mut Printer,
     result: &AuditResult,
@@ -248,7 +246,6 @@ fn print_conclusions(
     out.end_line();
 }
 
-/// Prints a sentence whose start has the color of its verdict, and ends the line.
 fn print_sentence(out: &mut Printer, sentence: &VerdictSentence) {
     sentence.paint(out).wrap(HANGING_INDENT);
 }

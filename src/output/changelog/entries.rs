@@ -10,7 +10,7 @@ use crate::model::{Change, ChangeKind, CheckReport, Level, Property};
 use crate::output::parts::printer::Verbosity;
 use crate::output::parts::words::count;
 
-/// An option that changed on at least this many declarations becomes one entry.
+/// The number of declarations at which changes to the same option collapse into one entry.
 const MIN_OPTION_GROUP: usize = 4;
 
 /// One line of a changelog.
@@ -50,7 +50,7 @@ impl<'a> Entry<'a> {
             .unwrap_or(Level::Info)
     }
 
-    /// Returns the reasons, if all findings at the highest level are accepted.
+    /// Returns the acceptance reasons if every finding at the highest level is accepted.
     pub fn accepted(&self) -> Option<String> {
         let level = self.level();
         let worst = self.items.iter().filter(|item| item.finding.level == level);
@@ -110,7 +110,8 @@ pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<Entry<'_>> {
     entries
 }
 
-/// Returns each change once, at its highest level. Several subjects and schemas can share a type.
+/// Deduplicates changes, keeping the highest level. Duplicates arise when subjects or schemas share
+/// a type.
 fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
     let mut items = Vec::new();
     for result in &report.subjects {
@@ -140,7 +141,8 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
     items
 }
 
-/// Returns the packages that did not simply appear or disappear, such as both names of a renamed one.
+/// Returns the packages that were edited rather than added or removed outright, including both
+/// names of a renamed package.
 fn edited_packages<'a>(items: &[Item<'a>]) -> HashSet<&'a str> {
     let mut packages = changed_values(items, &Property::Package);
     for item in items {
@@ -186,7 +188,7 @@ fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a
     else {
         return GroupKey::Ungrouped;
     };
-    // Readers need the name of each broken route and each deprecated field.
+    // Users need to see each broken route and deprecated field by name.
     if finding.rule.levels.is_about_reading() || item.section() == Section::Deprecated {
         return GroupKey::Ungrouped;
     }

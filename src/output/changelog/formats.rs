@@ -18,7 +18,7 @@ const FORMAT_VERSION: u32 = 1;
 /// Longer names do not widen the first column.
 const MAX_NAME_WIDTH: usize = 76;
 
-/// The formats of `diff`.
+/// The output formats of `diff`.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
@@ -31,7 +31,7 @@ pub enum ChangelogFormat {
 
 impl Choice for ChangelogFormat {}
 
-/// Renders a report as a changelog. Only JSON includes its errors and notes.
+/// Renders a report as a changelog. Errors and notes are included only in JSON.
 pub fn render(report: &CheckReport, format: ChangelogFormat, style: Style) -> String {
     let entries = entries(report, style.verbosity);
     match (format, &entries[..]) {

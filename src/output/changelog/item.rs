@@ -23,7 +23,7 @@ pub enum Section {
     Other,
 }
 
-/// A finding, and the names in the two versions that it compares.
+/// A finding, along with the names declared in the two compared versions.
 #[derive(Clone, Copy)]
 pub struct Item<'a> {
     pub finding: &'a Finding,
@@ -95,7 +95,7 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// Returns a phrase with code in backticks. It is empty if the section says it all.
+    /// Returns a description with code in backticks. Empty if the section title is sufficient.
     pub fn describe(self) -> String {
         let finding = self.finding;
         match self.section() {
@@ -112,7 +112,8 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// Shows the old and new values, or the rule's message if they do not explain the problem.
+    /// Describes the old and new values, falling back to the rule's message when the values alone
+    /// do not explain the problem.
     fn describe_edit(self) -> String {
         let Finding {
             changes,
@@ -174,7 +175,7 @@ fn is_deprecation(change: &Change) -> bool {
         .is_some_and(|value| value != "false");
     match &change.property {
         Property::Deprecated => is_set,
-        // Avro has no such property, but this attribute is a common convention.
+        // Avro has no built-in deprecation, but this attribute is a common convention.
         Property::Option(name) => is_set && &**name == "deprecated",
         _ => false,
     }

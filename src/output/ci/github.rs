@@ -10,12 +10,12 @@ use crate::output::parts::view::ReportView;
 use crate::vfs::RepoPaths;
 use crate::wording::cut_utf16;
 
-/// The longest message that GitHub takes, in UTF-16 units.
+/// GitHub's maximum message length, in UTF-16 code units.
 const MAX_MESSAGE_LENGTH: usize = 4_096;
 
-/// Prints an annotation for each entry except compatible changes, and then the summaries.
+/// Prints an annotation for each entry except compatible changes, followed by the summaries.
 pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
-    // The most serious entries come first, since GitHub shows only some of them.
+    // Print the most severe entries first, since GitHub limits the number of annotations it shows.
     for error in entry::errors(report) {
         print_annotation(out, &error, paths);
     }
@@ -31,7 +31,7 @@ pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
     let worst_last = summary::all(report).sorted_by_key(|summary| summary.verdict);
     for summary in worst_last {
-        // The runner takes `##[` for a command even in the middle of a line, so break it up.
+        // The runner treats `##[` as a command even in the middle of a line, so break it up.
         let summary = summary.to_string().replace("##[", "# #[");
         out.put("protoward: ").line(summary);
     }
@@ -66,20 +66,20 @@ fn print_annotation(out: &mut Printer, entry: &Entry<'_>, paths: &RepoPaths) {
 fn print_range_properties(out: &mut Printer, range: &Location) {
     out.put(format!("line={},endLine={},", range.line, range.end_line));
 
-    // GitHub rejects columns if the lines differ.
+    // GitHub rejects columns on multi-line ranges.
     if range.line == range.end_line {
-        // Our end column is the one after the range, but GitHub's is the last one in it.
+        // Our end column is exclusive, but GitHub's is inclusive.
         let last_column = range.end_column.saturating_sub(1).max(range.column);
         out.put(format!("col={},endColumn={last_column},", range.column));
     }
 }
 
-/// Encodes the message of a command, so that it takes one line.
+/// Encodes a command's message as a single line.
 fn encode_message(text: &str) -> String {
     text.replace('%', "%25").replace('\n', "%0A")
 }
 
-/// Encodes the value of a property, which a colon or a comma would end.
+/// Encodes a property value, in which `:` and `,` are delimiters.
 fn encode_property(text: &str) -> String {
     encode_message(&escape(text))
         .replace(':', "%3A")

@@ -1,4 +1,4 @@
-//! GitLab's code quality report: an array of issues. A merge request shows the new ones.
+//! GitLab's code quality report, an array of issues. Merge requests display the new issues.
 
 use serde::Serialize;
 
@@ -17,18 +17,17 @@ pub fn render(report: ReportView<'_>, paths: &RepoPaths) -> String {
     document::to_string(&issues)
 }
 
-/// Converts an entry to an issue.
 fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
     let TrackedEntry { entry, fingerprint } = tracked;
 
     let message = escape(entry.message);
     let description = match entry.accepted_reason() {
-        Some(reason) => format!("{message} (accepted: {})", escape(&reason)),
+        Some(reason) => format!("{message} ({})", escape(&reason)),
         None => message.into_owned(),
     };
     let (first_line, last_line) = match entry.annotated_range() {
         Some(range) => (range.line, range.end_line),
-        // An issue about a whole file or input is put on its first line.
+        // Attach file-level issues to the first line.
         None => (1, 1),
     };
 
@@ -44,8 +43,8 @@ fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
     }
 }
 
-/// Returns the path of an issue. GitLab ignores issues without one, so an entry without a file to
-/// annotate gets the name of its input, or `.`.
+/// Returns the path of an issue. GitLab ignores issues without a path, so this falls back to the
+/// input name and then to `.`.
 fn issue_path(entry: &Entry<'_>, paths: &RepoPaths) -> String {
     if let Some(path) = entry.annotated_path(paths) {
         return path;
@@ -56,7 +55,6 @@ fn issue_path(entry: &Entry<'_>, paths: &RepoPaths) -> String {
     }
 }
 
-/// Returns GitLab's name for a severity.
 fn severity_name(severity: Severity) -> &'static str {
     match severity {
         Severity::Invalid => "blocker",

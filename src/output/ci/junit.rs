@@ -1,8 +1,8 @@
-//! JUnit's XML: a suite for each result, and one for what belongs to none.
+//! JUnit XML, with one suite per result and another for run-level entries.
 //!
-//! A breaking change is a failure, an undecided finding or an input error is an error, and an
-//! accepted finding is skipped. A suite without any of them has one case that passes. Warnings and
-//! notices are its output.
+//! Breaking changes map to failures, undecided findings and input errors to errors, and accepted
+//! findings to skipped tests. A suite with none of these gets a single passing case. Warnings and
+//! notes go to `system-out`.
 
 use itertools::Itertools;
 
@@ -14,7 +14,6 @@ use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::view::{ReportView, ResultView};
 use crate::vfs::RepoPaths;
 
-/// Prints a report as an XML document.
 pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     let mut suites = Vec::new();
     for (result, summary) in summary::for_each_result(report) {
@@ -41,8 +40,7 @@ pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
 /// The content of a `testsuite` element.
 struct TestSuite<'a> {
     name: String,
-    /// The path of the proposed schema. If `cases` is empty, a passing case with this file is
-    /// printed instead.
+    /// The path of the proposed schema, used for the passing case when `cases` is empty.
     file: Option<String>,
     /// The cases that do not pass.
     cases: Vec<TestCase<'a>>,
@@ -50,13 +48,13 @@ struct TestSuite<'a> {
     output: Vec<String>,
 }
 
-/// An entry as a test that does not pass.
+/// An entry reported as a failed, errored or skipped test.
 struct TestCase<'a> {
     status: TestStatus,
     entry: Entry<'a>,
 }
 
-/// Why a test does not pass. It is displayed as the name of the element that says so.
+/// The status of a test that did not pass. Its `Display` form is the XML element name.
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 enum TestStatus {
@@ -75,7 +73,7 @@ impl<'a> TestSuite<'a> {
         }
     }
 
-    /// Makes the suite of a result. Its output starts with the summary.
+    /// Creates the suite for a result, with the summary as its first line of output.
     fn from_result(result: ResultView<'a>, summary: &VerdictSentence, paths: &RepoPaths) -> Self {
         let proposed = &result.subject().proposed.origin;
         let subject = result
@@ -108,8 +106,8 @@ impl<'a> TestSuite<'a> {
         }
     }
 
-    /// Adds an entry as a case or to the output, depending on its severity. Harmless changes are
-    /// left out.
+    /// Adds an entry as a test case or as output, depending on its severity. Harmless changes are
+    /// omitted.
     fn add(&mut self, entry: Entry<'a>) {
         match entry.severity {
             Severity::Error => self.add_case(TestStatus::Failure, entry),
@@ -177,7 +175,7 @@ impl<'a> TestSuite<'a> {
 
         if let Some(reason) = entry.accepted_reason() {
             let reason = escape_xml(&reason);
-            out.line(format!(r#"      <{status} message="accepted: {reason}"/>"#));
+            out.line(format!(r#"      <{status} message="{reason}"/>"#));
         } else {
             let message = escape_xml(entry.message);
             let text = escape_xml_lines(&entry.lines());
@@ -201,9 +199,9 @@ impl<'a> TestSuite<'a> {
     }
 }
 
-/// Returns the attributes that count the cases of some suites.
+/// Returns the test count attributes for `suites`.
 fn count_attributes(suites: &[TestSuite<'_>]) -> String {
-    // A suite with no cases is printed with one case that passes.
+    // An empty suite is printed with one passing case.
     let tests: usize = suites.iter().map(|suite| suite.cases.len().max(1)).sum();
 
     let mut failures: usize = 0;
@@ -220,10 +218,10 @@ fn count_attributes(suites: &[TestSuite<'_>]) -> String {
     format!(r#"tests="{tests}" failures="{failures}" errors="{errors}" skipped="{skipped}""#)
 }
 
-/// Escapes a text for an attribute or an element, so that it takes one line.
+/// Escapes text as a single line for use in an attribute or element.
 ///
-/// The characters that XML 1.0 cannot express are among the control characters, which [`escape`]
-/// replaces in all formats.
+/// Characters that are invalid in XML 1.0 need no special handling, because [`escape`] already
+/// replaces them.
 fn escape_xml(text: &str) -> String {
     escape(text)
         .replace('&', "&amp;")
@@ -232,7 +230,6 @@ fn escape_xml(text: &str) -> String {
         .replace('"', "&quot;")
 }
 
-/// Escapes each line, and joins them with newlines.
 fn escape_xml_lines(lines: &[String]) -> String {
     lines.iter().map(|line| escape_xml(line)).join("\n")
 }

@@ -1,4 +1,4 @@
-//! The formats that code hosts and CI systems read. `tracking` lets them recognize a finding again.
+//! Formats for code hosts and CI systems. `tracking` identifies findings across runs.
 
 pub mod tracking;
 pub mod github;

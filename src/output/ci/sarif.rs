@@ -1,6 +1,6 @@
 //! SARIF 2.1.0, for code scanning.
 //!
-//! Findings are results, and accepted ones are suppressed. Input errors and notes are
+//! Findings map to results, with suppressions for accepted findings. Input errors and notes map to
 //! notifications.
 
 use itertools::Itertools;
@@ -62,7 +62,7 @@ fn driver() -> Value {
     })
 }
 
-/// Describes a rule. The first paragraph of its page is its full description.
+/// Describes a rule, using the first paragraph of its page as the full description.
 fn rule_descriptor(rule: &Rule) -> Value {
     let below_title = rule.page.lines().skip(1);
     let first_paragraph = below_title
@@ -80,10 +80,9 @@ fn rule_descriptor(rule: &Rule) -> Value {
     })
 }
 
-/// Converts a finding, whose entry is `entry`, to a SARIF result.
 fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoPaths) -> Value {
-    // If there is little space, GitHub shows only the first sentence. A period after the first
-    // line, which is the message, keeps the details out of that sentence.
+    // GitHub shows only the first sentence when space is tight. End the message with a period to
+    // keep the details out of that sentence.
     let mut lines = entry.lines();
     lines[0].push('.');
 
@@ -103,7 +102,7 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
     if let Some(reason) = finding.accepted() {
         result["suppressions"] = json!([suppression(&reason.to_string())]);
     }
-    // A fix is only of use in a file whose lines the tool can show.
+    // A fix is only useful if the tool can display the affected lines.
     if let Some(fix) = &finding.fix
         && range.is_some()
     {
@@ -112,7 +111,7 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
     result
 }
 
-/// Names the edited declaration, and points at it if a tool can show its file.
+/// Returns the declaration's logical location, plus its physical location if the file is available.
 fn result_location(element: &str, path: Option<&str>, range: Option<&Location>) -> Value {
     let mut location = json!({
         "logicalLocations": [{"fullyQualifiedName": escape(element)}],
@@ -123,7 +122,6 @@ fn result_location(element: &str, path: Option<&str>, range: Option<&Location>) 
     location
 }
 
-/// Says that the settings accept a finding, and for which reason.
 fn suppression(reason: &str) -> Value {
     json!({
         "kind": "external",
@@ -132,7 +130,7 @@ fn suppression(reason: &str) -> Value {
     })
 }
 
-/// Converts a fix of the file at `path`. It inserts its text by replacing an empty region.
+/// Converts a fix. SARIF expresses an insertion as the replacement of an empty region.
 fn proposed_fix(fix: &Fix, path: &str) -> Value {
     json!({
         "description": {"text": fix.title},
@@ -162,7 +160,6 @@ fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
     })
 }
 
-/// Returns SARIF's name for a level.
 fn level_name(level: Level) -> &'static str {
     match level {
         Level::Error => "error",
@@ -172,8 +169,8 @@ fn level_name(level: Level) -> &'static str {
     }
 }
 
-/// Returns the line of a finding in the newest existing version, as a related location. Returns
-/// `None` if a tool cannot open that line.
+/// Returns the finding's location in the newest existing version as a related location, or `None`
+/// if that file is not checked out.
 fn existing_location(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
     let newest = finding.newest();
     let version = newest.existing.as_ref()?;
@@ -190,11 +187,11 @@ fn existing_location(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
     }))
 }
 
-/// Points at a range in the file at `path` or, without a range, at its first line.
+/// Returns a location in the file at `path`, defaulting to its first line.
 fn physical_location(path: &str, range: Option<&Location>) -> Value {
     let region = match range {
         Some(range) => region(range),
-        // Code scanning needs a line.
+        // Code scanning requires a line number.
         None => json!({"startLine": 1}),
     };
     json!({"artifactLocation": {"uri": uri(path)}, "region": region})
@@ -209,7 +206,7 @@ fn region(range: &Location) -> Value {
     })
 }
 
-/// Converts a path to a URI, which is relative if the path is.
+/// Converts a path to a URI. Relative paths stay relative.
 fn uri(path: &str) -> String {
     let scheme = match path.as_bytes() {
         [b'/', ..] => "file://",

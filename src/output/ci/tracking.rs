@@ -1,4 +1,4 @@
-//! Fingerprints, by which tools such as code scanning recognize an entry from run to run.
+//! Fingerprints that let tools such as code scanning track an entry across runs.
 //!
 //! They do not depend on line numbers or on the wording of a finding.
 
@@ -9,14 +9,13 @@ use crate::model::Fingerprint;
 use crate::output::parts::entry::{self, Entry, EntrySource, Severity};
 use crate::output::parts::view::ReportView;
 
-/// An entry with a fingerprint that no other entry of the run has.
+/// An entry with a fingerprint that is unique within the run.
 pub struct TrackedEntry<'a> {
     pub entry: Entry<'a>,
     pub fingerprint: String,
 }
 
-/// Returns all entries except compatible changes, each with its fingerprint: first the findings,
-/// then the input errors, then the `notes`.
+/// Fingerprints all findings except compatible changes, followed by the input errors and `notes`.
 pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<TrackedEntry<'a>> {
     let entries = entry::all_findings(report)
         .filter(|entry| entry.severity != Severity::Info)
@@ -26,8 +25,7 @@ pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<T
     let mut uses_by_key: HashMap<String, usize> = HashMap::default();
     let mut tracked = Vec::new();
     for entry in entries {
-        // Several entries can have the same key. To tell them apart, the hash includes how many
-        // entries had that key before.
+        // Keys are not unique, so also hash the number of earlier entries with the same key.
         let key = tracking_key(&entry);
         let earlier_uses = uses_by_key.entry(key.clone()).or_default();
         let digest = Sha256::digest(format!("{key}\0{earlier_uses}"));
@@ -39,8 +37,8 @@ pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<T
     tracked
 }
 
-/// Returns what identifies an entry: its subject, root message, component, rule and element,
-/// separated by null characters. The parts that it does not have are empty.
+/// Returns the entry's subject, root message, component, rule and element, joined with NUL. Missing
+/// parts are empty.
 fn tracking_key(entry: &Entry<'_>) -> String {
     let mut subject = "";
     let mut root = "";

@@ -1,8 +1,8 @@
-//! An audit as one HTML page that loads nothing else.
+//! Renders an audit as a self-contained HTML page.
 //!
-//! This file collects the data, and `page.html` lays it out. The template escapes all that it is
-//! given, and its script only moves elements. The template is compiled as a part of this module, so
-//! some imports and constants here are only used there.
+//! This module collects the data, and `page.html` lays it out. The template escapes all input, and
+//! its script only rearranges elements. Because the template is compiled into this module, some
+//! imports and constants are used only by the template.
 
 use askama::Template;
 use foldhash::HashMap;
@@ -21,25 +21,25 @@ use crate::output::parts::view::{AuditLayout, ReportView, ResultView};
 use crate::output::parts::{scope, words};
 use crate::vfs::RepoPaths;
 
-/// How many of the latest versions the grid has. Browsers get slow with more.
+/// The maximum number of recent versions in the grid. Larger grids slow browsers down.
 pub const MAX_HTML_VERSIONS: usize = 150;
 /// A history with more versions than this gets a grid with small cells.
 const DENSE_GRID_VERSIONS: usize = 16;
-/// A history with more versions than this gets even smaller cells, and the whole window.
+/// A history with more versions than this gets even smaller cells and the full window width.
 const DENSER_GRID_VERSIONS: usize = 45;
 /// A cell with more incompatibilities than this gets a stronger color.
 const SOME_INCOMPATIBILITIES: usize = 2;
 /// A cell with more incompatibilities than this gets the strongest color.
 const MANY_INCOMPATIBILITIES: usize = 9;
-/// How many packages the table of breaks has.
+/// The maximum number of packages in the table of breaks.
 const MAX_PACKAGES: usize = 50;
-/// How many versions a row of that table names.
+/// The maximum number of versions per row in the table of breaks.
 const MAX_PACKAGE_VERSIONS: usize = 6;
-/// How many of the audited sources the title names.
+/// The maximum number of sources named in the title.
 const MAX_NAMED_SOURCES: usize = 2;
 
-/// Renders the result of an audit: its answer, and a section for each result. Of many schemas,
-/// topics or subjects, only those with a problem have a section.
+/// Renders the conclusion of an audit and a section per result. With multiple schemas, topics or
+/// subjects, only those with problems get a section.
 pub(super) fn render(report: &AuditReport, layout: AuditLayout, paths: &RepoPaths) -> String {
     let view = ReportView::Audit(report, layout);
     let notes = view.all_notes();
@@ -69,8 +69,8 @@ pub(super) fn render(report: &AuditReport, layout: AuditLayout, paths: &RepoPath
     page.to_string() + "\n"
 }
 
-/// Returns the name of the repository's directory if versions are from git, because `git:v*` alone
-/// tells a colleague nothing.
+/// Returns the repository's directory name if any version comes from git, since `git:v*` alone does
+/// not identify the project.
 fn repository_name(report: &AuditReport, paths: &RepoPaths) -> Option<String> {
     let mut versions = report.histories.iter().flat_map(|result| &result.versions);
     if !versions.any(|version| version.origin.is_in_git()) {
@@ -80,9 +80,9 @@ fn repository_name(report: &AuditReport, paths: &RepoPaths) -> Option<String> {
     Some(name.to_string_lossy().into_owned())
 }
 
-/// Names what the user asked to audit: `git:v*`, `v1.proto, v2.proto and 7 other inputs`.
+/// Lists the audited sources: `git:v*`, `v1.proto, v2.proto and 7 other inputs`.
 fn describe_sources(report: &AuditReport) -> String {
-    // The results of several roots repeat the same sources.
+    // Results for different roots repeat the same sources.
     let lists = report.histories.iter().map(|result| &result.sources);
     let sources: Vec<&String> = lists.dedup().flatten().collect();
 
@@ -90,7 +90,6 @@ fn describe_sources(report: &AuditReport) -> String {
     words::abridged_list(first, sources.len(), "input")
 }
 
-/// The data of the template.
 #[derive(Template)]
 #[template(path = "page.html", config = "src/output/html/askama.toml")]
 struct HtmlPage<'a> {
@@ -106,10 +105,10 @@ struct HtmlPage<'a> {
     excerpt: AuditExcerpt<'a>,
 }
 
-/// The part of the page that is about one result.
+/// The page section for one result.
 struct HtmlSection<'a> {
     result: &'a AuditResult,
-    /// `None` if there is no history to show. The section then only lists the findings.
+    /// `None` if there is no history, in which case the section only lists findings.
     grid: Option<HtmlGrid<'a>>,
 }
 
@@ -122,35 +121,32 @@ impl<'a> HtmlSection<'a> {
     }
 }
 
-/// The grid of who can read whom. Selecting a cell shows its incompatibilities: the reasons why its
-/// reader cannot read its writer.
+/// The compatibility grid. Selecting a cell shows why the reader cannot read the writer's data.
 struct HtmlGrid<'a> {
     history: AuditedHistory<'a>,
     /// The index of the oldest version in the grid.
     first_shown: usize,
-    /// The cell that is selected at first: that of the latest break, if there is one in the grid.
+    /// The initially selected cell: the latest break, if it is within the grid.
     opening_cell: Option<WriterReader<usize>>,
-    /// The index of the version that is expanded in the timeline: the latest one with an error, or
-    /// else the latest one of all.
+    /// The index of the initially expanded timeline step: the latest version with an error, or the
+    /// latest version if there are no errors.
     opening_step: usize,
-    /// The incompatibilities of all cells. Most cells share them with their neighbors, so the page
-    /// lists each one once, and the cells refer to it by its index.
+    /// The deduplicated incompatibilities of all cells. Neighboring cells share most of them, so
+    /// cells refer to this list by index.
     incompatibilities: Vec<&'a Incompatibility>,
     incompatibility_indices: HashMap<&'a Incompatibility, usize>,
 }
 
-/// What the grid says about one writer and one reader.
 struct HtmlCell {
     sign: GridSign,
-    /// Whether it is selected when the page opens.
+    /// Whether the cell is selected when the page loads.
     is_opening: bool,
-    /// Its incompatibilities, as indices into [`HtmlGrid::incompatibilities`].
+    /// Indices into [`HtmlGrid::incompatibilities`].
     incompatibilities: Vec<usize>,
 }
 
-/// Returns the incompatibilities of all cells, each once.
 fn distinct_incompatibilities(matrix: &Matrix) -> Vec<&Incompatibility> {
-    // The cells come from a hash map, so sort them to get the same page in each run.
+    // The cells come from a hash map, so sort them for deterministic output.
     let cells = matrix.incompatibilities.iter();
     cells
         .sorted_unstable_by_key(|(pair, _)| (pair.writer, pair.reader))
@@ -159,7 +155,6 @@ fn distinct_incompatibilities(matrix: &Matrix) -> Vec<&Incompatibility> {
         .collect()
 }
 
-/// Returns the index of the latest version that has introduced an error.
 fn latest_step_with_error(history: &AuditedHistory<'_>) -> Option<usize> {
     history.steps.iter().rposition(|step| {
         let mut findings = step.entries.iter().filter_map(Entry::finding);
@@ -168,7 +163,7 @@ fn latest_step_with_error(history: &AuditedHistory<'_>) -> Option<usize> {
 }
 
 impl<'a> HtmlGrid<'a> {
-    /// Lays out the latest versions of a history, and opens on its latest break.
+    /// Lays out the latest versions of a history and selects the latest break.
     fn new(history: AuditedHistory<'a>) -> Self {
         let incompatibilities = distinct_incompatibilities(history.matrix);
         let incompatibility_indices = incompatibilities
@@ -207,7 +202,7 @@ impl<'a> HtmlGrid<'a> {
             })
     }
 
-    /// Returns why a reader cannot read a writer, as indices into [`Self::incompatibilities`].
+    /// Returns a cell's incompatibilities as indices into [`Self::incompatibilities`].
     fn incompatibilities_between(&self, writer: usize, reader: usize) -> Vec<usize> {
         let pair = WriterReader { writer, reader };
         let Some(incompatibilities) = self.history.matrix.incompatibilities.get(&pair) else {

@@ -10,7 +10,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
   let selected = opening ?? cell(rows.length - 1, 0);
   selected.tabIndex = 0;
 
-  // The changes between two versions, for a reason: those of its rule, or else all of its element.
+  // Returns a lookup for an element's findings between two versions, preferring those of the same rule.
   function changes(one, other) {
     const first = Number(grid.dataset.first) + 1;
     const steps = [...timeline.children].reverse().slice(first + Math.min(one, other), first + Math.max(one, other));
@@ -48,11 +48,11 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     }
     panel.replaceChildren(title, list);
     if (ids.length >= grid.dataset.most) {
-      panel.append(make("p", `These are the first ${ids.length} reasons. To see all, check one version against the other.`));
+      panel.append(make("p", `Showing the first ${ids.length} incompatibilities. To see them all, check one version against the other.`));
     }
   }
 
-  // The selection follows the focus, and the whole grid is one stop for the tab key.
+  // Selection follows focus, and the whole grid is a single tab stop.
   grid.addEventListener("click", ({ target }) => target.matches("td") && focus(target));
   grid.addEventListener("keydown", (event) => {
     const [writer, reader] = place(selected);
@@ -69,7 +69,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
   });
   grid.addEventListener("focusin", ({ target }) => target.matches("td") && select(target));
 
-  // The page opens on the latest break. Only the grid scrolls to it, so the answer stays in sight.
+  // Select the latest break on load. Scroll only the grid, so that the conclusion stays visible.
   if (opening) {
     select(opening);
     const frame = grid.parentNode;

@@ -1,4 +1,4 @@
-//! Collects what `inspect` shows about an input, so that all formats show the same.
+//! Collects the data for `inspect`, shared by all formats.
 
 use std::sync::Arc;
 
@@ -11,18 +11,18 @@ use crate::registry::pulsar::native_checker::Scan;
 use crate::registry::pulsar::{SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
-/// Instead of the name of a root message: the only one that an input can have.
+/// Passed in place of a name to select the input's only possible root message.
 const ONLY_ROOT: Option<&str> = None;
 
-/// Everything to show about an input.
+/// The result of inspecting one input.
 #[derive(Debug)]
 pub struct Inspection {
     pub(super) input: Origin,
     /// The full names of possible root messages.
     pub(super) candidates: Vec<String>,
-    /// One for each root message. Without a root message, one for each file that no other imports.
+    /// One schema per root message or, without a root, per file that no other file imports.
     pub(super) schemas: Vec<InspectedSchema>,
-    /// For each schema that cannot be shown, the reason. It may be an Avro schema, for example.
+    /// The reason each unsupported schema, such as an Avro schema, cannot be shown.
     pub(super) unsupported: Vec<String>,
     pub(super) errors: Vec<InputError>,
     /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's
@@ -31,10 +31,10 @@ pub struct Inspection {
 }
 
 impl Inspection {
-    /// Inspects the messages of an input that `roots` names.
+    /// Inspects the messages named in `roots`.
     ///
-    /// Without `roots`, this inspects the only possible root message, or else whole files. The data
-    /// of a registry names its own root message, so `roots` does not apply to it.
+    /// If `roots` is empty, inspects the root message if it is unambiguous, and whole files
+    /// otherwise. `roots` is ignored for registry data, which specifies its own root.
     pub fn new(input: &Input, roots: &[String]) -> Self {
         let mut inspection = Self {
             input: input.version.origin.clone(),
@@ -62,9 +62,9 @@ impl Inspection {
         inspection
     }
 
-    /// Returns the files of all schemas, each once. Imported files come first.
+    /// Returns the deduplicated files of all schemas, imported files first.
     pub(super) fn files(&self) -> Vec<&File> {
-        // All files of a directory share a pool.
+        // All files in a directory share a pool.
         let pools = self
             .schemas
             .iter()
@@ -98,7 +98,7 @@ impl Inspection {
         }
     }
 
-    /// Adds a schema in the form that a registry stores, or else the reason why it cannot be shown.
+    /// Adds a stored schema, or records why it cannot be shown.
     fn add_stored_schema(&mut self, stored: &StoredSchema) {
         let schema_type = stored.schema_type();
         if *schema_type != SchemaType::PROTOBUF_NATIVE {
@@ -124,7 +124,7 @@ impl Inspection {
         }
     }
 
-    /// Adds errors that make the input invalid. If there are none, the verdict stays as it is.
+    /// Adds errors, marking the input as invalid if there are any.
     fn add_errors(&mut self, errors: impl IntoIterator<Item = InputError>) {
         for error in errors {
             self.errors.push(error);
@@ -137,15 +137,15 @@ impl Inspection {
 #[derive(Debug)]
 pub(super) struct InspectedSchema {
     pub(super) pool: Arc<Pool>,
-    /// The whole file, or the one that declares the root message.
+    /// The inspected file, or the file that declares the root message.
     pub(super) file: FileId,
     /// `None` for a whole file.
     pub(super) root: Option<MessageId>,
     /// The fingerprint, if a registry stores the schema.
     pub(super) fingerprint: Option<Fingerprint>,
-    /// The messages, and how much work it is for the broker to read them.
+    /// The messages and the broker's cost of scanning them.
     pub(super) scan: Scan,
-    /// The enums, in the order in which fields refer to them.
+    /// The enums, in order of first reference.
     pub(super) enums: Vec<EnumId>,
     pub(super) incomparable: Vec<IncomparablePart>,
 }
@@ -192,7 +192,7 @@ impl InspectedSchema {
     }
 }
 
-/// Returns the type of each enum field of these messages. An enum may occur several times.
+/// Returns the type of each enum field in `messages`, including duplicates.
 fn enums_of_fields(pool: &Pool, messages: &[MessageId]) -> impl Iterator<Item = EnumId> {
     let fields = messages.iter().flat_map(|&id| &pool[id].fields);
     fields.filter_map(|field| match field.target {
@@ -201,19 +201,20 @@ fn enums_of_fields(pool: &Pool, messages: &[MessageId]) -> impl Iterator<Item = 
     })
 }
 
-/// Something in a schema that the broker cannot compare.
+/// A construct that the broker cannot compare.
 #[derive(Debug)]
 pub(super) struct IncomparablePart {
-    /// The broker's path: the names of the fields that lead to it from the root message.
+    /// The path of field names from the root message, as the broker reports it.
     pub(super) path: String,
-    /// The number of the field, if this is about one.
+    /// The field number, if applicable.
     pub(super) field: Option<i32>,
-    /// What the broker does not support.
+    /// The unsupported construct.
     pub(super) detail: String,
     pub(super) location: Option<Location>,
 }
 
-/// Returns what a scan found that the broker cannot compare. `locate` finds an element in its file.
+/// Returns the unsupported constructs found by a scan. `locate` maps an element to its source
+/// location.
 fn incomparable_parts(
     scan: &Scan,
     locate: impl Fn(ElementId) -> Option<Location>,

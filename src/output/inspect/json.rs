@@ -1,4 +1,4 @@
-//! JSON for `inspect`, as `json.schema.json` documents it.
+//! JSON output for `inspect`, documented in `json.schema.json`.
 
 use serde::Serialize;
 
@@ -18,7 +18,6 @@ pub fn json(inspections: &[Inspection]) -> String {
     })
 }
 
-/// Describes one input of the command line, with its schemas and errors.
 fn input_object(inspection: &Inspection) -> impl Serialize {
     let files: Vec<_> = inspection.files().into_iter().map(file_object).collect();
     object! {
@@ -31,7 +30,6 @@ fn input_object(inspection: &Inspection) -> impl Serialize {
     }
 }
 
-/// Describes a file without its declarations.
 fn file_object(file: &File) -> impl Serialize {
     object! {
         name: &*file.name,
@@ -41,7 +39,6 @@ fn file_object(file: &File) -> impl Serialize {
     }
 }
 
-/// Describes a root message or a whole file, with all types that it uses.
 fn schema_object(schema: &InspectedSchema) -> impl Serialize {
     let InspectedSchema { pool, scan, .. } = schema;
     // The broker only compares root messages, so a whole file has no work limit.
@@ -62,7 +59,6 @@ fn schema_object(schema: &InspectedSchema) -> impl Serialize {
     }
 }
 
-/// Describes something that the broker cannot compare.
 fn incomparable_object(part: &IncomparablePart) -> impl Serialize {
     object! {
         path: &part.path,
@@ -72,7 +68,6 @@ fn incomparable_object(part: &IncomparablePart) -> impl Serialize {
     }
 }
 
-/// Describes a message with its fields and oneofs.
 fn message_object(message: &Message, pool: &Pool) -> impl Serialize {
     object! {
         name: &*message.name,
@@ -83,8 +78,7 @@ fn message_object(message: &Message, pool: &Pool) -> impl Serialize {
     }
 }
 
-/// Describes a field of `message`. A property that such a field cannot have is `null`, as `packed`
-/// is for a string.
+/// Serializes a field. Properties that do not apply, such as `packed` for a string, are `null`.
 fn field_object(field: &Field, message: &Message, pool: &Pool) -> impl Serialize {
     let presence = if field.is_repeated {
         None
@@ -111,7 +105,7 @@ fn field_object(field: &Field, message: &Message, pool: &Pool) -> impl Serialize
     }
 }
 
-/// Describes a oneof of `message`. Its members are given as field numbers.
+/// Serializes a oneof, listing its members by field number.
 fn oneof_object(oneof: &Oneof, message: &Message) -> impl Serialize {
     object! {
         name: &*oneof.name,
@@ -120,7 +114,6 @@ fn oneof_object(oneof: &Oneof, message: &Message) -> impl Serialize {
     }
 }
 
-/// Describes an enum with its values.
 fn enum_object(enumeration: &Enum, pool: &Pool) -> impl Serialize {
     object! {
         name: &*enumeration.name,

@@ -1,7 +1,7 @@
-//! Reports for `inspect`: what a schema contains after linking.
+//! Output for `inspect`, which shows the contents of a schema after linking.
 //!
-//! A `.proto` file and its descriptor set look the same. `inspection` collects the facts, and
-//! `text` and `json` print them.
+//! A `.proto` file and its descriptor set produce the same output. `inspection` collects the data,
+//! and `text` and `json` print it.
 
 mod inspection;
 mod json;

@@ -1,4 +1,5 @@
-//! Text for `inspect`: aligned columns, 80 characters wide unless names are longer.
+//! Text output for `inspect`. Columns are aligned, and lines fit in 80 characters unless names are
+//! too long.
 
 use std::sync::Arc;
 
@@ -14,23 +15,22 @@ use crate::output::parts::{diagnostic, words};
 /// The width at which lists are wrapped.
 const LINE_WIDTH: usize = 80;
 
-/// How many spaces come before each column of a table.
+/// The number of spaces before each table column.
 const COLUMN_GAP: usize = 2;
 
-/// The width of the labels below a schema's title, such as `fingerprint`, with their padding.
+/// The padded width of labels such as `fingerprint`.
 const LABEL_WIDTH: usize = 13;
 
-// The columns of tables grow up to these widths. Longer texts are not aligned.
+// Maximum column widths. Longer values overflow their column.
 const MAX_FILE_NAME_WIDTH: usize = 34;
 const MAX_DIALECT_WIDTH: usize = 14;
 const MAX_NUMBER_WIDTH: usize = 10;
 const MAX_FIELD_NAME_WIDTH: usize = 24;
 const MAX_TYPE_WIDTH: usize = 16;
 
-/// The column of field numbers is at least this wide.
 const MIN_NUMBER_WIDTH: usize = 2;
 
-/// Returns all schemas as text for people. A quiet style shows only what cannot be compared.
+/// Renders all schemas as text. In quiet mode, only unsupported constructs are shown.
 pub fn text(inspections: &[Inspection], style: Style) -> String {
     let style = Style {
         width: Some(LINE_WIDTH),
@@ -54,12 +54,11 @@ pub fn text(inspections: &[Inspection], style: Style) -> String {
         }
     });
 
-    // Every section starts with an empty line, which the first one does not need.
+    // Every section starts with a blank line, so strip it from the first.
     text.trim_start_matches('\n').to_owned()
 }
 
-/// Returns the text for standard error: what could not be read and, if the style is verbose, how
-/// much was read.
+/// Returns the text for standard error: input errors and, in verbose mode, input statistics.
 pub fn details(inspections: &[Inspection], style: Style) -> String {
     style.render(|out| {
         for inspection in inspections {
@@ -89,7 +88,7 @@ fn print_counts(out: &mut Printer, inspection: &Inspection) {
     out.line(format!("read: {input}: {files}, {messages}, {enums}"));
 }
 
-/// Prints one line for each part of the input's schemas that the broker cannot compare.
+/// Prints one line per construct that the broker cannot compare.
 fn print_incomparable_briefly(out: &mut Printer, inspection: &Inspection) {
     for schema in &inspection.schemas {
         for part in &schema.incomparable {
@@ -103,8 +102,7 @@ fn print_incomparable_briefly(out: &mut Printer, inspection: &Inspection) {
     }
 }
 
-/// Prints each schema of an input: a title, an overview with its files, what cannot be compared,
-/// and then its messages and enums.
+/// Prints each schema's title, overview, unsupported constructs, messages and enums.
 fn print_schemas(out: &mut Printer, inspection: &Inspection) {
     let input = &inspection.input;
     let mut previous_pool = None;
@@ -117,8 +115,8 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
         };
         start_section(out).paint(Color::Bold, title).end_line();
 
-        // All files of a directory share a pool, so their overviews would be the same. Only the
-        // first file gets one.
+        // Files in a directory share a pool and would have identical overviews, so print only the
+        // first.
         let is_same_pool = previous_pool.is_some_and(|previous| Arc::ptr_eq(previous, pool));
         previous_pool = Some(pool);
         if !is_same_pool {
@@ -139,7 +137,7 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
     }
 }
 
-/// Prints the fingerprint of a root message, and its size beside the broker's work limit.
+/// Prints a root message's fingerprint and size, and the broker's work limit.
 fn print_fingerprint_and_size(out: &mut Printer, schema: &InspectedSchema) {
     if let Some(fingerprint) = schema.fingerprint {
         start_labeled_line(out, "fingerprint").line(fingerprint.to_string());
@@ -160,7 +158,7 @@ fn print_fingerprint_and_size(out: &mut Printer, schema: &InspectedSchema) {
     }
 }
 
-/// Prints the messages that could be the root, and how to choose one.
+/// Prints the candidate root messages and a hint on choosing one.
 fn print_candidates(out: &mut Printer, candidates: &[String]) {
     start_labeled_line(out, "candidates");
     let Some(first) = candidates.first() else {
@@ -173,7 +171,7 @@ fn print_candidates(out: &mut Printer, candidates: &[String]) {
     start_labeled_line(out, "help").line(format!("choose a root message: --root {first}"));
 }
 
-/// Prints a table with the name, dialect and package of each file, and its imports below it.
+/// Prints a table of each file's name, dialect, package and imports.
 fn print_files(out: &mut Printer, files: &[File]) {
     let heading = if files.len() == 1 { "file" } else { "files" };
     start_section(out).paint(Color::Bold, heading).end_line();
@@ -195,7 +193,7 @@ fn print_files(out: &mut Printer, files: &[File]) {
     }
 }
 
-/// Prints a line for each import of a file. Only the first has a label.
+/// Prints one line per import, labeling only the first.
 fn print_imports(out: &mut Printer, file: &File) {
     for (index, import) in file.imports.iter().enumerate() {
         let label = if index == 0 { "imports" } else { "" };
@@ -210,7 +208,7 @@ fn print_imports(out: &mut Printer, file: &File) {
     }
 }
 
-/// Prints a section with the parts of a schema that the broker cannot compare, if there are any.
+/// Prints a section listing the constructs that the broker cannot compare, if any.
 fn print_incomparable(out: &mut Printer, parts: &[IncomparablePart]) {
     if parts.is_empty() {
         return;
@@ -228,7 +226,6 @@ fn print_incomparable(out: &mut Printer, parts: &[IncomparablePart]) {
     }
 }
 
-/// Returns the broker's path to a part, followed by the field number if it has one.
 fn path_with_field(part: &IncomparablePart) -> String {
     match part.field {
         Some(number) => format!("{}, field {number}", part.path),
@@ -280,7 +277,6 @@ fn print_message(out: &mut Printer, message: &Message, pool: &Pool) {
     }
 }
 
-/// Prints an enum with a list of its values.
 fn print_enum(out: &mut Printer, enumeration: &Enum, pool: &Pool) {
     let noun = if enumeration.closed {
         "closed enum"
@@ -297,7 +293,7 @@ fn print_enum(out: &mut Printer, enumeration: &Enum, pool: &Pool) {
     out.wrap_list(COLUMN_GAP);
 }
 
-/// Prints the line above a message or an enum. It names the file if there are several.
+/// Prints the heading of a message or enum, including its file name if there are several files.
 fn print_heading(out: &mut Printer, noun: &str, name: &str, file: FileId, pool: &Pool) {
     start_section(out);
     out.paint(Color::Blue, noun)
@@ -309,8 +305,8 @@ fn print_heading(out: &mut Printer, noun: &str, name: &str, file: FileId, pool: 
     out.end_line();
 }
 
-/// Describes the type of a field: `INT32`, `repeated MESSAGE Item` or `map of Order.PricesEntry`.
-/// Names in the package of `message` are shown without it.
+/// Describes a field's type: `INT32`, `repeated MESSAGE Item` or `map of Order.PricesEntry`. Type
+/// names are relative to the package of `message`.
 fn describe_type(field: &Field, message: &Message, pool: &Pool) -> String {
     let package_prefix = format!("{}.", pool[message.file].package);
     let type_name = pool
@@ -327,7 +323,7 @@ fn describe_type(field: &Field, message: &Message, pool: &Pool) -> String {
     }
 }
 
-/// Lists what affects how a field is read besides its type, such as `explicit`, `UTF-8 checked`,
+/// Lists the properties other than type that affect decoding, such as `explicit`, `UTF-8 checked`,
 /// `default 7` and `oneof payment`.
 fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
     let mut properties = Vec::new();
@@ -355,8 +351,7 @@ fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
     properties
 }
 
-/// Returns `default 7`, or `None` if the field has no default or would have the same one without
-/// declaring it.
+/// Formats a default as `default 7`. Returns `None` if there is no default or it is the zero value.
 fn describe_default(field: &Field) -> Option<String> {
     match field.default_value()? {
         DefaultValue::String(text) if !text.is_empty() => Some(format!("default \"{text}\"")),
@@ -367,8 +362,8 @@ fn describe_default(field: &Field) -> Option<String> {
     }
 }
 
-/// Returns the word for the presence of a singular field, or for the encoding of a repeated one.
-/// `None` for a repeated field that cannot be packed, because it has only one encoding.
+/// Describes the presence of a singular field or the encoding of a repeated field. Returns `None`
+/// for repeated fields that cannot be packed, since they have only one encoding.
 fn presence_or_encoding(field: &Field) -> Option<&'static str> {
     if field.is_required {
         Some("required")
@@ -385,7 +380,7 @@ fn presence_or_encoding(field: &Field) -> Option<&'static str> {
     }
 }
 
-/// Prints the empty line before a section.
+/// Prints the blank line before a section.
 fn start_section(out: &mut Printer) -> &mut Printer {
     out.end_line();
     out
@@ -397,8 +392,7 @@ fn start_labeled_line<'a>(out: &'a mut Printer, label: &str) -> &'a mut Printer 
         .paint(Color::Blue, format!("{label:LABEL_WIDTH$}"))
 }
 
-/// Returns the width of a column that fits all texts of at most `max_width` characters. Longer ones
-/// are not aligned.
+/// Returns the width of the longest value, ignoring values longer than `max_width`.
 fn column_width(texts: impl IntoIterator<Item = impl AsRef<str>>, max_width: usize) -> usize {
     texts
         .into_iter()

@@ -1,4 +1,4 @@
-//! The sections that only an audit has.
+//! Markdown sections specific to audits.
 
 use super::comment::MarkdownComment;
 use super::markup::{
@@ -15,7 +15,7 @@ use crate::output::parts::printer::Style;
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
-/// What is shown of an audit. A wider grid is hard to read.
+/// The output limits for audits. A wider grid would be hard to read.
 const ROOM: AuditRoom = AuditRoom {
     results: 5,
     versions: 50,
@@ -25,7 +25,7 @@ const ROOM: AuditRoom = AuditRoom {
     package_versions: 6,
 };
 
-/// Adds the summary and the table of an audit of many topics or subjects.
+/// Adds the summary and table for an audit of many topics or subjects.
 pub(super) fn add_overview(comment: &mut MarkdownComment, report: &AuditReport) {
     let table = OverviewTable::new(report);
     comment.add_lines([prose(&table.summary)]);
@@ -34,7 +34,7 @@ pub(super) fn add_overview(comment: &mut MarkdownComment, report: &AuditReport) 
     comment.add_block(&table_head(&table.head), rows);
 }
 
-/// Adds since which version everything is compatible, and a table of the packages with breaks.
+/// Adds the audit's conclusion and a table of the packages with breaks.
 pub(super) fn add_answer(comment: &mut MarkdownComment, report: &AuditReport, style: Style) {
     let Some(answer) = AuditAnswer::new(report) else {
         return;
@@ -53,8 +53,7 @@ pub(super) fn add_answer(comment: &mut MarkdownComment, report: &AuditReport, st
     comment.add_lines(answer.describe_omitted(room.packages));
 }
 
-/// Adds the timeline, the grid and the conclusions of each result that has room, and counts the
-/// other results.
+/// Adds the timeline, grid and conclusions of each result that fits, and summarizes the rest.
 pub(super) fn add_histories(comment: &mut MarkdownComment, report: &AuditReport, style: Style) {
     let excerpt = AuditExcerpt::in_style(report, ROOM.results, style);
     let room = ROOM.unless_verbose(style).shared_by(excerpt.shown.len());
@@ -115,13 +114,13 @@ fn timeline_lines(row: &TimelineRow<'_>) -> Vec<String> {
     lines
 }
 
-/// Returns a finding as an item of a list, after the icon of its severity.
+/// Formats a finding as a list item with a severity icon.
 fn change_item(entry: &Entry<'_>) -> String {
     let icon = severity_prefix(entry.severity);
     format!("- {icon}{}", prose(&entry.sentence()))
 }
 
-/// Adds a table that shows which of the latest versions can read which others, and its legend.
+/// Adds the compatibility grid for the latest versions, with its legend.
 fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: AuditRoom) {
     let first_shown = history.steps.len().saturating_sub(room.grid_versions);
 
@@ -129,7 +128,7 @@ fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: A
     for reader in &history.steps[first_shown..] {
         titles.push(reader.number.to_string());
     }
-    let header = format!("#### Who can read whom\n\n{}", table_head(&titles));
+    let header = format!("#### Compatibility matrix\n\n{}", table_head(&titles));
 
     let rows = history
         .steps
@@ -142,7 +141,7 @@ fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: A
     comment.add_block_with_footer(&header, rows, &footer);
 }
 
-/// Explains the signs of a grid that starts with the version at `first_shown`, on one line.
+/// Returns a one-line legend for the grid from version `first_shown` onward.
 fn describe_signs(history: &AuditedHistory<'_>, first_shown: usize) -> String {
     let mut items = Vec::new();
     for sign in history.legend(first_shown) {
@@ -163,7 +162,7 @@ fn grid_row(writer: &TimelineStep<'_>, cells: &[Cell]) -> String {
     table_row(row)
 }
 
-/// Returns a sentence as an item of a list, after the icon of its verdict.
+/// Formats a sentence as a list item with a verdict icon.
 fn sentence_item(sentence: &VerdictSentence) -> String {
     let icon = verdict_icon(sentence.verdict);
     format!("- {icon} {}", prose(&sentence.to_string()))

@@ -1,14 +1,14 @@
-//! Keeps Markdown short enough for a comment on a pull request.
+//! Keeps Markdown within the size limit of a pull request comment.
 
 use crate::output::parts::words;
 
-/// GitHub takes 65,536 characters. The rest is left to whoever posts the comment.
+/// GitHub allows 65,536 characters. Leave some headroom for the tool that posts the comment.
 const MAX_BYTES: usize = 60_000;
 
-/// A text that is built block by block, and leaves out items to stay within [`MAX_BYTES`].
+/// Builds a comment block by block, omitting items as needed to stay within [`MAX_BYTES`].
 pub(super) struct MarkdownComment {
     text: String,
-    /// How many items had no room.
+    /// The number of items that did not fit.
     left_out: usize,
 }
 
@@ -20,27 +20,27 @@ impl MarkdownComment {
         }
     }
 
-    /// Like [`Self::add_block_with_footer`], for a block that consists only of its items.
+    /// Adds a block with no header or footer.
     pub(super) fn add_lines(&mut self, items: impl IntoIterator<Item = String>) {
         self.add_block("", items);
     }
 
-    /// Like [`Self::add_block_with_footer`], for a block that ends with its last item.
+    /// Adds a block with no footer.
     pub(super) fn add_block(&mut self, header: &str, items: impl IntoIterator<Item = String>) {
         self.add_block_with_footer(header, items, "");
     }
 
-    /// Adds a header, a line for each item, and a footer.
+    /// Adds a header, one line per item, and a footer.
     ///
-    /// From the first item that does not fit, the items are only counted as left out. If no item
-    /// is added, neither are the header and the footer.
+    /// Once an item does not fit, it and all later items are omitted and counted. If no item fits,
+    /// the whole block is skipped.
     pub(super) fn add_block_with_footer(
         &mut self,
         header: &str,
         items: impl IntoIterator<Item = String>,
         footer: &str,
     ) {
-        // A third of the free room is left to the blocks that follow.
+        // Reserve a third of the remaining space for later blocks.
         let free = MAX_BYTES.saturating_sub(self.text.len() + header.len() + footer.len());
         let room = free * 2 / 3;
 
@@ -57,13 +57,13 @@ impl MarkdownComment {
         }
     }
 
-    /// Returns the text, with a note at its end if items were left out.
+    /// Returns the comment, ending with a note if any items were omitted.
     pub(super) fn finish(self) -> String {
         if self.left_out == 0 {
             return self.text;
         }
         let left_out = words::count(self.left_out, "more item");
-        let note = format!("\n{left_out} did not fit; `--format json` has all.\n");
+        let note = format!("\n{left_out} did not fit; `--format json` shows all.\n");
         self.text + &note
     }
 }

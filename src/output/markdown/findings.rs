@@ -8,13 +8,13 @@ use crate::output::parts::listing::ReportSection;
 use crate::output::parts::words::{self, Detail};
 use crate::vfs::RepoPaths;
 
-/// Adds a table of the errors and warnings, and another one of the accepted findings.
+/// Adds one table for errors and warnings, and another for accepted findings.
 pub(super) fn add_tables(
     comment: &mut MarkdownComment,
     sections: &[ReportSection<'_>],
     paths: &RepoPaths,
 ) {
-    // The full names of declarations are too long for a table with more columns.
+    // Fully qualified names are too long to allow more than two columns.
     let head = table_head(&["where", "what happens"]);
 
     let problem_rows = sections
@@ -30,7 +30,7 @@ pub(super) fn add_tables(
     comment.add_block(&format!("#### Accepted\n\n{head}"), accepted_rows);
 }
 
-/// Returns a row for each entry of a rule that is shown, and one that counts the others.
+/// Returns a row for each shown entry, plus a row summarizing any omitted entries.
 fn section_rows(section: &ReportSection<'_>, paths: &RepoPaths) -> Vec<String> {
     let mut rows = Vec::new();
     for entry in section.in_full() {
@@ -49,14 +49,13 @@ fn section_rows(section: &ReportSection<'_>, paths: &RepoPaths) -> Vec<String> {
     rows
 }
 
-/// Returns the row of an entry. `what_happens` must be Markdown already.
+/// Returns the row for an entry. `what_happens` must already be Markdown.
 fn entry_row(entry: &Entry<'_>, what_happens: String, paths: &RepoPaths) -> String {
     let severity = severity_label(entry.severity);
     let file = file_reference(entry, paths);
     table_row([format!("{severity}<br>{file}"), what_happens])
 }
 
-/// Returns the icon and the word of a severity.
 fn severity_label(severity: Severity) -> String {
     format!("{}{}", severity_prefix(severity), severity.word())
 }
@@ -66,15 +65,15 @@ fn with_rule(sentence: &str, entry: &Entry<'_>) -> String {
     format!("{} ({})", prose(sentence), code(&entry.id()))
 }
 
-/// Names the rule of a section, and counts its entries that are not shown, if there are any.
+/// Summarizes a section's omitted entries, if any, prefixed with the rule id.
 fn describe_rest(section: &ReportSection<'_>) -> Option<String> {
     let rest = section.describe_rest()?;
     let rule = code(&section.first().id());
     Some(format!("{rule}: {}", prose(&rest)))
 }
 
-/// Returns the name of an entry's file, without directories, and the line if it is known. It is a
-/// link if the code host can show that line.
+/// Returns an entry's file name and, if known, line number. Links to the line if the code host can
+/// display it.
 fn file_reference(entry: &Entry<'_>, paths: &RepoPaths) -> String {
     let file = entry.file().map(Origin::to_string).unwrap_or_default();
     let name = prose(file.rsplit('/').next().unwrap_or_default());

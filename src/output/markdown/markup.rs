@@ -1,4 +1,4 @@
-//! The syntax of Markdown: icons, tables, and text that is safe to show.
+//! Markdown helpers for icons, tables and escaping.
 
 use itertools::Itertools;
 
@@ -8,7 +8,7 @@ use crate::output::parts::printer::escape;
 use crate::output::parts::words;
 use crate::wording;
 
-/// Two spaces at the end of a line keep it from being joined with the next one.
+/// Two trailing spaces force a line break.
 pub(super) const LINE_BREAK: &str = "  ";
 
 pub(super) fn verdict_icon(verdict: Verdict) -> &'static str {
@@ -19,7 +19,8 @@ pub(super) fn verdict_icon(verdict: Verdict) -> &'static str {
     }
 }
 
-/// Returns the icon of a severity with a non-breaking space after it, or nothing if it has none.
+/// Returns the severity's icon followed by a non-breaking space, or an empty string if it has no
+/// icon.
 pub(super) fn severity_prefix(severity: Severity) -> &'static str {
     match severity {
         Severity::Invalid | Severity::Error => "❌&nbsp;",
@@ -30,25 +31,25 @@ pub(super) fn severity_prefix(severity: Severity) -> &'static str {
     }
 }
 
-/// Returns the first two lines of a table: the titles, and the rule below them.
+/// Returns a table's header and delimiter rows.
 pub(super) fn table_head(titles: &[impl ToString]) -> String {
     let row = table_row(titles.iter().map(ToString::to_string));
     let rule = "|---".repeat(titles.len());
     format!("{row}\n{rule}|\n")
 }
 
-/// Returns a row of a table, without a newline. The cells must be Markdown already.
+/// Returns a table row with no trailing newline. The cells must already be Markdown.
 pub(super) fn table_row(cells: impl IntoIterator<Item = String>) -> String {
     format!("| {} |", cells.into_iter().join(" | "))
 }
 
-/// Like [`table_row`], for cells that are sentences and may quote the input.
+/// Like [`table_row`], but escapes the cells, which can contain untrusted input.
 pub(super) fn prose_row(cells: &[String]) -> String {
     table_row(cells.iter().map(|cell| prose(cell)))
 }
 
-/// Converts a sentence that may quote the input to Markdown, and shortens it if it is very long.
-/// Only its backticks keep their meaning.
+/// Escapes an untrusted sentence as Markdown, preserving only its code spans. Very long sentences
+/// are truncated.
 pub(super) fn prose(sentence: &str) -> String {
     let sentence = wording::shorten(sentence.to_owned());
 
@@ -63,7 +64,8 @@ pub(super) fn prose(sentence: &str) -> String {
     markdown
 }
 
-/// Like [`prose`], but avoids HTML where possible, because people edit the result. Not for tables.
+/// Like [`prose`], but avoids HTML where possible, because the output is edited by hand. Not safe
+/// in tables.
 #[cfg(feature = "cli")]
 pub fn plain_prose(sentence: &str) -> String {
     let sentence = wording::shorten(sentence.to_owned());
@@ -83,13 +85,13 @@ pub fn plain_prose(sentence: &str) -> String {
     markdown
 }
 
-/// Converts any text to inline code, and shortens it if it is very long.
+/// Formats arbitrary text as inline code, truncating it if it is very long.
 pub(super) fn code(text: &str) -> String {
     let text = wording::shorten(text.to_owned());
 
-    // Markdown has no escapes between backticks. Also, a URL just before the opening backtick can
-    // take it for a part of the address, and the text is then read as markup. So backticks are only
-    // used for a text that has no dangerous characters.
+    // Markdown has no escapes inside code spans, and a preceding URL can swallow the opening
+    // backtick, exposing the text as markup. Use backticks only if the text has no special
+    // characters.
     let is_safe = !text.is_empty() && !text.contains(['`', '|', '<', '\\', '[', '@', '$']);
     if is_safe {
         format!("`{}`", escape(&text))
@@ -98,7 +100,7 @@ pub(super) fn code(text: &str) -> String {
     }
 }
 
-/// Escapes a text, so that none of it is read as Markdown, as HTML or as a mention of a user.
+/// Escapes text so that it cannot be interpreted as Markdown, HTML or a user mention.
 fn escape_markup(text: &str) -> String {
     let mut escaped = String::new();
     for c in escape(text).chars() {
@@ -113,7 +115,7 @@ fn escape_markup(text: &str) -> String {
                 escaped.push('\\');
                 escaped.push(c);
             }
-            // A zero-width space keeps a name from notifying someone.
+            // A zero-width space prevents an accidental mention.
             '@' => escaped.push_str("@&#8203;"),
             _ => escaped.push(c),
         }

@@ -1,7 +1,7 @@
-//! Markdown for reviewers and release notes, as GitHub and GitLab render it.
+//! Markdown output for code review and release notes on GitHub and GitLab.
 //!
-//! It always fits into a comment. Whatever may quote the input goes through [`prose`] or
-//! [`markup::code`], so that it cannot add markup or mention anyone.
+//! The output always fits in a comment. All untrusted text goes through [`prose`] or
+//! [`markup::code`], so it cannot inject markup or mention users.
 
 pub(super) mod markup;
 mod comment;
@@ -20,7 +20,6 @@ use crate::output::parts::summary::{self, ShownSummaries};
 use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::vfs::RepoPaths;
 
-/// Renders the result of a check or an audit.
 pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) -> String {
     let icon = verdict_icon(report.verdict());
     let headline = summary::headline(report);
@@ -49,7 +48,7 @@ pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) ->
     comment.finish()
 }
 
-/// Returns the input errors, and the findings that neither an overview nor a timeline stands for.
+/// Returns the input errors and any findings not already covered by an overview or timeline.
 fn listed_entries(report: ReportView<'_>) -> Vec<Entry<'_>> {
     let mut entries: Vec<Entry<'_>> = entry::errors(report).collect();
     if !report.is_overview() {
@@ -59,9 +58,9 @@ fn listed_entries(report: ReportView<'_>) -> Vec<Entry<'_>> {
     entries
 }
 
-/// Adds a line that sums up each result that has room.
+/// Adds a summary line for each result that fits.
 fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
-    // The answer of an audit has named the schemas that matter.
+    // The audit's conclusion already names the relevant schemas.
     if let ReportView::Audit(audit, _) = report
         && audit.histories.len() > 1
     {
@@ -80,7 +79,7 @@ fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: S
     );
 }
 
-/// Adds a block quote with the notes and, for a check, the ways to make it pass.
+/// Adds a block quote with the notes and, for a check, hints on making it pass.
 fn add_notes_and_hints(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
     let hints = match report {
         ReportView::Check(check) => text::hints(check),

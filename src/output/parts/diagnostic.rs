@@ -1,5 +1,5 @@
-//! One finding or error in full, as rustc would show it: what happened, the lines of both
-//! versions, and what to do.
+//! Renders a finding or error as a rustc-style diagnostic, with source lines from both versions and
+//! help.
 
 use std::ops::Range;
 
@@ -11,11 +11,11 @@ use super::printer::{self, Color, Printer, Style, escape};
 use super::words::Detail;
 use crate::model::{Finding, Location};
 
-/// The width to which source lines are cut if the width of the terminal is not known.
+/// The width at which source lines are truncated when the terminal width is unknown.
 const DEFAULT_SOURCE_WIDTH: usize = 140;
-/// Long source lines are cut around the marked range, however wide the terminal is.
+/// Longer source lines are trimmed around the span, regardless of the terminal width.
 const MAX_SOURCE_WIDTH: usize = 200;
-/// The most characters of a source line that are shown after the start of the marked range.
+/// The maximum number of source characters shown after the start of the span.
 const MAX_CHARS_AFTER_MARK: usize = 400;
 
 /// Prints an entry in full, followed by an empty line.
@@ -58,8 +58,8 @@ pub fn print(out: &mut Printer, entry: &Entry<'_>) {
     let drawing = renderer.render(&[title.elements(body)]);
 
     for (index, line) in drawing.lines().enumerate() {
-        // If no source line is shown, the renderer leaves no room for line numbers, and `-->`
-        // would start in the first column. So indent everything below the title.
+        // Without a source line the renderer omits the gutter, which would put `-->` in the first
+        // column. Indent everything below the title to compensate.
         if highest_line_number.is_none() && index >= title_height {
             out.put(" ");
         }
@@ -68,17 +68,17 @@ pub fn print(out: &mut Printer, entry: &Entry<'_>) {
     out.end_line();
 }
 
-/// Escapes a text that starts after `indent` columns, and breaks it into lines that fit beside
-/// them. The renderer indents the further lines as far as the first one.
+/// Escapes text and wraps it to the width remaining after `indent` columns. The renderer indents
+/// the continuation lines.
 fn wrap(text: &str, indent: usize, style: Style) -> String {
     let room = style.width.map(|width| width.saturating_sub(indent));
     textwrap::fill(&escape(text), printer::wrap_options(room))
 }
 
-/// Returns what stands below the title: each source line or input that the diagnostic points at,
-/// and then a note such as `= help: …` for each detail.
+/// Returns the body of a diagnostic: its source lines or input names, followed by a note such as `=
+/// help: …` for each detail.
 ///
-/// `gutter_width` is the number of columns that line numbers take.
+/// `gutter_width` is the width of the line number column.
 fn body_elements(
     targets: &[DiagnosticTarget<'_>],
     details: Vec<Detail>,
@@ -95,8 +95,7 @@ fn body_elements(
             AnnotationKind::Context
         };
 
-        // The renderer puts an empty line around a source line, but not around a target that only
-        // names a file. Keep such a target apart from the one before it.
+        // The renderer pads source lines but not bare file names, so add the padding here.
         let is_name_only = target.shown_line().is_none();
         if is_name_only && !is_first {
             elements.push(Padding.into());
@@ -104,7 +103,7 @@ fn body_elements(
         elements.push(target.to_element(kind));
     }
 
-    // The notes start after an empty line. If a source line precedes them, it is there already.
+    // Put a blank line before the notes, unless a source line has already added one.
     let ends_with_source_line = targets
         .last()
         .is_some_and(|target| target.shown_line().is_some());
@@ -119,7 +118,7 @@ fn body_elements(
     elements
 }
 
-/// Returns a renderer that draws the title and the main mark in `color`, if the style has colors.
+/// Returns a renderer that uses `color` for the title and primary span, if colors are enabled.
 fn renderer(style: Style, color: Color) -> Renderer {
     let width = match style.width {
         Some(width) => width.min(MAX_SOURCE_WIDTH),
@@ -138,7 +137,7 @@ fn renderer(style: Style, color: Color) -> Renderer {
         .emphasis(snippet_style(Color::Bold))
 }
 
-/// Translates a color for `annotate_snippets`, which paints the diagnostics itself.
+/// Converts a color for `annotate_snippets`, which does its own styling.
 fn snippet_style(color: Color) -> renderer::Style {
     let hue = match color {
         Color::Red => Some(AnsiColor::Red),
@@ -152,20 +151,19 @@ fn snippet_style(color: Color) -> renderer::Style {
     renderer::Style::new().bold().fg_color(hue.map(Into::into))
 }
 
-/// Something that a diagnostic points at.
+/// A location that a diagnostic points to.
 enum DiagnosticTarget<'a> {
-    /// A range in a file, and the label beside it, which may be empty.
+    /// A span in a file, with a possibly empty label.
     Range {
         location: &'a Location,
         label: String,
     },
-    /// An input without positions, such as the data of a registry.
+    /// An input with no source positions, such as registry data.
     Input { name: String },
 }
 
 impl DiagnosticTarget<'_> {
-    /// Returns the number of the source line that is shown, or `None` if the target is shown
-    /// without source text.
+    /// Returns the line number, or `None` if there is no source text to show.
     fn shown_line(&self) -> Option<u32> {
         match self {
             Self::Range { location, .. } if location.text.is_some() => Some(location.line),
@@ -173,7 +171,7 @@ impl DiagnosticTarget<'_> {
         }
     }
 
-    /// Returns the source line with its mark or, if the line is not known, only where it is.
+    /// Returns the annotated source line, or just the location if the source is unavailable.
     fn to_element(&self, kind: AnnotationKind) -> Element<'static> {
         match self {
             Self::Range { location, label } => range_element(location, label, kind),
@@ -182,8 +180,8 @@ impl DiagnosticTarget<'_> {
     }
 }
 
-/// Returns what an entry points at: the edited line and, for a finding, the same line in the newest
-/// existing version.
+/// Returns the edited line and, for a finding, the corresponding line in the newest existing
+/// version.
 fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
     let mut targets = Vec::new();
 
@@ -191,8 +189,8 @@ fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
         let has_position = matches!(target, DiagnosticTarget::Range { .. });
         targets.push(target);
 
-        // An undecided finding is about a declaration that is the same in both versions, or that
-        // only one version has. A second position would add nothing.
+        // For an undecided finding, the declaration is either unchanged or present in only one
+        // version, so a second location adds nothing.
         if has_position && entry.severity == Severity::Undecided {
             return targets;
         }
@@ -204,8 +202,8 @@ fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
     targets
 }
 
-/// Returns the target in the proposed schema, or in the input with an error. A note has none, and
-/// neither has a finding in a deleted file.
+/// Returns the target in the proposed schema or invalid input. Returns `None` for notes and for
+/// findings in deleted files.
 fn proposed_target<'a>(entry: &Entry<'a>) -> Option<DiagnosticTarget<'a>> {
     if entry.is_in_deleted_file() {
         return None;
@@ -222,7 +220,7 @@ fn proposed_target<'a>(entry: &Entry<'a>) -> Option<DiagnosticTarget<'a>> {
     Some(DiagnosticTarget::Range { location, label })
 }
 
-/// Returns the target in the newest existing version, or `None` if the finding names no version.
+/// Returns the target in the newest existing version, if the finding has one.
 fn existing_target(finding: &Finding) -> Option<DiagnosticTarget<'_>> {
     let newest = finding.newest();
     let version = newest.existing.as_ref()?;
@@ -231,7 +229,7 @@ fn existing_target(finding: &Finding) -> Option<DiagnosticTarget<'_>> {
         return Some(DiagnosticTarget::Input { name });
     };
 
-    // Say which version the label is about: `string` becomes `string on main`, or `string before`.
+    // Qualify the label with its version: `string` becomes `string on main` or `string before`.
     let mut label = finding.description.labels.old.clone();
     if !label.is_empty() {
         label += " ";
@@ -240,8 +238,8 @@ fn existing_target(finding: &Finding) -> Option<DiagnosticTarget<'_>> {
     Some(DiagnosticTarget::Range { location, label })
 }
 
-/// Returns the source line of a location, marked and labeled. If the text of the line is not
-/// known, it returns only the position.
+/// Returns the annotated source line at `location`, or just the position if the source is
+/// unavailable.
 fn range_element(location: &Location, label: &str, kind: AnnotationKind) -> Element<'static> {
     let file = escape(&location.file.to_string()).into_owned();
     let Some(text) = &location.text else {
@@ -264,8 +262,8 @@ fn range_element(location: &Location, label: &str, kind: AnnotationKind) -> Elem
         .into()
 }
 
-/// Returns a source line as it is shown: without a byte order mark and control characters, and cut
-/// if it goes on far beyond the location.
+/// Prepares a source line for display: strips the byte order mark, replaces control characters and
+/// truncates text far beyond the location.
 fn visible_line(text: &str, location: &Location) -> String {
     let max_chars = char_index(location.column).saturating_add(MAX_CHARS_AFTER_MARK);
     text.trim_start_matches('\u{feff}')
@@ -276,10 +274,9 @@ fn visible_line(text: &str, location: &Location) -> String {
         .collect()
 }
 
-/// Returns the bytes of `line` that a location covers.
+/// Returns the byte range of `location` within `line`.
 ///
-/// The columns may come from a descriptor set, which can contain any numbers. So the range is cut
-/// to fit the line.
+/// The range is clamped to the line, because descriptor sets can contain arbitrary column numbers.
 fn marked_bytes(line: &str, location: &Location) -> Range<usize> {
     let start = byte_offset(line, location.column);
     if location.end_line != location.line {
@@ -289,7 +286,7 @@ fn marked_bytes(line: &str, location: &Location) -> Range<usize> {
     start..end
 }
 
-/// Returns the offset of the character in a column, or the length of the line if it is shorter.
+/// Returns the byte offset of a column, clamped to the end of the line.
 fn byte_offset(line: &str, column: u32) -> usize {
     match line.char_indices().nth(char_index(column)) {
         Some((offset, _)) => offset,
@@ -297,14 +294,14 @@ fn byte_offset(line: &str, column: u32) -> usize {
     }
 }
 
-/// Converts a column, which counts from 1, to the index of its character.
+/// Converts a 1-based column to a character index.
 fn char_index(column: u32) -> usize {
     column.saturating_sub(1) as usize
 }
 
-/// Replaces a control character by a single visible one, so that columns do not change.
+/// Replaces a control character with a single visible character, preserving column positions.
 fn visible_char(c: char) -> char {
-    /// Unicode has pictures such as `␀` for the ASCII control characters, in their order.
+    /// The start of Unicode's Control Pictures block (`␀`), which follows ASCII order.
     const FIRST_CONTROL_PICTURE: u32 = 0x2400;
     const DELETE_PICTURE: char = '\u{2421}';
 

@@ -1,11 +1,10 @@
-//! Writes JSON documents straight from a report, which can be too large to be copied into a tree
-//! of values.
+//! Serializes JSON directly from a report, which can be too large to copy into a value tree.
 
 use serde::{Serialize, Serializer};
 
 use super::printer::is_control;
 
-/// Makes a JSON object whose keys keep their order. A key can have serde's attributes.
+/// Creates a JSON object that preserves key order. Keys accept serde attributes.
 ///
 /// ```text
 /// object! {
@@ -29,7 +28,7 @@ macro_rules! object {
 }
 pub(crate) use object;
 
-/// Makes a JSON array whose items are converted one by one, when they are written.
+/// Creates a JSON array whose items are converted lazily during serialization.
 pub fn array<'a, T, S: Serialize>(items: &'a [T], convert: impl Fn(&'a T) -> S) -> impl Serialize {
     LazyArray { items, convert }
 }
@@ -45,15 +44,15 @@ impl<'a, T, S: Serialize, F: Fn(&'a T) -> S> Serialize for LazyArray<'a, T, F> {
     }
 }
 
-/// Returns a document as indented JSON that ends with a newline.
+/// Serializes a document as indented JSON with a trailing newline.
 ///
-/// Unlike `serde_json`, this also escapes the control characters outside ASCII.
+/// Unlike `serde_json`, this also escapes non-ASCII control characters.
 pub fn to_string(document: &impl Serialize) -> String {
     let json = serde_json::to_string_pretty(document).expect("all keys are strings");
 
     let mut escaped = String::with_capacity(json.len() + 1);
     for c in json.chars() {
-        // Newlines in strings are escaped already, so those that remain are the layout.
+        // Newlines inside strings are already escaped, so any that remain are formatting.
         if is_control(c) && c != '\n' {
             let sequence = format!("\\u{:04x}", u32::from(c));
             escaped.push_str(&sequence);

@@ -1,7 +1,8 @@
-//! Decides how much is said about each finding, so that a report for people stays short.
+//! Limits the detail shown for each finding, to keep human-readable reports short.
 //!
-//! The findings of a rule are much alike. So the first ones are shown in full, some more take a
-//! line each, and the rest are counted. If many rules have findings, each of them gets less.
+//! Findings from the same rule tend to be similar, so the first few are shown in full, the next few
+//! get one line each, and the rest are only counted. The more rules have findings, the less space
+//! each rule gets.
 
 use foldhash::HashMap;
 
@@ -11,32 +12,30 @@ use super::{diagnostic, words};
 use crate::model::Level;
 use crate::wording;
 
-// Together with the help at the end, these keep a report within 200 lines.
+// These limits keep a report within 200 lines, including the closing help.
 
-/// How many lines the findings of a report can take.
+/// The line budget for findings.
 pub const ROOM_FOR_FINDINGS: usize = 150;
-/// How many lines its input errors can take.
+/// The line budget for input errors.
 pub const ROOM_FOR_ERRORS: usize = 26;
-/// How many of its results get a summary.
 pub const MAX_SUMMARIES: usize = 10;
-/// How many of its notes are shown.
 pub const MAX_NOTES: usize = 8;
 
-/// How many findings of a rule are shown in full.
+/// The maximum number of findings shown in full per rule.
 const MAX_IN_FULL: usize = 2;
-/// How many of the findings that are only counted are named.
+/// The maximum number of omitted findings mentioned by name.
 const MAX_NAMED: usize = 3;
-/// What follows each count of things that are left out.
+/// The hint appended to every count of omitted items.
 pub const SEE_VERBOSE: &str = "(`-v` shows all)";
 
-/// How many entries of a section are shown, and how.
+/// The number of entries that a section shows in full and in one-line form.
 #[derive(Clone, Copy, Default)]
 struct Quota {
     in_full: usize,
     in_short: usize,
 }
 
-/// The steps in which sections grow while there is room. Usually, all of them reach the last one.
+/// Increasing quotas, granted in turn while space remains. Usually every section reaches the last.
 const QUOTAS: [Quota; 4] = [
     Quota {
         in_full: 0,
@@ -56,25 +55,26 @@ const QUOTAS: [Quota; 4] = [
     },
 ];
 
-/// `--verbose` shows everything. But it takes a while to make the examples of a finding in full.
+/// `--verbose` lists every finding, but still caps full diagnostics because their examples are slow
+/// to generate.
 const VERBOSE_QUOTA: Quota = Quota {
     in_full: 50,
     in_short: usize::MAX,
 };
 
-/// The entries that have the same severity and rule, or the same kind of error.
+/// A group of entries with the same severity and the same rule or error kind.
 pub struct ReportSection<'a> {
-    /// There is at least one.
+    /// Never empty.
     entries: Vec<Entry<'a>>,
-    /// How many lines each of the first entries takes in full.
+    /// The height in lines of the first few entries when shown in full.
     full_heights: Vec<usize>,
     quota: Quota,
 }
 
-/// Groups entries by their severity and rule, in the order in which these first occur. Without
-/// `--verbose`, the sections together take at most `room` lines of text in this style.
+/// Groups entries by severity and rule, in order of first appearance.
 ///
-/// Each section takes a line, though, so that no rule goes unmentioned.
+/// Without `--verbose`, the sections share a budget of `room` lines. Every section gets at least
+/// one line regardless, so that no rule goes unmentioned.
 pub fn sections<'a>(
     entries: impl IntoIterator<Item = Entry<'a>>,
     room: usize,
@@ -92,7 +92,7 @@ pub fn sections<'a>(
         section.measure(style);
     }
 
-    // Offer each quota to all sections before the next one, so that no rule takes all the room.
+    // Raise quotas round-robin, so that no single rule uses up the budget.
     let mut total: usize = sections.iter().map(ReportSection::height).sum();
     for quota in QUOTAS {
         for section in &mut sections {
@@ -108,7 +108,7 @@ pub fn sections<'a>(
     sections
 }
 
-/// Groups entries by their severity and rule. The sections show none of them yet.
+/// Groups entries by severity and rule. Each section starts with a quota of zero.
 fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<'a>> {
     let mut sections = Vec::new();
     let mut indices = HashMap::default();
@@ -129,17 +129,17 @@ fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<
 }
 
 impl<'a> ReportSection<'a> {
-    /// Returns the first entry, which has the severity and the rule of all.
+    /// Returns the first entry. All entries share its severity and rule.
     pub fn first(&self) -> &Entry<'a> {
         &self.entries[0]
     }
 
-    /// Returns how many entries it has, shown or not.
+    /// Returns the number of entries, including omitted ones.
     pub fn entry_count(&self) -> usize {
         self.entries.len()
     }
 
-    /// Returns the entries that are shown in full. Only errors and warnings ever are.
+    /// Returns the entries to show in full. Only errors and warnings qualify.
     pub fn in_full(&self) -> &[Entry<'a>] {
         if !self.needs_action() {
             return &[];
@@ -147,13 +147,12 @@ impl<'a> ReportSection<'a> {
         &self.entries[..self.quota.in_full.min(self.entries.len())]
     }
 
-    /// Returns the entries that take one line each.
+    /// Returns the entries to show in one-line form.
     pub fn in_short(&self) -> &[Entry<'a>] {
         &self.entries[self.in_full().len()..self.shown_count()]
     }
 
-    /// Counts the entries that are not shown: ``12 more: `a`, `b`, `c`, … (`-v` shows all)``.
-    /// Returns `None` if all are shown.
+    /// Summarizes the omitted entries, if any: ``12 more: `a`, `b`, `c`, … (`-v` shows all)``.
     pub fn describe_rest(&self) -> Option<String> {
         let rest = &self.entries[self.shown_count()..];
         if rest.is_empty() {
@@ -180,7 +179,7 @@ impl<'a> ReportSection<'a> {
         quota.min(self.entries.len())
     }
 
-    /// Finds out how many lines its first entries take in full.
+    /// Measures the rendered height of the entries that could be shown in full.
     fn measure(&mut self, style: Style) {
         if !self.needs_action() {
             return;
@@ -191,12 +190,12 @@ impl<'a> ReportSection<'a> {
         }
     }
 
-    /// Returns whether its entries are errors or warnings.
+    /// Whether the section contains errors or warnings.
     pub fn needs_action(&self) -> bool {
         self.first().severity.level() >= Level::Warning
     }
 
-    /// Returns how many lines of text it takes, with the empty one at its end.
+    /// Returns the section's height in lines, including the trailing blank line.
     fn height(&self) -> usize {
         let in_full: usize = self.full_heights.iter().take(self.quota.in_full).sum();
         let has_rest = self.shown_count() < self.entries.len();
@@ -207,14 +206,14 @@ impl<'a> ReportSection<'a> {
             .sum();
         let single_lines = self.in_short().len() + related + usize::from(has_rest);
 
-        // An entry in full ends with an empty line of its own.
+        // A full entry already ends with a blank line.
         let empty_lines = usize::from(single_lines > 0);
         in_full + single_lines + empty_lines
     }
 }
 
-/// Cuts a list down to `limit` items, unless the style is verbose. Returns a sentence that counts
-/// the others, if there are any: ``12 more notes (`-v` shows all)``.
+/// Truncates a list to `limit` items, except in verbose mode. Returns a summary of the omitted
+/// items, if any: ``12 more notes (`-v` shows all)``.
 pub fn abridge<T>(items: &mut Vec<T>, limit: usize, noun: &str, style: Style) -> Option<String> {
     if style.is_verbose() || items.len() <= limit {
         return None;

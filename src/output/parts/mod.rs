@@ -1,9 +1,9 @@
-//! What the formats are made of.
+//! Building blocks shared by the output formats.
 //!
-//! Start with `entry`: a finding, an error or a note as all formats see it. `diagnostic` shows
-//! one in full, `listing` decides how many are shown, and `summary` sums them up. The files before
-//! `entry` are tools: `printer` builds lines for terminals, `document` builds JSON, and `view`
-//! gives checks and audits one interface.
+//! Start with `entry`, the common representation of findings, errors and notes. `diagnostic`
+//! renders an entry in full, `listing` limits how many are shown, and `summary` summarizes them.
+//! The modules before `entry` are utilities: `printer` builds terminal output, `document` builds
+//! JSON, and `view` gives checks and audits a common interface.
 
 pub mod printer;
 pub mod document;

@@ -1,14 +1,14 @@
-//! Builds lines of text with colors.
+//! Builds colored text output.
 //!
-//! Names and messages quote the input, which may be hostile. The [`Printer`] escapes what it is
-//! given, so no input can control a terminal or forge a line.
+//! Names and messages contain untrusted input. [`Printer`] escapes its arguments, so input cannot
+//! control the terminal or forge a line.
 
 use std::borrow::Cow;
 
 use textwrap::core::Word;
 use textwrap::{Options, WordSeparator, WordSplitter};
 
-/// How a part of a text stands out. These colors are readable on light and dark terminals.
+/// A text style. All colors are readable on both light and dark terminals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Color {
     Plain,
@@ -20,7 +20,7 @@ pub enum Color {
     Green,
     Cyan,
     Blue,
-    /// For code in prose. Unlike the other colors, it is not bold.
+    /// Inline code. Unlike the other colors, this is not bold.
     Code,
 }
 
@@ -42,31 +42,31 @@ impl Color {
     }
 }
 
-/// How far the further lines of a wrapped sentence are indented, unless they line up with a text.
+/// The default indent for the continuation lines of a wrapped sentence.
 pub const HANGING_INDENT: usize = 2;
 
 /// How much detail the text formats show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Verbosity {
-    /// Only what fails the check.
+    /// Only findings and errors that fail the check.
     Quiet,
-    /// Also warnings, accepted findings, notices and a summary.
+    /// Also warnings, accepted findings, notes and a summary.
     #[default]
     Normal,
-    /// Also compatible changes, and what was read and compared.
+    /// Also compatible changes, and a log of inputs and comparisons.
     Verbose,
 }
 
-/// How text for people looks.
+/// Options for human-readable output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Style {
-    /// Whether it has colors.
+    /// Whether to use colors.
     pub color: bool,
-    /// How much it says.
+    /// The amount of detail to show.
     pub verbosity: Verbosity,
-    /// The columns of the terminal. `None` for lines of any length.
+    /// The terminal width in columns, or `None` to disable wrapping.
     pub width: Option<usize>,
 }
 
@@ -79,7 +79,7 @@ impl Style {
         self.verbosity == Verbosity::Verbose
     }
 
-    /// Calls `print` with a new printer in this style, and returns what it printed.
+    /// Calls `print` with a new printer in this style and returns the output.
     pub(crate) fn render(self, print: impl FnOnce(&mut Printer)) -> String {
         let mut out = Printer {
             style: self,
@@ -99,13 +99,13 @@ pub struct Printer {
 }
 
 impl Printer {
-    /// Adds a text to the current line, with its control characters escaped.
+    /// Appends text to the current line, escaping control characters.
     pub fn put(&mut self, text: impl AsRef<str>) -> &mut Self {
         self.text += &escape(text.as_ref());
         self
     }
 
-    /// Like [`Self::put`], but in the given color if the style has colors.
+    /// Like [`Self::put`], but applies `color` if colors are enabled.
     pub fn paint(&mut self, color: Color, text: impl AsRef<str>) -> &mut Self {
         if !self.style.color {
             return self.put(text);
@@ -115,30 +115,28 @@ impl Printer {
         self
     }
 
-    /// Adds a text like [`Self::put`], and ends the line.
+    /// Like [`Self::put`], but also ends the line.
     pub fn line(&mut self, text: impl AsRef<str>) {
         self.put(text).end_line();
     }
 
-    /// Adds a text that is already escaped and has its own colors, and ends the line. Whitespace
-    /// at the end of the text is dropped.
+    /// Appends text that is already escaped and colored, and ends the line. Trailing whitespace is
+    /// trimmed.
     pub fn raw_line(&mut self, text: &str) {
         self.text += text.trim_end();
         self.end_line();
     }
 
-    /// Ends the line. At the start of a line, this prints an empty one.
     pub fn end_line(&mut self) {
         self.text.push('\n');
     }
 
-    /// Ends the line, and prints an empty one.
+    /// Ends the line and adds a blank line.
     pub fn end_paragraph(&mut self) {
         self.text += "\n\n";
     }
 
-    /// Ends the line, and breaks it between words to fit the width. The new lines start after
-    /// `indent` columns.
+    /// Word-wraps and ends the current line, indenting continuation lines by `indent` columns.
     pub fn wrap(&mut self, indent: usize) {
         self.wrap_at(WordSeparator::AsciiSpace, indent);
     }
@@ -150,8 +148,7 @@ impl Printer {
         self.wrap_at(after_commas, indent);
     }
 
-    /// Replaces the current line by lines that fit the width, broken where `separator` allows it,
-    /// and ends the last one.
+    /// Wraps the current line at the break points given by `separator`, and ends it.
     fn wrap_at(&mut self, separator: WordSeparator, indent: usize) {
         let line_start = self.text.rfind('\n').map_or(0, |newline| newline + 1);
         let line = self.text.split_off(line_start);
@@ -164,11 +161,11 @@ impl Printer {
     }
 }
 
-/// Returns the options with which all prose is wrapped to `width` columns.
+/// Returns the options for wrapping prose to `width` columns.
 ///
 /// Names, paths and options are never split, so that they can be copied.
 pub fn wrap_options<'a>(width: Option<usize>) -> Options<'a> {
-    /// Narrower lines are harder to read than lines that the terminal breaks.
+    /// Below this width, the terminal's own wrapping is easier to read.
     const MIN_WIDTH: usize = 24;
 
     let width = match width {
@@ -180,7 +177,8 @@ pub fn wrap_options<'a>(width: Option<usize>) -> Options<'a> {
         .word_splitter(WordSplitter::NoHyphenation)
 }
 
-/// Returns a text on one line, in which control characters are written as in Rust: `\n`, `\u{1b}`.
+/// Escapes control characters using Rust syntax (`\x1b` becomes `\u{1b}`). The result is always a
+/// single line.
 pub fn escape(text: &str) -> Cow<'_, str> {
     if !text.contains(is_control) {
         return Cow::Borrowed(text);
@@ -197,21 +195,21 @@ pub fn escape(text: &str) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
-/// Returns whether a character controls a terminal or the direction of text, is invisible, or ends
-/// a line.
+/// Whether a character is a terminal control, bidirectional control, invisible character or line
+/// break.
 pub fn is_control(c: char) -> bool {
     c.is_control()
         || matches!(
             c,
             // The zero-width space and the byte order mark.
             '\u{200b}' | '\u{feff}'
-            // Marks for the direction of text.
+            // Directional marks.
             | '\u{61c}' | '\u{200e}' | '\u{200f}'
-            // Separators of lines and paragraphs, and embeddings and overrides of the direction.
+            // Line and paragraph separators, and directional embeddings and overrides.
             | '\u{2028}'..='\u{202e}'
-            // The word joiner, invisible operators, and isolates of the direction.
+            // The word joiner, invisible operators and directional isolates.
             | '\u{2060}'..='\u{2069}'
-            // Noncharacters, which XML cannot express.
+            // Noncharacters, which are invalid in XML.
             | '\u{fffe}' | '\u{ffff}'
         )
 }

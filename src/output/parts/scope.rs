@@ -1,4 +1,4 @@
-//! Names the schema, the baseline and the settings of a result.
+//! Describes the schema, baseline and settings of a result.
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -7,7 +7,7 @@ use super::view::{ReportView, ResultView};
 use super::words;
 use crate::model::{CheckResult, GitBaseline, Origin, Profile, Strategy, SubjectResult};
 
-/// The versions that a result covers, named as the user knows them.
+/// The user-facing name of the versions that a result covers.
 pub enum Compared {
     /// One baseline: `main (4f2a91c)`.
     One(String),
@@ -15,7 +15,7 @@ pub enum Compared {
     Several(String),
     /// All versions of an audit: `4 versions`.
     History(String),
-    /// The schema is new. Holds the commit that lacks it, if one was chosen.
+    /// The schema is new. Holds the baseline commit, if one was selected.
     New(Option<String>),
     /// The registry already has the schema, under this version number.
     Reused(u64),
@@ -73,8 +73,8 @@ impl Compared {
     }
 }
 
-/// Returns a label for each result that tells it from the others: its subject, path or root. A
-/// single result without a name gets an empty one.
+/// Returns a distinguishing label for each result, built from its subject name, path and root. A
+/// lone unnamed result gets an empty label.
 pub fn labels(report: ReportView<'_>) -> Vec<String> {
     let subjects = report.results().map(ResultView::subject).collect_vec();
     if let [only] = subjects[..] {

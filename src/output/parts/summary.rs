@@ -1,4 +1,4 @@
-//! Sums up each result, and a whole run, in one sentence.
+//! One-line summaries of individual results and whole runs.
 
 use std::cmp::Reverse;
 use std::iter;
@@ -14,8 +14,8 @@ use crate::model::{
 };
 use crate::wording;
 
-/// Prints a line for each result that has room. A line with the totals follows if there are
-/// several results, or if a run-level finding or error would otherwise go uncounted.
+/// Prints a summary line for each result that fits. Totals follow if there are several results, or
+/// if a run-level finding or error would otherwise go uncounted.
 ///
 /// ```text
 /// orders: 1 breaking change since main (4f2a91c)
@@ -41,11 +41,11 @@ pub fn print(out: &mut Printer, report: ReportView<'_>) {
     }
 }
 
-/// The summaries that a report for people has room for.
+/// The summaries that fit in a human-readable report.
 pub struct ShownSummaries {
-    /// Those of all results or, if there are many, of those with the worst verdicts.
+    /// One summary per result. If there are too many, the worst verdicts are kept.
     pub summaries: Vec<VerdictSentence>,
-    /// A sentence that counts the others, if there are any.
+    /// A count of the omitted summaries, if any.
     pub omitted: Option<String>,
 }
 
@@ -119,14 +119,14 @@ pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> 
     })
 }
 
-/// Returns the summary of each result, and then that of the run-level findings.
+/// Returns a summary for each result, followed by one for the run-level findings.
 pub fn all(report: ReportView<'_>) -> impl Iterator<Item = VerdictSentence> {
     for_each_result(report)
         .map(|(_, summary)| summary)
         .chain(describe_run_findings(report))
 }
 
-/// Whether a summary may say in which order programs can be upgraded.
+/// Whether a summary can recommend an upgrade order.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UpgradeAdvice {
     Shown,
@@ -137,8 +137,8 @@ pub enum UpgradeAdvice {
 pub fn for_each_result(
     report: ReportView<'_>,
 ) -> impl Iterator<Item = (ResultView<'_>, VerdictSentence)> {
-    // A program uses several schemas. So "upgrade in any order" for one schema would mislead if
-    // there is an error, a warning or a removal anywhere in the report.
+    // A program can use several schemas, so "upgrade in any order" would be misleading if there is
+    // an error, warning or removal anywhere in the report.
     let advice = match report {
         ReportView::Check(check) if !check.needs_attention() => UpgradeAdvice::Shown,
         _ => UpgradeAdvice::Withheld,
@@ -155,7 +155,7 @@ pub fn for_each_result(
         })
 }
 
-/// Sums up one result in a sentence without a period.
+/// Summarizes one result in a sentence with no trailing period.
 ///
 /// ```text
 /// no schema changes since main (4f2a91c)
@@ -226,7 +226,7 @@ fn describe_failure(result: ResultView<'_>) -> VerdictSentence {
         verdict,
         start: wording::join_with_and(&counts),
         rest: match Compared::new(result) {
-            // An input error may be older than the baseline.
+            // Avoid "since", because an input error can predate the baseline.
             Compared::One(name) if verdict == Verdict::Invalid => {
                 format!(" while comparing with {name}")
             }
@@ -260,7 +260,7 @@ pub fn headline(report: ReportView<'_>) -> String {
     let problems = words::list_counts(&count_problems(findings.clone(), rejections, errors));
     let result = problems.as_deref().unwrap_or("compatible");
 
-    // Compatible changes are not worth a place in the headline.
+    // Omit compatible changes from the headline.
     let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);
     let passing = PassingCounts::new(noteworthy).describe();
     format!("{result}{passing}")
@@ -293,7 +293,7 @@ fn count_problems<'a>(
     ]
 }
 
-/// How many findings of each sort there are that do not fail the check.
+/// Counts of non-failing findings, by category.
 #[derive(Default)]
 pub struct PassingCounts {
     accepted_breaks: usize,
@@ -305,7 +305,7 @@ pub struct PassingCounts {
 }
 
 impl PassingCounts {
-    /// Counts those of the findings that pass.
+    /// Counts the findings, ignoring those that fail the check.
     pub fn new<'a>(findings: impl Iterator<Item = &'a Finding>) -> Self {
         let mut counts = Self::default();
         let mut reservations: usize = 0;
@@ -324,12 +324,12 @@ impl PassingCounts {
             }
         }
 
-        // Removing a field and reserving its number is one change to its author.
+        // Users think of removing a field and reserving its number as a single change.
         counts.edits += reservations.saturating_sub(counts.removals);
         counts
     }
 
-    /// Counts the passing findings of a result, and the additions that it does not list.
+    /// Counts a result's non-failing findings, including unlisted additions.
     fn from_result(result: ResultView<'_>) -> Self {
         let mut counts = Self::new(result.subject().findings.iter());
         counts.additions += result.as_check().map_or(0, |check| check.unlisted);
@@ -362,7 +362,7 @@ fn is_reservation(finding: &Finding) -> bool {
     matches!(&finding.changes[..], [change] if change.property == Property::Reserved)
 }
 
-/// Counts the findings that are gone after `--fix`.
+/// Counts the findings that `--fix` resolves.
 fn count_fixable(result: ResultView<'_>) -> usize {
     result
         .subject()
@@ -373,7 +373,6 @@ fn count_fixable(result: ResultView<'_>) -> usize {
         .count()
 }
 
-/// Says what a compatible verdict means.
 pub fn describe_summary(summary: Summary) -> &'static str {
     match summary {
         Summary::BrokerRejects => "the broker still rejects it",
@@ -398,7 +397,7 @@ fn describe_order(order: UpgradeOrder) -> &'static str {
     }
 }
 
-/// These are terse, so that the summary fits in 100 columns.
+/// The wording is terse so that the summary fits in 100 columns.
 fn describe_conditional_order(order: UpgradeOrder) -> &'static str {
     match order {
         UpgradeOrder::Any => "any order if unknown JSON is ignored",

@@ -1,22 +1,22 @@
-//! Sentences that state a verdict, such as the summary of a check or the answer of an audit.
+//! Sentences that state a verdict, such as the summary of a check or the conclusion of an audit.
 
 use std::fmt;
 
 use super::printer::{Color, Printer};
 use crate::model::Verdict;
 
-/// A sentence whose first words have the color of a verdict.
+/// A sentence whose opening words are colored by verdict.
 #[derive(Clone)]
 pub struct VerdictSentence {
     pub verdict: Verdict,
     /// The colored words.
     pub start: String,
-    /// What follows them, including the space or comma in between.
+    /// The uncolored remainder, including any leading space or comma.
     pub rest: String,
 }
 
 impl VerdictSentence {
-    /// Makes a sentence in which only the first word has a color. A space separates it from `rest`.
+    /// Creates a sentence from a colored first word and `rest`, separated by a space.
     pub fn with_first_word(verdict: Verdict, first_word: &str, rest: &str) -> Self {
         Self {
             verdict,
@@ -25,7 +25,7 @@ impl VerdictSentence {
         }
     }
 
-    /// Adds the sentence to the current line, with its start in color.
+    /// Appends the sentence to the current line.
     pub fn paint<'a>(&self, out: &'a mut Printer) -> &'a mut Printer {
         out.paint(verdict_color(self.verdict), &self.start)
             .put(&self.rest)
@@ -38,7 +38,6 @@ impl fmt::Display for VerdictSentence {
     }
 }
 
-/// Returns the color of the words that state a verdict.
 pub fn verdict_color(verdict: Verdict) -> Color {
     match verdict {
         Verdict::Compatible => Color::Green,

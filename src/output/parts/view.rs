@@ -7,7 +7,7 @@ use crate::model::{
     Matrix, Rejection, SubjectResult, Verdict,
 };
 
-/// How an audit is presented to people.
+/// The layout of a human-readable audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AuditLayout {
     /// A timeline and a grid for each history.
@@ -72,7 +72,7 @@ impl<'a> ReportView<'a> {
     pub fn all_notes(self) -> Vec<String> {
         self.results()
             .map(ResultView::subject)
-            // Among many topics, those with a single version are not worth a note.
+            // In an overview, skip notes about topics with only one version.
             .filter(|subject| !self.is_overview() || !subject.comparisons.is_empty())
             .flat_map(|subject| subject.diagnostics.notes())
             .chain(self.run_diagnostics().notes())

@@ -1,4 +1,4 @@
-//! Phrases that several formats use, so that they all count, list and point in the same way.
+//! Helpers that keep counts, lists and positions consistent across formats.
 
 use std::fmt::Display;
 
@@ -8,10 +8,9 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use crate::model::Location;
 use crate::wording;
 
-/// Something to say about a finding or an error besides its message, such as `help: keep the
-/// field`.
+/// An extra line attached to a finding or error, such as `help: keep the field`.
 pub struct Detail {
-    /// What stands before the colon.
+    /// The label before the colon.
     pub keyword: &'static str,
     pub text: String,
 }
@@ -25,13 +24,13 @@ impl Detail {
     }
 }
 
-/// Returns a number with its noun in the singular or plural: `1 version`, `2 versions`.
+/// Formats a count, pluralizing the noun as needed: `1 version`, `2 versions`.
 pub fn count(number: usize, noun: &str) -> String {
     let ending = if number == 1 { "" } else { "s" };
     format!("{number} {noun}{ending}")
 }
 
-/// Returns a [`count`] for each number that is not zero.
+/// Returns a [`count`] for each nonzero number.
 pub fn counts(numbers: &[(usize, &str)]) -> Vec<String> {
     numbers
         .iter()
@@ -63,8 +62,8 @@ pub fn commas(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().join(", ")
 }
 
-/// Lists `total` things, of which only the first few are named: `a, b and 5 other versions`. If all
-/// of them are named, that is just `a and b`.
+/// Lists the first few of `total` items and counts the rest: `a, b and 5 other versions`, or just
+/// `a and b` if none are omitted.
 pub fn abridged_list(
     first_names: impl IntoIterator<Item = String>,
     total: usize,
@@ -80,18 +79,18 @@ pub fn abridged_list(
 /// A part of a sentence that is either all prose or all code.
 pub struct SentenceSpan<'a> {
     pub text: &'a str,
-    /// Whether it stood between backticks.
+    /// Whether the span was enclosed in backticks.
     pub is_code: bool,
 }
 
-/// Splits a sentence into prose and code. If its backticks do not pair up, all of it is prose.
+/// Splits a sentence into prose and code spans. If the backticks are unbalanced, the whole sentence
+/// is prose.
 pub fn split_at_backticks(sentence: &str) -> impl Iterator<Item = SentenceSpan<'_>> {
-    // An odd backtick comes from a quoted name or value, and makes it impossible to tell which
-    // parts are code.
+    // A stray backtick in a quoted name or value makes it impossible to tell which parts are code.
     let is_balanced = sentence.matches('`').count().is_multiple_of(2);
     let max_spans = if is_balanced { usize::MAX } else { 1 };
 
-    // The spans alternate between prose and code, and start with prose.
+    // Spans alternate between prose and code, starting with prose.
     sentence
         .splitn(max_spans, '`')
         .enumerate()
@@ -112,15 +111,15 @@ pub fn percent_encode_path(path: &str) -> impl Display {
     utf8_percent_encode(path, ENCODED)
 }
 
-/// Appends spaces to a text until it has `width` characters.
+/// Right-pads `text` with spaces to `width` characters.
 ///
-/// Use this if the input decides the width, because `format!` panics on a width above 65,535.
+/// Use this when the width depends on the input, because `format!` panics on widths above 65,535.
 pub fn pad(text: &str, width: usize) -> String {
     let missing = width.saturating_sub(text.chars().count());
     format!("{text}{}", " ".repeat(missing))
 }
 
-/// Returns the file, line and column at which a location starts: `money.proto:9:3`.
+/// Formats the start of a location: `money.proto:9:3`.
 pub fn position(location: &Location) -> String {
     format!("{}:{}:{}", location.file, location.line, location.column)
 }

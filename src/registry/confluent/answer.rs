@@ -1,13 +1,14 @@
-//! What a live registry says about a proposed schema.
+//! Parses a live registry's response to a proposed schema.
 //!
-//! Its reasons are meant for logs. Each is one line that looks like JSON, but is none:
+//! Rejection reasons are meant for logs. Each is a single line that resembles JSON but is not valid
+//! JSON:
 //!
 //! ```text
 //! {errorType:"ONEOF_FIELD_REMOVED", description:"The new schema is missing a oneof field at path
 //! '#/Order/pay/4' in the old schema"}
 //! ```
 //!
-//! Other registries with the same interface use other words, or none at all.
+//! Other Confluent-compatible registries use different wording, or give no reasons at all.
 
 use std::sync::LazyLock;
 
@@ -19,54 +20,50 @@ use crate::model::FileViolation;
 use crate::registry::pulsar::rules::registry_rejects;
 use crate::wording;
 
-/// How many reasons of one answer are reported.
+/// The maximum number of reasons reported per response.
 const MAX_REASONS: usize = 1_000;
 
-/// How the messages start that only repeat the old schema and the settings.
+/// Prefixes of messages that only echo the old schema or the settings.
 const CONTEXT_STARTS: [&str; 3] = ["{oldSchema", "{validateFields", "{compatibility"];
 
-/// Finds the name of a reason. Before version 7.4, its key was `type`.
+/// Extracts a reason's name. Before version 7.4, the key was `type`.
 static NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r#"(?:errorType:|type[:=])\s*["']?([A-Z][A-Z_]+)"#).ok());
 
-/// Finds the sentence of a reason, in which quotes are not escaped.
+/// Extracts a reason's description, which can contain unescaped quotes.
 static SENTENCE: LazyLock<Option<Regex>> = LazyLock::new(|| {
     Regex::new(r#"description:\s*["'](.*?)["'](?:, additionalInfo:.*)?\}?$"#).ok()
 });
 
-/// Finds the path of a Protobuf declaration.
+/// Extracts the path of a Protobuf declaration.
 static PATH: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"'#/([\w./]+)'").ok());
 
-/// Whether a live registry would take the proposed schema.
+/// Whether a live registry would accept the proposed schema.
 #[derive(Clone, Debug)]
 pub enum LiveResponse {
-    /// It is compatible.
     Accepted,
-    /// It is not compatible, but equals the version with this number, so nobody checks that.
+    /// The schema is incompatible, but it equals this registered version, so the check is skipped.
     Registered(u64),
-    /// It is rejected.
     Rejected(LiveRejection),
 }
 
-/// A schema that a live registry rejects.
+/// A rejection by a live registry.
 #[derive(Clone, Debug)]
 pub struct LiveRejection {
-    /// The name of the subject.
     pub subject: String,
-    /// Why. Some registries do not say.
+    /// Can be empty, since some registries give no reasons.
     pub reasons: Vec<LiveReason>,
 }
 
 impl LiveRejection {
-    /// Makes a violation about the whole subject, for those of the `reasons` that name no
-    /// declaration.
+    /// Creates a subject-level violation for `reasons` that do not identify a declaration.
     pub fn violation_about_subject(&self, reasons: &[&LiveReason]) -> FileViolation {
         let sentences = reasons.iter().map(|reason| match &reason.name {
             Some(name) => format!("{} ({name})", reason.sentence),
             None => reason.sentence.clone(),
         });
         let why = if reasons.is_empty() {
-            "it gives no reason; removed fields and messages are common ones".to_owned()
+            "no reason given; common causes are removed fields and messages".to_owned()
         } else {
             wording::shorten(sentences.format("; ").to_string())
         };
@@ -77,19 +74,19 @@ impl LiveRejection {
     }
 }
 
-/// One of the reasons that a live registry gives.
+/// A rejection reason from a live registry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LiveReason {
-    /// The registry's name for it, such as `MESSAGE_REMOVED`.
+    /// The registry's error type, such as `MESSAGE_REMOVED`.
     pub name: Option<String>,
-    /// The names and the field number that lead to a Protobuf declaration: `Order/pay/4`.
+    /// The path to a Protobuf declaration, made of names and a field number: `Order/pay/4`.
     pub path: Option<String>,
-    /// The reason in the registry's words.
+    /// The registry's own description.
     pub sentence: String,
 }
 
 impl LiveReason {
-    /// Parses the messages of a rejection, each of which has one line of a limited length.
+    /// Parses rejection messages. Each must be a single line of bounded length.
     pub fn parse_all(messages: impl Iterator<Item = String>) -> Vec<Self> {
         messages
             .filter(|message| !is_context(message))
@@ -99,7 +96,7 @@ impl LiveReason {
             .collect()
     }
 
-    /// Makes the reason of a registry that cannot parse the schema, and says `why`.
+    /// Creates a reason for a schema that the registry cannot parse.
     pub fn invalid_schema(why: String) -> Self {
         Self {
             name: Some(INVALID_SCHEMA.to_owned()),
@@ -122,7 +119,7 @@ fn is_context(message: &str) -> bool {
     starts.any(|start| message.starts_with(start))
 }
 
-/// Returns the first group of a pattern, if that matches.
+/// Returns the first capture group if `pattern` matches.
 fn find(pattern: Option<&Regex>, message: &str) -> Option<String> {
     let groups = pattern?.captures(message)?;
     Some(groups.get(1)?.as_str().to_owned())

@@ -1,5 +1,5 @@
-//! What the registry rejects in Avro: an invalid schema, and whatever Avro's own check of a reader
-//! and a writer finds. Logical types mean nothing to either.
+//! The registry's Avro rules. It rejects invalid schemas and anything that fails Avro's own
+//! reader/writer compatibility check. Logical types are ignored.
 
 use super::words::{INVALID_SCHEMA, describe_edit, describe_invalid};
 use crate::lang::avro::{
@@ -8,7 +8,7 @@ use crate::lang::avro::{
 use crate::model::{Change, DedupKey, Description, Direction, OldNew, Property, Violation};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Returns a violation for each part of a schema that keeps the registry from parsing it.
+/// Returns a violation for each part of a schema that the registry cannot parse.
 pub fn invalid_parts(schema: &AvroSchema) -> Vec<Violation<AvroNode>> {
     schema
         .invalid_parts()
@@ -17,7 +17,7 @@ pub fn invalid_parts(schema: &AvroSchema) -> Vec<Violation<AvroNode>> {
         .collect()
 }
 
-/// Returns what the registry rejects in each direction.
+/// Returns the registry's rejections in both directions.
 pub fn rejections(schemas: OldNew<&AvroSchema>) -> Vec<Violation<AvroNode>> {
     let mut violations = Vec::new();
     for direction in Direction::BOTH {
@@ -32,7 +32,7 @@ pub fn rejections(schemas: OldNew<&AvroSchema>) -> Vec<Violation<AvroNode>> {
     violations
 }
 
-/// Whether the registry takes two schemas for the same one.
+/// Whether the registry considers two schemas identical.
 pub fn are_same(schemas: OldNew<&AvroSchema>) -> bool {
     schemas.old.to_json() == schemas.new.to_json()
 }
@@ -47,20 +47,20 @@ fn invalid_violation(part: InvalidPart) -> Violation<AvroNode> {
     let (property, why, help) = match kind {
         InvalidPartKind::Name => (
             Property::Name,
-            format!("`{value}` has a character that no name may have"),
+            format!("`{value}` contains a character that is not allowed in names"),
             "use only letters, digits and `_`",
         ),
         InvalidPartKind::Default => (
             Property::Default,
-            format!("the default of `{element}` does not fit its type"),
-            "correct the default, or remove it",
+            format!("the default of `{element}` does not match its type"),
+            "fix or remove the default",
         ),
     };
 
     let node = AvroNode::described(OldNew::only_new(offset), describe_invalid(&why, help));
     let changes = vec![Change::added(property, value)];
     let mut violation = Violation::new(&registry_rejects::RULE, element, changes, node);
-    // That is also the deduplication key of our own rules for a default that a reader cannot use.
+    // Our own rules use the same deduplication key for unusable defaults.
     violation.dedup_key = DedupKey::Identity;
     violation.rejected_as(Some(INVALID_SCHEMA))
 }
@@ -100,19 +100,20 @@ fn describe(incompatibility: &Incompatibility) -> Description {
         }
         IncompatibilityKind::Name => describe_edit(
             &format!("`{old}` was replaced by `{new}`"),
-            "keep the name of the type",
+            "keep the original type name",
         ),
         IncompatibilityKind::MissingDefault => describe_edit(
-            &format!("only one version has the field `{element}`, and without a default"),
-            "give a field a default when it is added, and register one before it is removed",
+            &format!("field `{element}` was added or removed without a default"),
+            "give the field a default; to remove it, first register a version with that default",
         ),
         IncompatibilityKind::MissingSymbol => describe_edit(
-            &format!("only one version has the symbol `{element}`"),
-            "keep the symbols, unless the version that lacks one has a `default` for the enum",
-        ),
+            &format!("symbol `{element}` was added or removed"),
+            "keep the symbols unchanged",
+        )
+        .or("give the enum a `default` in the version without the symbol"),
         IncompatibilityKind::AmbiguousAlias => describe_invalid(
-            &format!("the name and the aliases of `{element}` match several fields"),
-            "remove the alias that is the name of another field",
+            &format!("the name and aliases of `{element}` match multiple fields"),
+            "remove the alias that matches another field's name",
         ),
     }
 }

@@ -1,9 +1,8 @@
-//! Turns the reasons of a live registry into violations, each as close to the edit as possible.
+//! Converts a live registry's rejection reasons into violations, located as precisely as possible.
 //!
-//! 1. If our copy of the rules rejects the same, its violation is taken. It knows most about the
-//!    edit.
-//! 2. Otherwise, the path in the reason leads to a declaration.
-//! 3. What is left is about the whole subject.
+//! 1. If our copy of the rules rejects the same edit, use its violation, which has the most detail.
+//! 2. Otherwise, resolve the path in the reason to a declaration.
+//! 3. Report any remaining reasons against the whole subject.
 
 use std::sync::Arc;
 
@@ -15,7 +14,7 @@ use crate::model::OldNew;
 use crate::registry::confluent::{LiveReason, LiveRejection};
 use crate::registry::request::CheckRequest;
 
-/// Returns the violations for a live registry's rejection, by the three steps above.
+/// Converts a live rejection into violations, as described in the module docs.
 pub(super) fn rejections(
     engines: &Engines,
     request: &CheckRequest,
@@ -35,8 +34,8 @@ pub(super) fn rejections(
         ..Pair::default()
     });
 
-    // A rejection must never go unreported. But next to another one, a reason without a name is
-    // probably about the same edit.
+    // A rejection must never go unreported. If another violation exists, though, an unnamed reason
+    // probably refers to the same edit.
     let is_explained = pairs.iter().any(|pair| !pair.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
         let violation = rejection.violation_about_subject(&unplaced);
@@ -45,7 +44,7 @@ pub(super) fn rejections(
     pairs
 }
 
-/// Returns what both our copy of the rules and the registry reject.
+/// Returns the rejections on which our copy of the rules and the registry agree.
 fn confirmed_rejections(
     engines: &Engines,
     request: &CheckRequest,
@@ -59,8 +58,7 @@ fn confirmed_rejections(
     pairs
 }
 
-/// Takes the reasons that are not among the `confirmed` rejections. Returns the violations of those
-/// that name a declaration, and the others.
+/// Splits the reasons not covered by `confirmed` into located violations and unlocated reasons.
 fn split_unconfirmed<'r>(
     reasons: Vec<PlacedReason<'r>>,
     confirmed: &[Pair],
@@ -80,7 +78,7 @@ fn split_unconfirmed<'r>(
     (at_paths, unplaced)
 }
 
-/// Finds the Protobuf declaration that each reason names.
+/// Resolves each reason to a Protobuf declaration.
 fn place_reasons<'r>(
     engines: &Engines,
     indices: Option<OldNew<usize>>,
@@ -102,15 +100,15 @@ fn place_reasons<'r>(
         .collect()
 }
 
-/// A reason, and the declaration that it names.
+/// A reason and the declaration it refers to.
 struct PlacedReason<'r> {
     reason: &'r LiveReason,
-    /// The violation about that declaration, if there is one.
+    /// The violation at the reason's path, if the path resolves.
     at_path: Option<AnyViolation>,
 }
 
 impl PlacedReason<'_> {
-    /// Whether it says the same as a violation of our rules.
+    /// Whether this reason describes the same problem as `violation`.
     fn confirms(&self, violation: &AnyViolation) -> bool {
         let name = violation
             .registry_rejection

@@ -1,11 +1,12 @@
-//! What Confluent's Schema Registry rejects, as version 8.3.1 does with its default settings.
+//! Emulates Confluent Schema Registry 8.3.1 with default settings.
 //!
-//! The registry does not ask who can read whom, but has rules of its own: it accepts a renumbered
-//! field, and refuses to lose a message that nobody uses. `docs/contributing/confluent-contract.md`
-//! lists them. They are in [`protobuf`] and [`avro`], and `answer` reads what a live registry says.
+//! The registry applies its own rules instead of checking readability. For example, it accepts a
+//! renumbered field but rejects removing an unused message. The rules are listed in
+//! `docs/contributing/confluent-contract.md` and implemented in [`protobuf`] and [`avro`]. `answer`
+//! parses responses from a live registry.
 //!
-//! Each rejection is a violation of `REGISTRY_REJECTS`. It has the element and the deduplication
-//! key that our own rules give to the same edit, so that users get one finding for both.
+//! Each rejection is a `REGISTRY_REJECTS` violation. It uses the same element and deduplication key
+//! as our own rules do for that edit, so users see a single finding.
 
 mod words;
 mod answer;
@@ -27,8 +28,8 @@ use crate::lang::{Engines, Mode, Pair};
 use crate::model::{Broker, OldNew, Origin, Strategy};
 use crate::parallel::lock;
 
-/// A registry with Confluent's interface. Implementations differ, so the response of a live one
-/// takes precedence over our copy of the rules.
+/// A Confluent-compatible registry. Implementations differ, so a live response takes precedence
+/// over our copy of the rules.
 pub struct Confluent<'a> {
     live: Option<&'a LiveResponse>,
     /// In an audit, the subjects of each version that are already registered.
@@ -119,7 +120,7 @@ impl Registry for Confluent<'_> {
 fn reused(version: &str) -> Evaluation {
     let mut evaluation = Evaluation::from(RegistryVerdict::Reused);
     evaluation.diagnostics.note(format!(
-        "the registry takes the schema without a check, because it equals {version}"
+        "the registry accepts the schema without a check, because it equals {version}"
     ));
     evaluation
 }

@@ -12,18 +12,19 @@ use crate::lang::{AnyViolation, Engines, Pair};
 use crate::model::OldNew;
 use crate::registry::request::CheckRequest;
 
-/// The proposed subjects that equal an existing version, and are accepted without a check.
+/// The proposed subjects that equal an existing version, and so are accepted without a check.
 #[derive(Default)]
 pub(super) struct KnownSubjects {
     files: HashSet<FileId>,
-    /// The Avro schemas that equal no existing version, as JSON. `None` if none is known.
+    /// The JSON of the Avro schemas that match no existing version. `None` treats all schemas as
+    /// unknown.
     unknown_schemas: Option<HashSet<String>>,
-    /// The index of the oldest version that is needed to find them all.
+    /// The index of the oldest version needed to match all known subjects.
     pub(super) since: Option<usize>,
 }
 
 impl KnownSubjects {
-    /// Looks for each subject of the proposed version in the earlier ones, newest first.
+    /// Searches earlier versions for each proposed subject, newest first.
     pub(super) fn find(engines: &Engines, proposed: usize) -> Self {
         let digests = |index| {
             engines
@@ -77,8 +78,8 @@ fn different_schemas(plan: &AvroPlan) -> HashSet<String> {
     different.map(|pair| pair.new.schema.to_json()).collect()
 }
 
-/// Returns the rejections of the subjects that are not `known`: one pair for those that the
-/// registry cannot parse, and one for each compared version.
+/// Returns the rejections for subjects not in `known`: one pair for unparsable schemas, plus one
+/// per compared version.
 pub(super) fn rejections(
     engines: &Engines,
     request: &CheckRequest,

@@ -1,12 +1,12 @@
-//! What the broker makes of the violations about two Avro schemas.
+//! Determines which Avro violations the broker rejects.
 //!
-//! It only asks Avro's own compatibility check, which misses some of what `avro` finds.
+//! The broker relies on Avro's own compatibility check, which misses some problems that `avro`
+//! finds.
 
 use crate::lang::avro::AvroNode;
 use crate::model::{BrokerFacts, LineForm, Violation, WriterReader};
 
-/// Returns what the broker logs for a violation about Avro schemas, or `None` if it accepts the
-/// change.
+/// Returns the details the broker logs for an Avro violation, or `None` if it accepts the change.
 pub fn avro_rejection(violation: &Violation<AvroNode>) -> Option<Box<BrokerFacts>> {
     if !violation.node.is_rejected_by_avro() {
         return None;

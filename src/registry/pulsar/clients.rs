@@ -1,4 +1,4 @@
-//! Finds the clients that the broker rejects although their schemas are registered or accepted.
+//! Finds clients that the broker rejects even though their schemas are registered or accepted.
 
 use std::sync::Arc;
 
@@ -12,11 +12,11 @@ use crate::parallel;
 use crate::registry::pulsar::{Action, PlannedStep, ReturningClient};
 use crate::registry::request::{CheckRequest, Comparisons};
 
-/// With fewer versions than this, starting threads takes longer than asking about their consumers.
+/// Below this many versions, spawning threads costs more than checking the consumers.
 const MIN_PARALLEL_VERSIONS: usize = 16;
 
-/// Returns notes on the broker's verdict in a check, and the rejection of a consumer with a schema
-/// that is accepted from a producer. `topic` is `None` if whole files are compared.
+/// Returns notes on the broker's verdict, plus a rejection if the schema is accepted from a
+/// producer but not from a consumer. `topic` is `None` if whole files are compared.
 pub(super) fn advice(
     topic: Option<&TopicHistory>,
     request: &CheckRequest,
@@ -45,7 +45,7 @@ pub(super) fn advice(
             None => " until a producer has registered it",
         };
         notes.note(format!(
-            "a producer with this schema is accepted, but a consumer with it is refused by \
+            "a producer with this schema is accepted, but a consumer is rejected by \
              {}{until}: {}; `--as consume` shows why",
             rejection.broker_name(),
             rejection.cause()
@@ -60,11 +60,10 @@ struct RejectedViolation {
     broker_line: String,
 }
 
-/// Finds out which clients the broker would reject on a topic with this history: a consumer with
-/// any of its versions, or a producer that sends the latest schema in other bytes.
+/// Finds the clients that the broker would reject on this topic: consumers using any registered
+/// version, and producers that serialize the latest schema differently.
 ///
-/// Returns `None` unless all versions could be read. The `matrix`
-/// only saves work.
+/// Returns `None` if any version is unreadable. `matrix` is only an optimization.
 pub fn rejected_clients(
     topic: &TopicHistory,
     matrix: Option<&Matrix>,
@@ -97,7 +96,7 @@ pub fn rejected_clients(
     })
 }
 
-/// Whether something is `rejected` in the answer to a request, but nothing without PIP-246.
+/// Whether the request is rejected only because of PIP-246.
 fn needs_pip_246(
     topic: Option<&TopicHistory>,
     request: &CheckRequest,
@@ -108,7 +107,7 @@ fn needs_pip_246(
         return false;
     }
 
-    // The root-name checker compares no declarations, so all that it rejects is in its plan.
+    // The root-name checker does not compare declarations, so the plan contains all its rejections.
     topic.is_none_or(|topic| {
         !topic
             .plan(&request.with_checker(Checker::RootName))
@@ -116,11 +115,11 @@ fn needs_pip_246(
     })
 }
 
-/// Returns a note if a client would be rejected for sending other bytes for Protobuf files that
-/// count as a registered version. We cannot know which bytes a client makes of them.
+/// Returns a note if Protobuf files match a registered version, but a client that serializes them
+/// differently would be rejected. We cannot know the exact bytes a client will send.
 fn with_other_bytes(topic: &TopicHistory, request: &CheckRequest) -> Option<String> {
     let proposed = topic.stored(request.proposed, None)?;
-    // The registry recognizes an Avro schema by its meaning, not by its bytes.
+    // The registry matches Avro schemas structurally, not byte for byte.
     if !proposed.is_from_files() || proposed.schema_type().is_avro() {
         return None;
     }
@@ -132,15 +131,15 @@ fn with_other_bytes(topic: &TopicHistory, request: &CheckRequest) -> Option<Stri
     };
     let rejection = rejection(topic, &request, None, &[])?;
     Some(format!(
-        "{} refuses a client that sends other bytes for this schema, as one in another language \
-         may: {}",
+        "{} rejects clients that serialize this schema differently, as clients in other \
+         languages may: {}",
         rejection.broker_name(),
         rejection.broker_line
     ))
 }
 
-/// Returns why the broker rejects a consumer with the proposed schema of a request, although it
-/// has accepted that from a producer. `reused` is the index of the version that it counts as.
+/// Returns the broker's reason for rejecting a consumer whose schema it accepted from a producer.
+/// `reused` is the index of the matching registered version.
 fn rejected_consumer(
     topic: &TopicHistory,
     request: &CheckRequest,
@@ -153,9 +152,9 @@ fn rejected_consumer(
     }
 
     let index = match reused {
-        // Protobuf files have no bytes of their own, so they come with those of that version.
+        // Protobuf files have no serialized form, so assume the bytes of the reused version.
         Some(index) if !proposed.schema_type().is_avro() => index,
-        // Such a strategy has already asked all that a consumer is asked.
+        // A backward strategy already covers everything checked for a consumer.
         None if request.strategy.directions().contains(&Direction::Backward) => {
             return None;
         }
@@ -173,7 +172,7 @@ fn rejected_consumer(
     rejection(topic, &consumer, None, &[])
 }
 
-/// Returns what a broker is asked when a `client` connects with the version that has this `index`.
+/// Builds the request for `client` connecting with version `index`.
 fn returning(
     topic: &TopicHistory,
     client: ReturningClient,
@@ -191,7 +190,7 @@ fn returning(
     }
 }
 
-/// Returns why the broker rejects the proposed version of a request, if it does.
+/// Returns the broker's reason for rejecting `request`, if any.
 pub(super) fn rejection(
     topic: &TopicHistory,
     request: &CheckRequest,
@@ -216,7 +215,7 @@ pub(super) fn rejection(
     })
 }
 
-/// Carries out the plan for a request one step at a time, until the broker rejects something.
+/// Executes the plan for `request` until the broker's first rejection.
 fn first_rejected(
     topic: &TopicHistory,
     request: &CheckRequest,
@@ -241,7 +240,7 @@ fn first_rejected(
 
 /// Whether a step compares two versions that the matrix shows as compatible.
 fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix) -> bool {
-    // The matrix does not compare identical versions. With other bytes, the broker does.
+    // The matrix skips identical versions, but the broker compares them if their bytes differ.
     if request.has_other_bytes {
         return false;
     }
@@ -259,7 +258,7 @@ fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix)
     })
 }
 
-/// Returns what a rejection means for the audit. It counts like the break that causes it.
+/// Returns the audit verdict for a rejection, which is inherited from the underlying break.
 fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding]) -> Verdict {
     if is_accepted(violation, findings) || topic.options().levels.level(violation) < Level::Error {
         Verdict::Compatible
@@ -270,10 +269,10 @@ fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding])
     }
 }
 
-/// Whether the breaks of the declaration that a violation is about are all accepted.
+/// Whether every break in the violation's declaration has been accepted.
 ///
-/// The violation itself may be none of them: a consumer with an old version proposes to undo a
-/// change.
+/// The violation itself need not be among them, since a consumer with an old version effectively
+/// proposes the reverse change.
 fn is_accepted(violation: &AnyViolation, findings: &[Finding]) -> bool {
     let mut about_it = findings
         .iter()

@@ -1,13 +1,13 @@
-//! The lines that the broker logs when it rejects a schema (contract, section 3).
+//! The lines the broker logs when it rejects a schema (contract, section 3).
 //!
-//! Reports show them exactly as the broker would, so none of this wording is ours to improve.
+//! Reports reproduce these lines verbatim, so do not change their wording.
 
 use std::fmt::Display;
 
 use crate::model::{BrokerFacts, Fingerprint, LineForm, Rule, Strategy, Violation};
 use crate::wording::cut_utf16;
 
-/// The length of the longest line, in UTF-16 units.
+/// The maximum line length, in UTF-16 code units.
 const MAX_LINE_LENGTH: usize = 2_048;
 
 /// The comparison in which the broker rejects a violation.
@@ -15,9 +15,9 @@ const MAX_LINE_LENGTH: usize = 2_048;
 pub struct LineContext {
     /// The strategy that the checker was called with.
     pub strategy: Option<Strategy>,
-    /// The number of the existing version, if it is known.
+    /// The existing version's number, if known.
     pub existing_version: Option<u64>,
-    /// The fingerprint of the existing version, if it is known.
+    /// The existing version's fingerprint, if known.
     pub existing_fingerprint: Option<Fingerprint>,
 }
 
@@ -44,15 +44,15 @@ pub fn for_violation<S>(violation: &Violation<S>, context: LineContext) -> Optio
     }
 }
 
-/// Cuts a line where the broker cuts it.
+/// Truncates a line to the broker's limit.
 pub(super) fn cut(line: &str) -> String {
     cut_utf16(line, MAX_LINE_LENGTH)
 }
 
-/// Builds a line of the checker for native schemas: `RULE: key=value, key=value`.
+/// Builds a native checker log line: `RULE: key=value, key=value`.
 pub(super) struct RuleLine {
     rule: &'static Rule,
-    /// What follows the colon, without the commas.
+    /// The comma-separated items after the colon.
     items: Vec<String>,
 }
 
@@ -82,7 +82,7 @@ impl RuleLine {
         self.items.push(text.to_owned());
     }
 
-    /// Adds the facts that are known, in the broker's order.
+    /// Appends the known facts in the broker's order.
     pub(super) fn add_facts(&mut self, facts: &BrokerFacts) {
         self.add_if_known("schema", facts.schema);
         self.add_if_known("path", facts.path.as_ref());
@@ -95,7 +95,7 @@ impl RuleLine {
         self.add_if_known("limit", facts.limit);
     }
 
-    /// Returns the line, cut where the broker cuts it.
+    /// Returns the line, truncated to the broker's limit.
     pub(super) fn finish(self) -> String {
         cut(&format!("{}: {}", self.rule.id, self.items.join(", ")))
     }

@@ -1,4 +1,4 @@
-//! The verdict of a live broker, which ignores the profile and the strategy that the user chose.
+//! The verdict of a live broker, which ignores the user's choice of profile and strategy.
 
 use super::registry::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
@@ -41,7 +41,7 @@ impl Registry for LiveTopic {
 impl LiveTopic {
     /// Returns a rejection that the comparisons for `request` cannot have found.
     fn missed_rejection(&self, scope: &Scope, request: &CheckRequest) -> Option<RejectionReason> {
-        // A topic without versions names no root message, so whole files were checked.
+        // A topic with no versions has no root message, so whole files were checked.
         let Some(topic) = scope.topic() else {
             let is_producer = request.broker.operation == Some(Operation::Register);
             return (is_producer && request.broker.no_auto_update)

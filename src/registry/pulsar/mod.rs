@@ -1,13 +1,13 @@
-//! Everything that knows Pulsar: the schemas that its registry stores, what it does with a new one,
-//! and what its broker logs.
+//! Pulsar support: stored schemas, registry behavior and broker log lines.
 //!
-//! With the profile `pulsar`, `protoward` must reject exactly what the broker rejects, and for the
-//! same reason. The contract, `docs/contributing/contract.md`, describes how the broker decides.
+//! With the `pulsar` profile, `protoward` must reject exactly the same schemas as the broker, for
+//! the same reasons. The contract, `docs/contributing/contract.md`, specifies the broker's
+//! behavior.
 //!
-//! A [`StoredSchema`] is one version of a topic's schema. A `SchemaProposal` offers a new one to
-//! the `registry`, and its `RegistryPlan` lists the comparisons and rejections that follow. The
-//! rules for comparisons are those of `protobuf` and `avro`. `native_checker` and `avro_checker`
-//! know which of their violations the broker rejects, and in which order, and `line` what it logs.
+//! A [`StoredSchema`] is one version of a topic's schema. A `SchemaProposal` submits a new version
+//! to the `registry`, producing a `RegistryPlan` of comparisons and rejections. Comparisons use the
+//! rules in `protobuf` and `avro`. `native_checker` and `avro_checker` determine which violations
+//! the broker rejects and in which order, and `line` formats its log output.
 
 mod stored;
 pub mod rules;
@@ -35,7 +35,7 @@ use super::{Registry, Scope};
 use crate::lang::Mode;
 use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients};
 
-/// Pulsar's registry. Its checkers run as a part of the comparisons.
+/// Pulsar's registry. Its checkers run as part of the comparisons.
 pub struct Pulsar {
     pub broker: Broker,
 }
@@ -85,7 +85,7 @@ impl Registry for Pulsar {
         matrix: Option<&Matrix>,
         findings: &[Finding],
     ) -> Option<RejectedClients> {
-        // Clients meet the checker of PIP-246, so the results of another checker do not apply.
+        // Clients are checked under PIP-246, so results from a different checker do not apply.
         let matrix = matrix.filter(|_| self.broker.checker == Checker::Advanced);
         clients::rejected_clients(scope.topic()?, matrix, findings)
     }

@@ -1,11 +1,11 @@
-//! What users should know about a topic although the broker accepts their schema: where it checks
-//! less than they think, and where it is going to reject a later one.
+//! Notes about schemas that the broker accepts: cases where it checks less than users expect, or
+//! will reject a later schema.
 
 use super::stored::StoredSchema;
 use crate::model::{OldNew, Version};
 
-/// Returns the notes about the schemas of a topic, oldest first. A version that could not be read
-/// is `None`.
+/// Returns the notes for a topic. `versions` is ordered oldest first, with `None` for unreadable
+/// versions.
 pub fn about_topic(versions: &[Option<&StoredSchema>]) -> Vec<String> {
     let (latest, proposed) = match *versions {
         [] => return Vec::new(),
@@ -16,9 +16,8 @@ pub fn about_topic(versions: &[Option<&StoredSchema>]) -> Vec<String> {
     let mut notes = Vec::new();
     if latest.or(proposed).is_some_and(has_legacy_part) {
         notes.push(
-            "a legacy PROTOBUF schema describes Protobuf data in Avro's terms, and by default, \
-             brokers accept any change to it; to find out what happens to values, compare the \
-             `.proto` files"
+            "a legacy PROTOBUF schema describes Protobuf data as Avro, and brokers accept any \
+             change to it by default; compare the `.proto` files to see the effect on values"
                 .to_owned(),
         );
     } else if let (Some(old), Some(new)) = (latest, proposed) {
@@ -28,10 +27,10 @@ pub fn about_topic(versions: &[Option<&StoredSchema>]) -> Vec<String> {
     notes
 }
 
-/// Says that a `version` has an Avro field whose default does not fit its type, and `why`.
+/// Returns the note for a `version` with an Avro default that does not match its field's type.
 pub fn invalid_default(version: &Version, why: &str) -> String {
     let name = version.name();
-    format!("because of {name}, a registry may refuse to register schemas: {why}")
+    format!("because of {name}, a registry may reject new schemas: {why}")
 }
 
 fn has_legacy_part(schema: &StoredSchema) -> bool {
@@ -41,7 +40,7 @@ fn has_legacy_part(schema: &StoredSchema) -> bool {
         .any(|part| part.schema.schema_type().is_legacy())
 }
 
-/// The broker does not notice new types of key and value if the bytes stay the same.
+/// The broker misses changes to the key and value types if the bytes stay the same.
 fn other_component_types(schemas: OldNew<&StoredSchema>) -> Option<String> {
     let components = schemas.map(StoredSchema::components).both()?;
     let OldNew { old, new } = components.map(|parts| {
@@ -55,14 +54,14 @@ fn other_component_types(schemas: OldNew<&StoredSchema>) -> Option<String> {
         return None;
     }
     Some(format!(
-        "the types of key and value changed from {old} to {new}, so readers may fail"
+        "the key and value types changed from {old} to {new}, so readers may fail"
     ))
 }
 
-/// Pulsar refuses to register any schema if a version that it stores has an invalid default.
+/// Pulsar rejects every registration if any stored version has an invalid default.
 fn latest_invalid_default(versions: &[Option<&StoredSchema>]) -> Option<String> {
     for schema in versions.iter().rev().flatten() {
-        // In a file, a comparison finds the default, unless there is nothing to compare with.
+        // For files, the comparison already reports the default, unless there is only one version.
         if schema.is_from_files() && versions.len() > 1 {
             continue;
         }

@@ -1,4 +1,4 @@
-//! Warns about a producer that returns to an old version.
+//! Warns when a producer rolls back to an old version.
 //!
 //! The broker reuses that version without a check, even if current consumers cannot read it.
 
@@ -7,7 +7,7 @@ use crate::lang::{AnyViolation, Pair};
 use crate::model::{Broker, Levels, Strategy};
 use crate::registry::request::CheckRequest;
 
-/// Returns the problems that consumers of later versions have with the `reused` one.
+/// Returns the problems that consumers on later versions would have reading version `reused`.
 pub(super) fn warnings(topic: &TopicHistory, request: &CheckRequest, reused: usize) -> Vec<Pair> {
     let later = reused + 1..request.existing.end;
     if later.is_empty() {

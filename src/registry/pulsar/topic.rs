@@ -1,4 +1,4 @@
-//! Compares the versions of a topic, in the order in which the registry does.
+//! Compares a topic's versions in the same order as the registry.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use crate::registry::request::{CheckRequest, Comparisons};
 pub struct TopicHistory {
     /// `None` for an unreadable version.
     schemas: Vec<Option<StoredSchema>>,
-    /// Whether an error may have hidden versions.
+    /// Whether versions may be missing because of an error.
     pub may_lack_versions: bool,
     whole: Engines,
     key: Engines,
@@ -37,7 +37,7 @@ impl TopicHistory {
         }
     }
 
-    /// Returns the same versions, to be compared by the broker's rules.
+    /// Returns a copy of this history that uses the `pulsar` profile.
     pub(super) fn with_broker_profile(&self) -> Self {
         let mut options = self.options().clone();
         options.levels.profile = Profile::Pulsar;
@@ -67,7 +67,7 @@ impl TopicHistory {
         part(self.schemas[index].as_ref()?, component)
     }
 
-    /// Makes all comparisons that the registry would make if none failed.
+    /// Runs all of the registry's comparisons, without stopping at the first failure.
     pub fn compare(&self, request: &CheckRequest) -> Comparisons {
         let RegistryPlan { steps, reused } = self.plan(request);
         let pairs = steps
@@ -82,12 +82,12 @@ impl TopicHistory {
         notes::about_topic(&self.schemas.iter().map(Option::as_ref).collect::<Vec<_>>())
     }
 
-    /// Returns the fingerprint of the existing schema of a pair, if the registry stores it.
+    /// Returns the fingerprint of a pair's existing schema, if it is stored in the registry.
     pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
         self.stored(pair.existing?, pair.component)?.fingerprint()
     }
 
-    /// Returns the line that the broker logs for a violation, if it rejects that.
+    /// Returns the broker's log line for a violation, or `None` if the broker accepts it.
     pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
         violation.broker_rejection.as_ref()?;
         let context = LineContext {

@@ -1,7 +1,7 @@
-//! Makes a check cover the same files as buf does.
+//! Makes the translated settings cover the same files as buf.
 //!
-//! By itself, it would also look at schemas outside of all modules, and forgive the breaks in a
-//! module's directories for tests or third-party code. Both depend on the files that exist now.
+//! By default, we would also check schemas outside all modules, and tolerate breaks in a module's
+//! test and third-party directories. Both adjustments depend on the files currently on disk.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -13,8 +13,9 @@ use crate::lang::protobuf::syntax::FileHeader;
 use crate::model::{is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile};
 
-/// Returns the directories that the subject of a module names: its own, and those in it that would
-/// otherwise be taken for tests or third-party code. `excluded` are the paths that buf skips.
+/// Returns the directories to list for a module's subject: the module's own, plus subdirectories
+/// that would otherwise be treated as test or third-party code. `excluded` holds the paths that buf
+/// skips.
 pub fn checked_directories(
     module: &BufModule,
     excluded: &BTreeSet<PathBuf>,
@@ -33,11 +34,11 @@ pub fn checked_directories(
     directories
 }
 
-/// Returns the directory that a subject must name so that the breaks in a file count.
+/// Returns the directory that a subject must list for breaks in `file` to fail the check.
 ///
-/// Whether a file is taken for a test or third-party code depends on its path from the checked
-/// directory. So this is the outermost directory from which that path looks ordinary. Returns
-/// `None` if the path from the `checked` directory already does.
+/// Test and third-party files are recognized by their path relative to the checked directory, so
+/// this picks the outermost directory from which the path looks ordinary. Returns `None` if
+/// `checked` already qualifies.
 fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
     let is_forgiven = |directory: &Path, package: &str| {
         let name = file.strip_prefix(directory).unwrap_or(file);
@@ -47,7 +48,7 @@ fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
         return None;
     }
 
-    // A file that cannot be read is left to the check, which says why.
+    // Skip unreadable files. The check will report them.
     let text = SettingsFile::read(file, &Inputs::default()).ok()?.bytes;
     let package = FileHeader::scan(&text).package;
 
@@ -60,7 +61,7 @@ fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
     Some(outermost.to_owned())
 }
 
-/// Returns the outermost paths that have some of these files, but no module.
+/// Returns the outermost paths that contain any of `files` but no module.
 pub fn paths_outside(modules: &[BufModule], files: &[PathBuf]) -> BTreeSet<PathBuf> {
     let directories = modules.iter().flat_map(BufModule::directories);
     let checked: HashSet<&Path> = directories.map(PathBuf::as_path).collect();

@@ -13,29 +13,29 @@ use crate::model::{ChangeClass, Origin, UNSTABLE, with_slashes};
 use crate::source::Source;
 use crate::vfs::{Environment, RepoPaths};
 
-/// A list that is longer than this many characters gets a line for each item.
+/// Lists wider than this many characters are written one item per line.
 const MAX_LIST_WIDTH: usize = 80;
 
-/// The settings for one module. Paths start at the working directory.
+/// The settings for one module. Paths are relative to the working directory.
 pub struct ModuleSubject {
-    /// The directory of the module, after which the subject is named.
+    /// The module directory, also used as the subject name.
     pub path: PathBuf,
     /// The directories to check.
     pub proposed: BTreeSet<PathBuf>,
     /// The files and directories that buf skips.
     pub excluded: BTreeSet<PathBuf>,
-    /// Those of them that buf still lets other files use.
+    /// The subset of `excluded` that other files can still import.
     pub ignored: BTreeSet<PathBuf>,
     pub ignores_unstable_packages: bool,
     pub policy: Policy,
 }
 
-/// Returns the settings for some subjects. The paths `outside` have schemas, but no module.
+/// Renders the settings for `subjects`. `outside` lists paths with schemas but no module.
 pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String {
     let repository = RepoPaths::here(&Environment::default());
     let mut document = DocumentMut::new();
 
-    // What all modules agree on is only said once.
+    // If all modules share a policy, write it once at the top level.
     let mut policies = subjects.iter().map(|subject| &subject.policy);
     let shared_policy = policies.all_equal_value().ok();
     if let Some(policy) = shared_policy {
@@ -50,7 +50,7 @@ pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String 
     if !outside.is_empty() {
         let mut conditions = Table::from_iter([("rule", file_skipped::RULE.id)]);
         write_path_condition(&mut conditions, outside);
-        allow(&mut document, conditions, "it is in none of buf's modules");
+        allow(&mut document, conditions, "not part of any buf module");
     }
 
     // Without a `[[subject]]`, the whole repository is checked anyway.
@@ -74,15 +74,14 @@ pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String 
 }
 
 impl ModuleSubject {
-    /// Whether it has the files that are checked if the settings have no subject.
+    /// Whether this subject covers the same files as the default subject.
     fn is_whole_repository(&self, repository: &RepoPaths) -> bool {
         let is_top = |path: &PathBuf| path_from_top(path, repository).is_empty();
         self.proposed.iter().all(is_top)
     }
 }
 
-/// Starts a `[[subject]]` table with the keys `name` and `proposed`. Its name is added to those
-/// that are `taken`.
+/// Creates a `[[subject]]` table with `name` and `proposed`, and adds the name to `taken`.
 fn subject_table(subject: &ModuleSubject, taken: &mut HashSet<String>) -> Table {
     let mut table = Table::from_iter([("name", unique_name(&subject.path, taken))]);
     let directories = subject.proposed.iter().map(|path| source_text(path));
@@ -119,7 +118,7 @@ fn change_condition(class: ChangeClass) -> Table {
     Table::from_iter([("change", class.to_string())])
 }
 
-/// Sets the key `path` of an `[[allow]]` entry, unless there are no paths.
+/// Sets the `path` key of an `[[allow]]` entry, unless `paths` is empty.
 fn write_path_condition(entry: &mut Table, paths: &BTreeSet<PathBuf>) {
     write_list(entry, "path", paths.iter().map(|path| path_pattern(path)));
 }
@@ -137,7 +136,7 @@ fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &Rep
         table["exclude"] = value(array(patterns));
     }
 
-    // We compare an excluded type where another file uses it, but buf does not.
+    // Unlike buf, we still compare an excluded type if another file uses it.
     if !subject.ignored.is_empty() {
         let mut conditions = Table::new();
         write_path_condition(&mut conditions, &subject.ignored);
@@ -146,7 +145,7 @@ fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &Rep
     }
 }
 
-/// Adds an `[[allow]]` entry with these conditions.
+/// Appends an `[[allow]]` entry.
 fn allow(table: &mut Table, mut conditions: Table, reason: &str) {
     conditions["reason"] = value(reason);
     push_table(table, "allow", conditions);
@@ -160,7 +159,7 @@ fn push_table(parent: &mut Table, key: &str, table: Table) {
     }
 }
 
-/// Sets a key that takes one text or a list, unless there is no text.
+/// Sets `key` to a single string or a list. Does nothing if `texts` is empty.
 fn write_list(table: &mut Table, key: &str, texts: impl Iterator<Item = impl Into<String>>) {
     let texts: Vec<String> = texts.map_into().collect();
     match texts.as_slice() {
@@ -170,7 +169,7 @@ fn write_list(table: &mut Table, key: &str, texts: impl Iterator<Item = impl Int
     }
 }
 
-/// Makes a list, which has a line for each item if it is long.
+/// Creates a TOML array, with one item per line if it is long.
 fn array(texts: Vec<String>) -> Array {
     let mut array = Array::from_iter(texts);
     if array.to_string().len() > MAX_LIST_WIDTH {
@@ -183,7 +182,8 @@ fn array(texts: Vec<String>) -> Array {
     array
 }
 
-/// Names a subject after its directory. In version 2, several modules can share one.
+/// Names a subject after its directory, adding a suffix if needed. In buf v2, several modules can
+/// share a directory.
 fn unique_name(path: &Path, taken: &mut HashSet<String>) -> String {
     let directory = source_text(path);
     let mut name = directory.clone();
@@ -196,7 +196,7 @@ fn unique_name(path: &Path, taken: &mut HashSet<String>) -> String {
     name
 }
 
-/// Writes a directory so that it is not taken for another kind of source, as `git:a` would be.
+/// Formats a directory so that it parses as a path, even if it is named like `git:a`.
 fn source_text(directory: &Path) -> String {
     let text = with_slashes(directory);
     if text.is_empty() {
@@ -208,8 +208,7 @@ fn source_text(directory: &Path) -> String {
     }
 }
 
-/// Returns the pattern for a path in `exclude`. It has a slash, because it would otherwise be about
-/// packages.
+/// Returns the `exclude` pattern for `path`. It needs a slash, or it would match packages.
 fn exclusion_pattern(path: &Path, repository: &RepoPaths) -> String {
     let path = globset::escape(&path_from_top(path, repository));
     if path.is_empty() {
@@ -229,7 +228,7 @@ fn path_pattern(path: &Path) -> String {
     globset::escape(&source_text(path))
 }
 
-/// Returns a path as `exclude` takes it, which is empty for the top of the repository.
+/// Returns `path` relative to the repository root, as `exclude` expects. The root itself is empty.
 fn path_from_top(path: &Path, repository: &RepoPaths) -> String {
     repository.path(&Origin::from(path)).unwrap_or_default()
 }

@@ -1,9 +1,8 @@
-//! Translates the settings of buf to `protoward.toml`, so that a team need not decide everything
-//! again.
+//! Translates a buf configuration to `protoward.toml`, preserving the team's existing policy.
 //!
-//! What buf fails must still fail, unless it hurts nobody, and what the team told buf to leave
-//! alone must pass. `workspace` reads the modules, and each becomes a subject: `policy` decides
-//! what fails in it, and `coverage` which files it has. `document` writes the result.
+//! Changes that fail in buf must still fail unless they are harmless, and changes that buf was
+//! configured to ignore must pass. `workspace` reads the modules, each of which becomes a subject.
+//! `policy` translates its rules, `coverage` selects its files, and `document` writes the result.
 
 mod rules;
 mod notes;
@@ -24,25 +23,25 @@ use workspace::{BufModule, BufWorkspace};
 use crate::model::Result;
 use crate::source;
 
-const TITLE: &str = "Settings for `protoward`, translated from those of buf.";
+const TITLE: &str = "Settings for `protoward`, translated from the buf configuration.";
 
-/// Our settings for the modules of buf.
+/// A buf configuration translated to our settings.
 pub struct Translation {
-    /// The files of buf that were read.
+    /// The buf configuration files that were read.
     pub files: Vec<PathBuf>,
-    /// The lines that say where the settings differ from those of buf.
+    /// Lines describing where the result differs from buf's behavior.
     pub notes: Vec<String>,
     /// The text of `protoward.toml`.
     pub text: String,
 }
 
 impl Translation {
-    /// Translates buf's files in the working directory, or else those below it. Returns `None` if
-    /// there are none.
+    /// Translates the buf configuration in the working directory, falling back to subdirectories.
+    /// Returns `None` if there is none.
     ///
     /// # Errors
     ///
-    /// If one cannot be read, or is not valid.
+    /// Fails if a file is unreadable or invalid.
     pub fn find() -> Result<Option<Self>> {
         let mut workspace = BufWorkspace::find()?;
         if workspace.files.is_empty() {
@@ -97,7 +96,7 @@ fn subject_for(
     let mut ignored: BTreeSet<PathBuf> = ignore.chain(&policy.ignored).cloned().collect();
     let excluded = ignored.iter().chain(&module.excludes).cloned().collect();
 
-    // If the whole module is ignored, no file is left that could use its types.
+    // If the whole module is ignored, no remaining file can use its types.
     ignored.remove(&module.path);
 
     ModuleSubject {

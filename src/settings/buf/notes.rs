@@ -1,34 +1,31 @@
-//! What a team should know about the translation of its settings, because two tools never agree
-//! exactly.
+//! Notes on where the translated settings behave differently from buf.
 
 use std::collections::BTreeSet;
 
 use crate::model::Rule;
 use crate::wording;
 
-/// Where the new settings differ from those of buf. Each is said once, however many modules there
-/// are.
+/// Differences from buf's behavior, deduplicated across modules.
 #[derive(Default)]
 pub struct TranslationNotes {
     remarks: BTreeSet<String>,
-    /// The rules that fail the check for changes that buf does not look for.
+    /// Rules that fail for changes that buf does not detect.
     new_checks: BTreeSet<&'static Rule>,
 }
 
 impl TranslationNotes {
-    /// Adds a note, which may quote anything from the files of buf.
+    /// Adds a note, which can contain arbitrary text from buf configuration files.
     pub fn add(&mut self, note: &str) {
-        // It becomes a comment in the settings, which a line break would end.
+        // The note becomes a TOML comment, so it must not contain line breaks.
         let line = note.replace(char::is_control, " ");
         self.remarks.insert(wording::shorten(line));
     }
 
-    /// Adds a rule that fails the check for changes that buf does not look for.
     pub fn add_new_check(&mut self, rule: &'static Rule) {
         self.new_checks.insert(rule);
     }
 
-    /// Returns the lines for the terminal, and for the top of the settings.
+    /// Returns the lines to print and to put at the top of the settings file.
     pub fn lines(&self) -> Vec<String> {
         let remarks = self.remarks.iter();
         let mut lines: Vec<String> = remarks.map(|note| format!("note: {note}")).collect();
@@ -36,7 +33,7 @@ impl TranslationNotes {
         let Some(width) = self.new_checks.iter().map(|rule| rule.id.len()).max() else {
             return lines;
         };
-        lines.push("note: these checks are new to you, and can fail where buf passes:".to_owned());
+        lines.push("note: these additional checks can fail where buf passes:".to_owned());
         for Rule { id, summary, .. } in &self.new_checks {
             lines.push(format!("  {id:width$}  {summary}"));
         }

@@ -1,10 +1,10 @@
-//! Decides what fails the check of a module, from the rules that buf applies to it.
+//! Translates a module's buf rules to a profile, rule levels and allow entries.
 //!
-//! The categories choose a profile. Then each counterpart of buf's rules is looked at:
+//! The buf categories determine the profile. Then, for each of our counterparts of a buf rule:
 //!
-//! - If a rule for it is on, it must fail, unless we know that no data is affected.
-//! - If the team has turned all its rules off, everywhere or for some paths, it must pass there.
-//! - If the team never asked for its rules, it is a new check if it hurts data or calls.
+//! - If any matching buf rule is enabled, it must fail, unless we know that no data is affected.
+//! - If all matching rules are disabled, globally or for some paths, it must pass there.
+//! - If no matching rule was ever selected, it becomes a new check if it affects data or calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ use crate::wording;
 /// The category that buf uses if `use` is empty.
 const DEFAULT_CATEGORY: &str = "FILE";
 
-/// Our rules that look at what buf does not: options, and the history in git.
+/// Rules that check things buf does not: options and git history.
 static BEYOND_BUF: [&Rule; 5] = [
     &field_behavior_changed::RULE,
     &http_route_changed::RULE,
@@ -33,29 +33,28 @@ static BEYOND_BUF: [&Rule; 5] = [
     &validation_tightened::RULE,
 ];
 
-/// What fails the check of a module.
+/// The translated rule configuration of a module.
 #[derive(PartialEq, Eq)]
 pub struct Policy {
     pub profile: Profile,
-    /// The levels that differ from those of the profile.
+    /// Overrides of the profile's levels.
     pub levels: BTreeMap<&'static Rule, Level>,
-    /// The exceptions that are narrower than a level.
+    /// Exemptions too narrow to express as a level.
     pub waivers: Vec<Waiver>,
-    /// The paths in which `ignore_only` leaves no rule on.
+    /// Paths for which `ignore_only` disables every rule.
     pub ignored: BTreeSet<PathBuf>,
 }
 
-/// Findings that must pass, because buf lets their changes pass. It becomes an `[[allow]]` entry,
-/// in which an empty list is no condition.
+/// An exemption for changes that buf allows. Written as an `[[allow]]` entry, in which an empty
+/// list matches everything.
 #[derive(PartialEq, Eq)]
 pub struct Waiver {
     pub target: WaiverTarget,
     pub kinds: BTreeSet<&'static str>,
     pub properties: BTreeSet<&'static str>,
     pub paths: BTreeSet<PathBuf>,
-    /// Why the rules of buf do not apply.
     cause: WaiverCause,
-    /// The names of these rules.
+    /// The buf rules that `cause` applies to.
     buf_rules: BTreeSet<&'static str>,
 }
 
@@ -66,7 +65,7 @@ pub enum WaiverTarget {
     Change(ChangeClass),
 }
 
-/// Why buf lets a change pass.
+/// Why buf allows a change.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum WaiverCause {
     Unused,
@@ -74,28 +73,28 @@ enum WaiverCause {
     IgnoreOnly,
 }
 
-/// A rule of buf, with what the settings of a module say about it.
+/// A buf rule and its configuration in one module.
 struct ConfiguredRule<'m> {
     rule: BufRule,
     state: RuleState,
-    /// The paths that `ignore_only` takes from it.
+    /// The rule's `ignore_only` paths.
     ignored: BTreeSet<&'m Path>,
 }
 
-/// Whether buf applies a rule. A greater value means that the team cares more.
+/// Whether buf applies a rule, ordered from unused to explicitly enabled.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum RuleState {
-    /// `use` does not have it.
+    /// Not selected by `use`.
     Unused,
-    /// `use` has it, but so does `except`.
+    /// Selected by `use`, but disabled by `except`.
     Excepted,
-    /// `use` has one of its categories.
+    /// Enabled through a category in `use`.
     InCategory,
-    /// `use` has its name.
+    /// Listed by name in `use`.
     Named,
 }
 
-/// For each sort of our findings, the rules of buf that fail for the same changes.
+/// Maps each counterpart to the buf rules that detect the same changes.
 type RulesByCounterpart<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'m>>>;
 
 impl Policy {
@@ -115,7 +114,7 @@ impl Policy {
             ignored: paths_ignored_by_all(rules.iter()),
         };
 
-        // The levels come first, because waivers are only needed for what these still report.
+        // Set the levels first, since only findings that are still reported need waivers.
         policy.raise_levels(&by_counterpart);
         if only_numbers_must_be_reserved(&rules) {
             policy.levels.insert(&name_reused::RULE, Level::Off);
@@ -134,12 +133,12 @@ impl Policy {
         policy
     }
 
-    /// Makes an error of each rule that stands for one that is on in buf.
+    /// Raises the counterparts of enabled buf rules to errors.
     fn raise_levels(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
         for (Counterpart { rule, .. }, rules) in by_counterpart {
             let must_fail = match state_of(rules) {
                 RuleState::Named => true,
-                // A team that chose a category for data has no use for findings about code.
+                // A category that protects data should not enable findings about generated code.
                 RuleState::InCategory => !matches!(rule.levels, Levels::Api | Levels::Removal),
                 RuleState::Excepted | RuleState::Unused => false,
             };
@@ -149,9 +148,9 @@ impl Policy {
         }
     }
 
-    /// Turns off each rule that only stands for rules in `except`.
+    /// Turns off each rule whose buf equivalents are all in `except`.
     fn turn_off_excepted_rules(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
-        // The map is sorted, so the counterparts with the same rule of ours follow each other.
+        // The map is sorted, so counterparts with the same rule are adjacent.
         let entries = by_counterpart.iter();
         let groups = entries.chunk_by(|(counterpart, _)| counterpart.rule);
         for (rule, group) in &groups {
@@ -162,8 +161,7 @@ impl Policy {
         }
     }
 
-    /// Returns a waiver that lets the findings of a counterpart pass where none of its `buf_rules`
-    /// applies. Returns `None` if no waiver is needed.
+    /// Returns a waiver for `counterpart` wherever none of `buf_rules` applies, if one is needed.
     fn waiver_for(
         &self,
         counterpart: Counterpart,
@@ -176,7 +174,7 @@ impl Policy {
         }
 
         let state = state_of(buf_rules);
-        // A warning fails nothing, and an error that hurts data stays as a new check.
+        // Warnings do not fail the check, and errors that affect data are kept as new checks.
         if state == RuleState::Unused && (level != Level::Error || hurts_data(rule)) {
             return None;
         }
@@ -188,8 +186,8 @@ impl Policy {
         })
     }
 
-    /// Extends an exception for `FILE_NO_DELETE` to the declarations of the deleted files. Only
-    /// buf's rules for packages would still report those.
+    /// Extends an exemption from `FILE_NO_DELETE` to the declarations in the deleted files. Only
+    /// buf's `PACKAGE_*` rules would still report them.
     fn waiver_for_deleted_files(&self, rules: &[ConfiguredRule<'_>]) -> Option<Waiver> {
         let used = rules
             .iter()
@@ -202,7 +200,7 @@ impl Policy {
         self.waiver_where_off(WaiverTarget::Change(ChangeClass::FileDeleted), &buf_rules)
     }
 
-    /// Returns a waiver for the paths in which none of the `buf_rules` applies, if there are any.
+    /// Returns a waiver for the paths where none of `buf_rules` applies, if any.
     fn waiver_where_off(
         &self,
         target: WaiverTarget,
@@ -214,7 +212,7 @@ impl Policy {
             RuleState::Excepted => (WaiverCause::Except, everywhere),
             RuleState::Unused => (WaiverCause::Unused, everywhere),
             RuleState::InCategory | RuleState::Named => {
-                // The paths in which no rule at all is on are excluded from the check already.
+                // Paths with no enabled rules are already excluded from the check.
                 let paths = &paths_ignored_by_all(buf_rules.iter().copied()) - &self.ignored;
                 if paths.is_empty() {
                     return None;
@@ -234,7 +232,7 @@ impl Policy {
         })
     }
 
-    /// Adds a waiver, as a part of an earlier one if that allows nothing more.
+    /// Adds a waiver, merging it into an existing one if the result is equivalent.
     fn add_waiver(&mut self, waiver: Waiver) {
         let mut earlier = self.waivers.iter_mut();
         match earlier.find(|known| known.can_absorb(&waiver)) {
@@ -247,7 +245,7 @@ impl Policy {
         }
     }
 
-    /// Notes what can fail the check although buf passes.
+    /// Records the rules that can fail where buf passes.
     fn note_new_checks(
         &self,
         by_counterpart: &RulesByCounterpart<'_, '_>,
@@ -263,7 +261,7 @@ impl Policy {
             let rule = counterpart.rule;
             let is_new = match by_counterpart.get(&counterpart) {
                 Some(rules) => state_of(rules) == RuleState::Unused && hurts_data(rule),
-                // Only a later version of `buf.yaml` has a rule for it.
+                // The matching buf rule only exists in a later version of `buf.yaml`.
                 None => !by_counterpart.keys().any(|known| known.rule == rule),
             };
             if is_new && self.level(rule) == Level::Error {
@@ -272,17 +270,15 @@ impl Policy {
         }
 
         if self.profile != Profile::Api {
-            notes
-                .add("unlike buf, a new type fails if it can lose a value, as from int32 to int64");
+            notes.add("unlike buf, type changes that can lose data fail, such as int32 to int64");
         }
         if self.profile == Profile::Wire {
             notes.add(
-                "unlike buf, names in JSON must stay if a method with an HTTP route uses them",
+                "unlike buf, JSON names must not change if a method with an HTTP route uses them",
             );
         }
     }
 
-    /// Returns the level that one of our rules has under this policy.
     fn level(&self, rule: &Rule) -> Level {
         let in_profile = rule.levels.in_profile(self.profile);
         self.levels.get(rule).copied().unwrap_or(in_profile)
@@ -290,17 +286,17 @@ impl Policy {
 }
 
 impl Waiver {
-    /// Says why the findings pass, for those who read the settings or a report.
+    /// Returns the `reason` of the `[[allow]]` entry.
     pub fn reason(&self) -> String {
         let rules = wording::list(&self.buf_rules);
         match self.cause {
             WaiverCause::Unused => format!("buf.yaml does not use {rules}"),
-            WaiverCause::Except => format!("buf.yaml has {rules} in `except`"),
-            WaiverCause::IgnoreOnly => format!("buf.yaml has {rules} in `ignore_only`"),
+            WaiverCause::Except => format!("buf.yaml lists {rules} in `except`"),
+            WaiverCause::IgnoreOnly => format!("buf.yaml lists {rules} in `ignore_only`"),
         }
     }
 
-    /// Whether both only differ in their kinds, or only in their properties.
+    /// Whether the two waivers differ only in their kinds, or only in their properties.
     fn can_absorb(&self, other: &Self) -> bool {
         self.target == other.target
             && self.cause == other.cause
@@ -354,13 +350,13 @@ fn group_by_counterpart<'r, 'm>(rules: &'r [ConfiguredRule<'m>]) -> RulesByCount
     groups
 }
 
-/// Returns the state of the rule that the team cares about most.
+/// Returns the highest state among `rules`.
 fn state_of(rules: &[&ConfiguredRule<'_>]) -> RuleState {
     let states = rules.iter().map(|rule| rule.state);
     states.max().unwrap_or(RuleState::Unused)
 }
 
-/// Returns the paths that `ignore_only` takes from each of these rules that is on.
+/// Returns the paths that `ignore_only` exempts from every enabled rule in `rules`.
 fn paths_ignored_by_all<'r, 'm: 'r>(
     rules: impl Iterator<Item = &'r ConfiguredRule<'m>>,
 ) -> BTreeSet<PathBuf> {
@@ -372,7 +368,7 @@ fn paths_ignored_by_all<'r, 'm: 'r>(
         .collect()
 }
 
-/// Whether buf lets a field or an enum value go if just its number is reserved, as `WIRE` does.
+/// Whether buf allows removing a field or enum value with only its number reserved, as in `WIRE`.
 fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
     let is_on = |id: &str| {
         rules
@@ -393,7 +389,7 @@ fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
     asks_for_numbers
 }
 
-/// Whether a rule is about values or calls, and not only about names or generated code.
+/// Whether `rule` protects values or calls, rather than just names or generated code.
 fn hurts_data(rule: &Rule) -> bool {
     rule.levels.in_profile(Profile::Wire) == Level::Error
 }
@@ -410,8 +406,8 @@ fn profile_for(used: &[&str]) -> Profile {
     }
 }
 
-/// Returns the known names in `use`. A misspelled category must not weaken the check, so without
-/// any, the default applies.
+/// Returns the recognized names in `use`. Falls back to the default if there are none, so that a
+/// misspelled category cannot weaken the check.
 fn used_names(module: &BufModule) -> Vec<&str> {
     let names = module.breaking.used.iter().map(String::as_str).unique();
     let known: Vec<&str> = names.filter(|name| is_known(name)).collect();
@@ -421,14 +417,14 @@ fn used_names(module: &BufModule) -> Vec<&str> {
     known
 }
 
-/// Notes the names that we do not know, such as those of a plugin.
+/// Adds a note for each unrecognized name, such as a plugin rule.
 fn note_unknown_names(module: &BufModule, notes: &mut TranslationNotes) {
     let breaking = &module.breaking;
     let names = breaking.used.iter().chain(&breaking.except);
     for name in names.chain(breaking.ignore_only.keys()) {
         if !is_known(name) {
             notes.add(&format!(
-                "`{name}` is not a rule or category of buf, and is not translated"
+                "`{name}` is not a known buf rule or category, and is not translated"
             ));
         }
     }

@@ -1,16 +1,15 @@
-//! The rules of `buf breaking`, and which of our findings stand for them.
+//! Maps the rules of `buf breaking` to our findings.
 //!
-//! The table is `rules.txt`. Each line has a rule of buf, its categories in version 2, and its
-//! counterparts:
+//! Each line of `rules.txt` lists a buf rule, its v2 categories, and its counterparts:
 //!
 //! ```text
 //! RPC_NO_DELETE        | FILE PACKAGE | METHOD_REMOVED
 //! FILE_SAME_GO_PACKAGE | FILE PACKAGE | GENERATED_CODE_CHANGED:file:go_package
 //! ```
 //!
-//! Most of our rules are wider than those of buf. So a counterpart can go on with kinds of
-//! declarations, and then with properties. Rules of buf that fail for the same change must spell
-//! its counterpart in the same way.
+//! Most of our rules are broader than buf's, so a counterpart can be narrowed with
+//! `RULE:kinds:properties`. If several buf rules detect the same change, they must spell its
+//! counterpart identically.
 
 use itertools::Itertools;
 use serde::Deserialize;
@@ -18,7 +17,7 @@ use serde::Deserialize;
 use crate::model::Rule;
 use crate::wording;
 
-/// The deprecated rules of buf, each with a rule that it now stands for.
+/// Deprecated buf rules and their replacements.
 const REPLACEMENTS: [(&str, &str); 5] = [
     ("FIELD_SAME_CTYPE", "FIELD_SAME_CPP_STRING_TYPE"),
     ("FIELD_SAME_LABEL", "FIELD_SAME_CARDINALITY"),
@@ -30,11 +29,11 @@ const REPLACEMENTS: [(&str, &str); 5] = [
     ),
 ];
 
-/// The `version` of a `buf.yaml`, which decides what its categories contain.
+/// The `version` of a `buf.yaml`, which determines the rules in each category.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "String")]
 pub enum BufVersion {
-    /// The oldest one, which buf also assumes if a file names none.
+    /// The oldest version, and buf's default.
     #[default]
     V1Beta1,
     V1,
@@ -49,29 +48,28 @@ impl TryFrom<String> for BufVersion {
             "v1beta1" => Ok(Self::V1Beta1),
             "v1" => Ok(Self::V1),
             "v2" => Ok(Self::V2),
-            _ => Err("the known values of `version` are v1beta1, v1 and v2"),
+            _ => Err("`version` must be v1beta1, v1 or v2"),
         }
     }
 }
 
-/// A rule of buf.
+/// A `buf breaking` rule.
 #[derive(Clone, Copy, Debug)]
 pub struct BufRule {
-    /// Its name, such as `RPC_NO_DELETE`.
+    /// For example, `RPC_NO_DELETE`.
     pub id: &'static str,
-    /// The categories that contain it, such as `FILE`, separated by spaces.
+    /// Space-separated categories, such as `FILE PACKAGE`.
     categories: &'static str,
-    /// Its counterparts, separated by spaces.
+    /// Space-separated counterparts.
     counterparts: &'static str,
 }
 
 impl BufRule {
-    /// Returns all rules of buf.
     pub fn all() -> impl Iterator<Item = Self> {
         include_str!("rules.txt").lines().filter_map(Self::parse)
     }
 
-    /// Parses a line of the table. A comment has no columns, so the result is `None`.
+    /// Parses a line of `rules.txt`. Returns `None` for comments, which have no columns.
     fn parse(line: &'static str) -> Option<Self> {
         let mut columns = line.split('|').map(str::trim);
         Some(Self {
@@ -81,8 +79,8 @@ impl BufRule {
         })
     }
 
-    /// Returns the rules that a version has, with their categories in it. Deprecated rules have no
-    /// categories, and are left out.
+    /// Returns the rules and their categories in `version`. Omits deprecated rules, which have no
+    /// categories.
     pub(super) fn in_version(version: BufVersion) -> impl Iterator<Item = Self> {
         let rules = Self::all().map(move |rule| Self {
             categories: rule.categories_in(version),
@@ -91,7 +89,7 @@ impl BufRule {
         rules.filter(|rule| !rule.categories.is_empty())
     }
 
-    /// Returns the categories that contain the rule in a version. The table has those of version 2.
+    /// Returns the rule's categories in `version`. `rules.txt` only lists them for v2.
     fn categories_in(self, version: BufVersion) -> &'static str {
         use BufVersion::{V1, V1Beta1};
 
@@ -112,36 +110,36 @@ impl BufRule {
         }
     }
 
-    /// Returns the rule with this name. Case does not matter.
+    /// Looks up a rule by name, ignoring case.
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|rule| wording::is_same_name(rule.id, name))
     }
 
-    /// Whether a name in `buf.yaml` means just this rule, or is a former name of it.
+    /// Whether `name` is this rule's ID or a deprecated alias.
     pub(super) fn has_name(&self, name: &str) -> bool {
         name == self.id || REPLACEMENTS.contains(&(name, self.id))
     }
 
-    /// Whether a name in `buf.yaml` means this rule or one of its categories.
+    /// Whether `name` refers to this rule or one of its categories.
     pub(super) fn is_meant_by(&self, name: &str) -> bool {
         self.has_name(name) || self.categories.split_whitespace().contains(name)
     }
 
-    /// Returns our findings for the changes that it fails, the closest ones first.
+    /// Returns this rule's counterparts, closest match first.
     pub(super) fn counterparts(&self) -> impl Iterator<Item = Counterpart> + use<> {
         self.counterparts
             .split_whitespace()
             .filter_map(Counterpart::parse)
     }
 
-    /// Returns our rules for the changes that it fails, the closest one first.
+    /// Returns our rules that detect the same changes, closest match first.
     pub fn our_rules(&self) -> impl Iterator<Item = &'static Rule> + use<> {
         let counterparts = self.counterparts();
         counterparts.map(|counterpart| counterpart.rule).unique()
     }
 }
 
-/// Some or all findings of one of our rules.
+/// One of our rules, optionally narrowed to certain declaration kinds and properties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Counterpart {
     pub rule: &'static Rule,
@@ -161,14 +159,12 @@ impl Counterpart {
         })
     }
 
-    /// Returns the kinds of declarations that the findings are about. If there are none, the
-    /// findings can be about any kind.
+    /// Returns the declaration kinds to match. An empty list matches any kind.
     pub fn kinds(&self) -> impl Iterator<Item = &'static str> + use<> {
         self.kinds.split_terminator(',')
     }
 
-    /// Returns patterns for the properties that the findings change. If there are none, the
-    /// findings can change any property.
+    /// Returns the property patterns to match. An empty list matches any property.
     pub fn properties(&self) -> impl Iterator<Item = &'static str> + use<> {
         self.properties.split_terminator(',')
     }

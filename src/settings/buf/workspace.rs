@@ -1,7 +1,7 @@
 //! Reads `buf.yaml` and `buf.work.yaml`.
 //!
-//! Their versions list modules in different ways, and start their paths in different places. The
-//! rest of the translation only sees [`BufModule`]s, whose paths start at the working directory.
+//! Each format version lists modules and resolves paths differently. This module normalizes them to
+//! [`BufModule`]s, whose paths are relative to the working directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
@@ -17,7 +17,7 @@ use crate::source::{SettingsFile, proto_files_in};
 const MODULE_FILE: &str = "buf.yaml";
 const WORKSPACE_FILE: &str = "buf.work.yaml";
 
-/// How many levels of directories are searched for these files.
+/// Maximum directory depth when searching for these files.
 const MAX_DEPTH: u32 = 5;
 
 /// The maximum size of each file.
@@ -26,33 +26,32 @@ const MAX_KIB: usize = 64;
 /// Each alias can multiply the size of a document.
 const MAX_ALIASES: usize = 12;
 
-/// The keys that have nothing to do with `buf breaking`.
+/// Keys that do not affect `buf breaking`.
 const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
 
-/// The modules of buf in a directory and below it.
+/// The buf modules in a directory tree.
 #[derive(Default)]
 pub struct BufWorkspace {
     /// The files that were read.
     pub files: Vec<PathBuf>,
     pub modules: Vec<BufModule>,
-    /// What these files say that cannot be translated.
+    /// Notes about settings that cannot be translated.
     pub notes: TranslationNotes,
 }
 
-/// A directory that buf checks. All its other paths lie in that directory.
+/// A directory that buf checks. All other paths in this struct are inside `path`.
 #[derive(Default)]
 pub struct BufModule {
-    /// The directory. It is empty for the working directory.
+    /// Empty for the working directory.
     pub path: PathBuf,
     pub version: BufVersion,
-    /// If there are any, only these directories belong to the module.
+    /// If non-empty, restricts the module to these directories.
     pub includes: Vec<PathBuf>,
-    /// The directories that do not belong to it.
     pub excludes: Vec<PathBuf>,
     pub breaking: BreakingSection,
 }
 
-/// What buf is asked to check in a module. Names are those of rules or categories.
+/// The `breaking` section of `buf.yaml`. Names refer to rules or categories.
 #[derive(Clone, Default, PartialEq, Deserialize)]
 #[serde(default, expecting = "keys such as `use`")]
 pub struct BreakingSection {
@@ -66,7 +65,7 @@ pub struct BreakingSection {
     others: OtherKeys,
 }
 
-/// Either file, in any version. A key that is empty counts as missing.
+/// A `buf.yaml` or `buf.work.yaml` of any version. Empty values are treated as missing.
 #[derive(Default, Deserialize)]
 #[serde(default, expecting = "keys such as `version`")]
 struct BufFile {
@@ -96,7 +95,7 @@ struct ModuleSection {
 #[derive(Default, Deserialize)]
 #[serde(default, expecting = "keys such as `excludes`")]
 struct BuildSection {
-    /// Where the import paths start. Only v1beta1 has this key.
+    /// Import roots (v1beta1 only).
     roots: Vec<PathBuf>,
     excludes: Vec<PathBuf>,
     #[serde(flatten)]
@@ -107,7 +106,8 @@ struct BuildSection {
 type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 
 impl BufWorkspace {
-    /// Reads the files in the working directory, or else the nearest ones below it.
+    /// Reads the configuration in the working directory, falling back to the nearest
+    /// subdirectories.
     pub fn find() -> Result<Self> {
         let mut workspace = Self::default();
         for file in SettingsFile::below(Path::new(""), &[WORKSPACE_FILE, MODULE_FILE], MAX_DEPTH)? {
@@ -116,15 +116,15 @@ impl BufWorkspace {
         Ok(workspace)
     }
 
-    /// Drops the directories that are missing or have no schemas, because a subject fails on those.
-    /// If no module remains, the rules of the first one apply to the working directory.
+    /// Drops directories that are missing or contain no schemas, since checking them would fail. If
+    /// no module remains, applies the first module's rules to the working directory.
     pub fn drop_empty_directories(&mut self) -> Result<()> {
         let mut empty = BTreeSet::new();
         for path in self.modules.iter().flat_map(BufModule::directories) {
             let is_working_directory = path.as_os_str().is_empty();
             if !is_working_directory && (!path.is_dir() || proto_files_in(path)?.is_empty()) {
                 self.notes.add(&format!(
-                    "`{}` has no schemas, and is left out",
+                    "skipped `{}`: it contains no schemas",
                     path.display()
                 ));
                 empty.insert(path.clone());
@@ -151,7 +151,7 @@ impl BufWorkspace {
         Ok(())
     }
 
-    /// Adds the modules of either file.
+    /// Adds the modules of a `buf.yaml` or `buf.work.yaml`.
     pub fn add_file(&mut self, path: &Path, bytes: &[u8]) -> Result<()> {
         let file = self.read(path, bytes)?;
         if file.directories.is_empty() {
@@ -165,7 +165,7 @@ impl BufWorkspace {
                     let file = self.read(&path, &bytes)?;
                     self.add_modules(&path, file)?;
                 }
-                // A module of a workspace needs no file of its own.
+                // A workspace module does not need its own `buf.yaml`.
                 None => self.modules.push(BufModule {
                     path: directory,
                     version: BufVersion::V1,
@@ -176,11 +176,10 @@ impl BufWorkspace {
         Ok(())
     }
 
-    /// Parses either file, adds it to those that were read, and notes its untranslated keys.
+    /// Parses a configuration file, records its path, and notes any untranslated keys.
     fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
         if bytes.len() > MAX_KIB * 1024 || count_aliases(bytes) > MAX_ALIASES {
-            let message =
-                format!("has more than {MAX_KIB} KiB, or more than {MAX_ALIASES} aliases");
+            let message = format!("exceeds the limit of {MAX_KIB} KiB or {MAX_ALIASES} aliases");
             return Err(invalid(path, message));
         }
         let file: BufFile =
@@ -200,7 +199,8 @@ impl BufWorkspace {
         }
 
         for section in file.modules {
-            // The settings of a module replace those at the top, and are not merged with them.
+            // A module's `breaking` section replaces the top-level section rather than extending
+            // it.
             let mut breaking = section.breaking;
             if breaking == BreakingSection::default() {
                 breaking = file.breaking.clone();
@@ -224,16 +224,15 @@ impl BufWorkspace {
         Ok(())
     }
 
-    /// Resolves the paths in a `file`, and returns those that buf applies to a `module`.
+    /// Resolves `paths` relative to `file`, keeping only the paths that buf applies to `module`.
     fn paths_in(&mut self, module: &Path, file: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>> {
         let mut applied = Vec::new();
         for path in paths {
             let path = resolve(file, path)?;
             if path.to_string_lossy().contains('*') {
                 let path = path.display();
-                self.notes.add(&format!(
-                    "`{path}` is left out: in buf, `*` matches nothing"
-                ));
+                self.notes
+                    .add(&format!("skipped `{path}`: in buf, `*` matches nothing"));
             } else if path.starts_with(module) {
                 applied.push(path);
             }
@@ -241,7 +240,7 @@ impl BufWorkspace {
         Ok(applied)
     }
 
-    /// Notes the keys that are not translated, unless they have nothing to do with breaks.
+    /// Adds a note for each untranslated key that could affect `buf breaking`.
     fn note_keys(&mut self, keys: &OtherKeys) {
         for key in keys.keys() {
             if !UNRELATED_KEYS.contains(&key.as_str()) {
@@ -252,7 +251,7 @@ impl BufWorkspace {
 }
 
 impl BufModule {
-    /// Returns the directories that have the files of the module.
+    /// Returns the directories that contain the module's files.
     pub fn directories(&self) -> &[PathBuf] {
         if self.includes.is_empty() {
             std::slice::from_ref(&self.path)
@@ -263,14 +262,14 @@ impl BufModule {
 }
 
 impl BreakingSection {
-    /// Returns the paths of `ignore`, and those of each entry in `ignore_only`.
+    /// Returns all path lists in `ignore` and `ignore_only`.
     fn path_lists(&mut self) -> impl Iterator<Item = &mut Vec<PathBuf>> {
         self.ignore_only.values_mut().chain([&mut self.ignore])
     }
 }
 
 impl BuildSection {
-    /// Returns the modules as version 2 would list them: one for each root.
+    /// Converts to v2 modules, one per root.
     fn into_modules(mut self, breaking: &BreakingSection) -> Vec<ModuleSection> {
         if self.roots.is_empty() {
             self.roots.push(PathBuf::new());
@@ -278,7 +277,7 @@ impl BuildSection {
 
         let mut modules = Vec::new();
         for root in self.roots {
-            // Unlike `excludes`, these paths start at the root.
+            // Unlike `excludes`, these paths are relative to the root.
             let mut breaking = breaking.clone();
             for path in breaking.path_lists().flatten() {
                 *path = root.join(&*path);
@@ -294,7 +293,7 @@ impl BuildSection {
     }
 }
 
-/// Turns a path in a `file` into one that starts at the working directory.
+/// Converts a path relative to `file` to a path relative to the working directory.
 fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
     let mut resolved = file.parent().map(Path::to_owned).unwrap_or_default();
     for part in path.components() {
@@ -303,7 +302,7 @@ fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
             Component::Normal(name) => resolved.push(name),
             _ => {
                 let path = path.display();
-                let message = format!("`{path}` is not inside the directory of this file");
+                let message = format!("`{path}` is outside this file's directory");
                 return Err(invalid(file, message));
             }
         }
@@ -311,7 +310,7 @@ fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
     Ok(resolved)
 }
 
-/// Counts what looks like an alias of YAML, such as `*defaults`.
+/// Estimates the number of YAML aliases, such as `*defaults`.
 fn count_aliases(text: &[u8]) -> usize {
     let is_alias = |bytes: &&[u8]| matches!(bytes, [b' ' | b'[' | b',' | b'{', b'*', b'!'..=b'~']);
     text.windows(3).filter(is_alias).count()

@@ -1,7 +1,8 @@
-//! Finds the changes of a branch that no subject can see: to the settings, and to schemas that
-//! belong to no subject.
+//! Finds changes that per-subject checks miss: edits to the settings, and to schemas outside every
+//! subject.
 //!
-//! Without them, a branch could turn its own check off, and a new directory could break anything.
+//! Without this module, a branch could disable its own check, and breaks in a new directory would
+//! go unreported.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -21,41 +22,37 @@ use crate::vfs::{
     disk, repository_top,
 };
 
-/// The work tree or the index, and the commit that it is compared with.
+/// The working tree or index, paired with its base commit.
 pub struct Branch<'a> {
     inputs: &'a Inputs,
-    /// The settings that the check follows.
+    /// The settings in effect for this check.
     settings: Option<&'a SettingsFile>,
     repositories: Repositories,
     new: TrackedPath,
     old: Snapshot,
 }
 
-/// Where changed settings are looked for.
+/// Where to look for changed settings files.
 #[derive(Clone, Copy)]
 pub enum SettingsScope {
-    /// Everywhere.
     Repository,
-    /// In the directory of the settings that the check follows, and below it.
+    /// The directory tree rooted at the active settings file.
     Project,
 }
 
 /// The result of [`Branch::find`].
 pub enum BranchSearch<'a> {
-    /// The clone has the commit that the branch builds on.
     Found(Box<Branch<'a>>),
-    /// The clone lacks that commit.
+    /// The base commit is missing from the clone.
     Hidden(Incomplete),
-    /// There is no repository, or nothing in it to compare with.
+    /// There is no repository, or no commit to compare against.
     Nothing,
 }
 
 impl<'a> Branch<'a> {
-    /// Finds the branch that is checked: the work tree or the index, and the commit that it builds
-    /// on.
+    /// Resolves the current branch and its base commit.
     ///
-    /// `inputs` must come from the command line, because the branch may have edited those in the
-    /// settings.
+    /// `inputs` must come from the command line, because the branch may have edited the settings.
     pub fn find(
         inputs: &'a Inputs,
         settings: Option<&'a SettingsFile>,
@@ -88,7 +85,7 @@ impl<'a> Branch<'a> {
 
         let old = match new.history(&revision) {
             Ok(mut commits) => commits.snapshots.pop(),
-            // The user named this revision, so the subjects report that it is missing.
+            // The user specified this revision, so each subject already reports it as missing.
             Err(error) if error.kind == ErrorKind::NoRevision => None,
             Err(error) => return Err(error),
         };
@@ -106,18 +103,17 @@ impl<'a> Branch<'a> {
         })))
     }
 
-    /// Returns the commit that the branch builds on.
     pub fn base(&self) -> SnapshotId {
         self.old.id()
     }
 
-    /// Returns a file or directory on disk as it is in the commit that the branch builds on.
+    /// Maps an on-disk source to the same path in the base commit.
     pub fn on_target(&self, source: &Source) -> Source {
         source.at_revision(&Revision::Commit(self.old.name.to_string()))
     }
 }
 
-/// Returns the id of the commit that is checked out around a directory, if there is one.
+/// Returns the `HEAD` commit ID of the repository containing `directory`, if any.
 pub fn head_commit(directory: &Path, inputs: &Inputs) -> Result<Option<String>> {
     let repositories = Repositories::new(&inputs.environment);
     match repositories.try_locate(&Path::new(".").join(directory))? {
@@ -126,39 +122,39 @@ pub fn head_commit(directory: &Path, inputs: &Inputs) -> Result<Option<String>> 
     }
 }
 
-/// Returns a path in the repository whose branch is checked, if there is one.
+/// Returns a path inside the repository being checked, if any.
 fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Option<PathBuf> {
     let here = PathBuf::from(".");
     let beside_settings = here.join(&inputs.base);
 
-    // The settings of this repository also apply to its submodules.
+    // A repository's settings also apply to its submodules.
     let top = repository_top(&here);
     if settings.is_some() && top.is_some() && top == repository_top(&beside_settings) {
         return Some(beside_settings);
     }
 
-    // Several repositories may share settings, so the checked files come first.
+    // Several repositories can share a settings file, so prefer the checked paths.
     let checked = inputs.proposed.iter().filter_map(place_of);
     let mut places = checked.chain([here, beside_settings]);
     places.find(|place| repository_top(place).is_some())
 }
 
-/// Returns the branch or commit after `--against`, if the work of this branch starts there.
+/// Returns the `--against` revision, if it can serve as the branch's base.
 fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<&'i Revision>> {
     let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
         return Ok(None);
     };
-    // What has changed since a release is not the work of this branch.
+    // Changes since a release include work from other branches.
     if revision.is_list() || repository.is_tag(&revision.to_string())? {
         return Ok(None);
     }
     Ok(Some(revision))
 }
 
-/// Where the work of a branch starts if the user does not say.
+/// The base of a branch when none is specified.
 enum DefaultBase {
     Commit(String),
-    /// The clone lacks that commit.
+    /// The base commit is missing from the clone.
     Hidden(Incomplete),
     Nothing,
 }
@@ -176,7 +172,7 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
         return Ok(DefaultBase::Nothing);
     };
 
-    // The build of a release has no branch: all that is committed was merged.
+    // A release build has no branch: every commit has already been merged.
     if repository.is_tag(&commit)? {
         return Ok(DefaultBase::Commit("HEAD".to_owned()));
     }
@@ -185,14 +181,14 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
 
 /// Changes to settings.
 impl Branch<'_> {
-    /// Reports the changes to the settings that the check follows, and to all other files with this
-    /// `name` in the `scope`. A file that git does not track is not part of the branch.
+    /// Reports changes to the active settings file and to any other file called `name` in `scope`.
+    /// Untracked files are ignored.
     pub fn changed_settings(&self, name: &str, scope: SettingsScope) -> Result<Vec<FileViolation>> {
         let repository = &self.new.repository;
         let mut paths = self.changed_files_named(name, scope)?;
 
-        // The followed file is always compared. It may have any name, or be a link to the file that
-        // changed.
+        // Always compare the active file. It can have any name, or be a symlink to the changed
+        // file.
         let followed = self
             .settings
             .and_then(|file| repository.path_from_top(&file.path));
@@ -209,7 +205,7 @@ impl Branch<'_> {
             };
             let old = read_if_present(&self.old, path)?;
 
-            // A new file only counts if git tracks it. Git is asked when the first one turns up.
+            // Ignore new files that are untracked. The list of tracked files is loaded lazily.
             if old.is_none() {
                 let tracked = match &tracked {
                     Some(paths) => paths,
@@ -231,7 +227,6 @@ impl Branch<'_> {
         Ok(violations)
     }
 
-    /// Returns the files with this `name` in the `scope` that the branch has changed.
     fn changed_files_named(&self, name: &str, scope: SettingsScope) -> Result<BTreeSet<PathBuf>> {
         let directory = match scope {
             SettingsScope::Repository => Path::new(""),
@@ -242,24 +237,25 @@ impl Branch<'_> {
             .differing_files(&self.old, MaxSize::default(), has_name)
     }
 
-    /// Reads the new version of settings that the check does not follow, if there is one.
+    /// Reads the new version of an inactive settings file, if it exists.
     fn read_other_settings(&self, path: &Path) -> Result<Option<Vec<u8>>> {
         if let Some(index) = &self.new.snapshot {
             return read_if_present(index, path);
         }
 
-        // A sparse checkout leaves files in the index only.
+        // In a sparse checkout, the file may exist only in the index.
         let repository = &self.new.repository;
         let on_disk = repository.directory().join(path);
         if !disk::exists(&on_disk)? && repository.left_out_files()?.contains(&with_slashes(path)) {
             return read_if_present(&Snapshot::of_index(repository)?, path);
         }
 
-        // The finding quotes a line, so no link is followed. As for git, its target is its text.
+        // The finding quotes a line, so don't follow symlinks. Like git, treat the target path as
+        // the contents.
         if let Some(target) = disk::symlink_target(&on_disk)? {
             return Ok(Some(with_slashes(&target).into_bytes()));
         }
-        // The path is missing, leads through a link to a directory, or is no file.
+        // The path is missing, passes through a symlinked directory, or is not a file.
         if disk::real(&on_disk)?.as_ref() != Some(&on_disk) || disk::is_dir(&on_disk)? {
             return Ok(None);
         }
@@ -274,14 +270,14 @@ fn read_if_present(snapshot: &Snapshot, path: &Path) -> Result<Option<Vec<u8>>> 
     snapshot.read(path, MaxSize::default()).map(Some)
 }
 
-/// Changes to schemas outside of all subjects.
+/// Changes to schemas outside every subject.
 impl Branch<'_> {
-    /// Reports the changed schemas below the settings that none of these subjects contains or
-    /// excludes. To import a file is not enough: only the types that are used are compared then.
+    /// Reports changed schemas under the settings directory that no subject includes or excludes.
+    /// Importing a file does not cover it, because only the referenced types are compared.
     pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<FileViolation>> {
         let repository = &self.new.repository;
 
-        // Settings that several repositories share say nothing about all schemas of this one.
+        // Settings shared between repositories are not expected to cover every schema.
         let Some(path) = repository.path_from_top(&Path::new(".").join(&self.inputs.base)) else {
             return Ok(Vec::new());
         };
@@ -312,8 +308,7 @@ impl Branch<'_> {
         Ok(violations)
     }
 
-    /// Returns the files and directories that subjects name, as proposed or as existing versions.
-    /// The paths start at the top of the repository.
+    /// Returns the proposed and existing paths of `subjects`, relative to the repository root.
     fn covered_paths(&self, subjects: &[&Inputs]) -> Result<Vec<PathBuf>> {
         let repository = &self.new.repository;
 
@@ -328,7 +323,7 @@ impl Branch<'_> {
                 } else if let Some(path) = source.path() {
                     paths.extend(repository.path_from_top(path));
 
-                    // If the path is a link, git reports the changes where it leads.
+                    // For a symlink, git reports changes under the target path.
                     let real = disk::real(path)?;
                     paths.extend(real.and_then(|real| repository.path_from_top(&real)));
                 }
@@ -337,8 +332,8 @@ impl Branch<'_> {
         Ok(paths)
     }
 
-    /// Returns the old paths of the files that the branch has moved together with a subject. They
-    /// are compared if the subject follows its paths in git.
+    /// Returns the old paths of files that moved along with `subject`. They are covered as long as
+    /// the subject follows renames.
     fn files_moved_with(&self, subject: &Inputs) -> Result<Vec<PathBuf>> {
         let mut files = Vec::new();
         if !Source::are_bare_revisions(&subject.against) {
@@ -355,7 +350,7 @@ impl Branch<'_> {
         Ok(files)
     }
 
-    /// Whether any subject excludes a file. `directory` is that of the settings.
+    /// Whether any subject excludes `file`. `directory` is the settings directory.
     fn is_excluded(&self, file: &Path, directory: &TrackedPath, subjects: &[Exclusions]) -> bool {
         if subjects
             .iter()
@@ -367,7 +362,7 @@ impl Branch<'_> {
             return false;
         };
 
-        // Only the text tells the package. A deleted file only has an old one.
+        // Read the package from the file, falling back to the old contents if it was deleted.
         let max_size = self.inputs.max_size;
         let new_text = self.new.read(file, max_size);
         let Ok(text) = new_text.or_else(|_| self.old.read(file, max_size)) else {

@@ -1,7 +1,6 @@
-//! What concerns a whole branch, and not one of its schemas.
+//! Operations on a whole branch rather than a single schema.
 //!
-//! `settings_file` finds and reads the settings, and `changes` reports what the branch has changed
-//! where no subject looks.
+//! `settings_file` finds and reads the settings. `changes` reports changes outside every subject.
 
 mod settings_file;
 mod proto_files;

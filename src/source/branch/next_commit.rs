@@ -1,4 +1,4 @@
-//! Inspects the staged changes, so that a hook blocks only commits that concern schemas.
+//! Inspects staged changes so that a hook only blocks commits that affect schemas.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -9,17 +9,17 @@ use crate::source::read::is_json_schema;
 use crate::source::request::{InputType, is_input_name};
 use crate::vfs::{ChangedPath, Environment, Repositories, Repository};
 
-/// The commit that is being prepared in the current repository.
+/// The staged commit in the current repository.
 pub struct NextCommit<'a> {
     repository: Rc<Repository>,
     settings_name: &'a str,
-    /// The paths on the command line, from the top of the repository.
+    /// Path arguments, relative to the repository root.
     named: Vec<PathBuf>,
 }
 
 impl<'a> NextCommit<'a> {
-    /// Returns `None` unless the working directory and all `checked` paths are in one repository.
-    /// `others` are further inputs, which may be anywhere.
+    /// Returns `None` unless the working directory and all `checked` paths are in the same
+    /// repository. `others` are additional inputs, which can be anywhere.
     pub fn find(
         environment: &Environment,
         settings_name: &'a str,
@@ -62,7 +62,7 @@ impl<'a> NextCommit<'a> {
         }))
     }
 
-    /// Returns the inputs whose contents on disk are not staged.
+    /// Returns the inputs with unstaged changes.
     pub fn unstaged_inputs(&self) -> Result<Vec<Origin>> {
         let files = self.repository.unstaged_files()?;
         let inputs = files
@@ -83,13 +83,13 @@ impl<'a> NextCommit<'a> {
             || self.named.iter().any(|named| named == path)
     }
 
-    /// Most `.json`, `.pb` and `.bin` files are not schemas, so their contents decide.
+    /// Inspects the contents, since most `.json`, `.pb` and `.bin` files are not schemas.
     fn has_schema_contents(&self, change: &ChangedPath) -> bool {
         let OldNew { old, new } = change
             .kinds
             .zip(change.ids.as_ref())
             .map(|(kind, id)| kind.and(Some(id)));
-        // The check reports an unreadable file if it needs that file.
+        // Treat an unreadable file as a schema. The check reports the error if it needs the file.
         is_input_name(change.path.as_ref())
             && old.into_iter().chain(new).any(|id| {
                 self.repository

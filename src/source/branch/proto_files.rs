@@ -1,4 +1,4 @@
-//! Lists the Protobuf sources of a project, for those who write its settings.
+//! Lists a project's Protobuf sources for use in generating settings.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ use crate::source::context::LoadContext;
 use crate::source::request::Inputs;
 use crate::vfs::FileTree;
 
-/// Returns the paths from a directory to the `.proto` files that a check of it would see.
+/// Returns the `.proto` files that a check of `directory` would include, as relative paths.
 pub fn proto_files_in(directory: &Path) -> Result<Vec<PathBuf>> {
     let inputs = Inputs::default();
     let context = LoadContext::new(&inputs)?;

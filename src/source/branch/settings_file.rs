@@ -1,7 +1,7 @@
-//! Finds and reads files with settings: ours, and those of buf.
+//! Finds and reads protoward and buf settings files.
 //!
-//! Settings go with the files that they are about, so the search starts at the checked path. With
-//! `--staged`, the staged settings count, because they apply to the next commit.
+//! Settings live next to the files they govern, so the search starts at the checked path.
+//! `--staged` uses the staged settings, because they apply to the next commit.
 
 use std::path::{Path, PathBuf};
 
@@ -12,18 +12,16 @@ use crate::vfs::{
     reject_escaping_symlinks, relative_to_here, repository_top,
 };
 
-/// The settings of a project, not parsed yet.
+/// An unparsed settings file.
 #[derive(Clone, Debug)]
 pub struct SettingsFile {
-    /// Where the file is. A relative path starts at the working directory.
+    /// Absolute, or relative to the working directory.
     pub path: PathBuf,
-    /// The content.
     pub bytes: Vec<u8>,
 }
 
 impl SettingsFile {
-    /// Returns the path of the nearest file with this name at or above `place`, which is a file or
-    /// directory that need not exist.
+    /// Searches `place` and its ancestors for a file called `name`. `place` need not exist.
     pub fn nearest(name: &str, place: &Path, inputs: &Inputs) -> Result<Option<PathBuf>> {
         let Some(start) = real_directory_around(place)? else {
             return Ok(None);
@@ -35,7 +33,8 @@ impl SettingsFile {
             let exists = if inputs.staged && repository_top(directory).is_some() {
                 read_staged(&path, inputs)?.is_some()
             } else {
-                // A broken symlink counts, so that it leads to an error and not to other settings.
+                // Match broken symlinks so that they cause an error instead of a fallback to
+                // different settings.
                 disk::file_type(&path)?.is_some_and(|found| !found.is_dir())
             };
             if exists {
@@ -45,8 +44,8 @@ impl SettingsFile {
         Ok(None)
     }
 
-    /// Reads the first file with one of these names in a directory. If there is none, does the same
-    /// in its subdirectories, down to some depth.
+    /// Reads the first of `names` found in `directory`. If there is no match, searches
+    /// subdirectories up to `depth` levels deep.
     pub fn below(directory: &Path, names: &[&str], depth: u32) -> Result<Vec<Self>> {
         for name in names {
             let path = directory.join(name);
@@ -67,7 +66,6 @@ impl SettingsFile {
         Ok(files)
     }
 
-    /// Reads the file at this path.
     pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
         // Errors and findings quote lines of the file.
         FileTree::Disk.reject_symlinks_to_secrets(path)?;
@@ -90,8 +88,8 @@ impl SettingsFile {
     }
 }
 
-/// Returns where a source is on disk or, if it is read from git, where it would be checked out.
-/// Returns `None` if it has no path.
+/// Returns the on-disk path of `source`, if any. For a git source, this is where it would be
+/// checked out.
 pub fn place_of(source: &Source) -> Option<PathBuf> {
     let Source::Git { path, .. } = source else {
         return source.path().map(Path::to_owned);
@@ -102,8 +100,8 @@ pub fn place_of(source: &Source) -> Option<PathBuf> {
     }
 }
 
-/// Returns the nearest existing directory at or above a path. Its links are resolved, so that all
-/// ways to a directory lead to the same settings.
+/// Returns the nearest existing directory at or above `place`. Symlinks are resolved so that every
+/// path to a directory finds the same settings.
 fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
     let Some(absolute) = absolute_path(place) else {
         return Ok(None);
@@ -117,14 +115,14 @@ fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
     Ok(None)
 }
 
-/// Whether a directory is hidden, or has tests or other people's code.
+/// Whether a directory is hidden or contains tests or third-party code.
 fn is_foreign_directory(name: &str) -> bool {
     name.starts_with('.')
         || name == "node_modules"
         || is_test_or_third_party(&format!("{name}/"), "")
 }
 
-/// Returns the content of a file in the index, if it is there.
+/// Returns the staged contents of a file, if it is in the index.
 fn read_staged(on_disk: &Path, inputs: &Inputs) -> Result<Option<Vec<u8>>> {
     let repositories = Repositories::new(&inputs.environment);
     let Some(LocatedPath { repository, path }) = repositories.try_locate(on_disk)? else {

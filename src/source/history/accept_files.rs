@@ -1,4 +1,4 @@
-//! Which of the files in `.protoward/` apply to the versions of a history.
+//! Maps the versions in a history to the applicable files in `.protoward/`.
 
 use std::sync::Arc;
 
@@ -8,22 +8,21 @@ use super::versions::History;
 use crate::model::AcceptFile;
 use crate::vfs::SnapshotId;
 
-/// Some accept files, in the order of their file names.
+/// Accept files, sorted by file name.
 pub type AcceptFileList = Arc<[Arc<AcceptFile>]>;
 
-/// The accept files that apply to the changes in some histories.
+/// The accept files that apply to a set of histories.
 #[derive(Clone, Debug, Default)]
 pub struct AcceptFiles {
-    /// For each commit that a history is compared with, the accept files that it does not have yet.
+    /// The accept files added since each baseline commit.
     pub since_commit: HashMap<SnapshotId, AcceptFileList>,
-    /// All accept files, which apply to the versions that are not from a commit. They are only read
-    /// if there is such a version.
+    /// All accept files, used for versions that don't come from a commit. Loaded only when needed.
     pub all: Option<AcceptFileList>,
 }
 
 impl AcceptFiles {
-    /// Returns those that apply to a comparison with the version that has the index `existing`.
-    /// For a finding that is about no existing version, the baseline counts.
+    /// Returns the files that apply when comparing against the version at index `existing`, or
+    /// against the baseline if it is `None`.
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {
         let commit = match existing {
             Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,

@@ -14,37 +14,36 @@ use crate::vfs::SnapshotId;
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Input {
-    /// Which version it is.
     pub version: Arc<Version>,
-    /// The schema, or at least one error. An unreadable version keeps its place, so that an older
-    /// one never becomes the latest.
+    /// The schema, or at least one error. Unreadable versions stay in the history so that an older
+    /// version is never mistaken for the latest.
     pub content: Result<Content, Vec<InputError>>,
 
-    /// Its commit, if it is what the checked path was there. The accept files that this commit has
-    /// are about earlier changes.
+    /// The commit, if this is an earlier revision of the checked path. Accept files already in that
+    /// commit cover earlier changes.
     pub commit: Option<SnapshotId>,
 }
 
-/// A schema that was read.
+/// A successfully loaded schema.
 #[derive(Clone, Debug)]
 pub enum Content {
-    /// Sources or descriptors, from files or from a registry with Confluent's interface.
+    /// Sources or descriptors, from files or a Confluent-compatible registry.
     Schemas(Schemas),
-    /// The data in Pulsar's registry, of any type.
+    /// Pulsar registry data of any schema type.
     Stored(StoredSchema),
 }
 
-/// The schema that a live registry is asked about.
+/// The schema to check against a live registry.
 #[derive(Clone, Copy)]
 pub struct ProposedSchema<'a> {
     pub input: &'a Input,
-    /// The types of it that the user named.
+    /// The root types specified by the user.
     pub roots: &'a [String],
 }
 
 impl ProposedSchema<'_> {
-    /// Returns what would be registered after the `latest` version. Of an IDL file or a protocol,
-    /// that is one type.
+    /// Returns the schema that would be registered after `latest`. For an IDL file or protocol,
+    /// this selects a single type.
     pub fn to_register(self, latest: Option<&Input>) -> Input {
         if let [root] = self.roots {
             return self.input.with_avro_root(AvroRoot::Named(root));
@@ -64,12 +63,12 @@ impl Input {
         }
     }
 
-    /// Makes a version without a number that cannot be read.
+    /// Creates an unnumbered version that failed to load.
     pub fn unreadable(origin: Origin, error: InputError) -> Self {
         Self::unnumbered(origin, Err(vec![error]))
     }
 
-    /// Makes a version for a place that has no schema.
+    /// Creates a placeholder version for a location without schemas.
     pub fn empty(origin: Origin) -> Self {
         Self::unnumbered(origin, Ok(Content::Schemas(Schemas::default())))
     }
@@ -79,7 +78,7 @@ impl Input {
         Self::new(Arc::new(Version::new(origin, number)), content)
     }
 
-    /// Returns the same version, as if all of its files were deleted.
+    /// Returns a copy of this version with all files removed.
     #[must_use]
     pub fn emptied(&self) -> Self {
         Self {
@@ -91,13 +90,13 @@ impl Input {
         }
     }
 
-    /// Whether it stands for a path without any schema.
+    /// Whether this is a placeholder for a path without schemas.
     pub fn is_empty(&self) -> bool {
         self.schemas()
             .is_some_and(|schemas| schemas.sets.is_empty())
     }
 
-    /// Returns the schemas, unless the version is unreadable or is stored data.
+    /// Returns `None` for unreadable versions and Pulsar registry data.
     pub fn schemas(&self) -> Option<&Schemas> {
         match &self.content {
             Ok(Content::Schemas(schemas)) => Some(schemas),
@@ -105,7 +104,7 @@ impl Input {
         }
     }
 
-    /// Whether it has schemas, and all are in test or vendor directories.
+    /// Whether there is at least one schema and all are in test or vendor directories.
     pub fn has_only_tests(&self) -> bool {
         if let Some(directory) = self
             .schemas()
@@ -121,12 +120,12 @@ impl Input {
         })
     }
 
-    /// Whether its locations are in source files, and not only names in a descriptor.
+    /// Whether locations point into source files rather than just naming descriptor elements.
     pub fn has_source_files(&self) -> bool {
         self.stored().is_none() && self.files().is_none_or(|files| files.has_sources())
     }
 
-    /// Returns why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
+    /// Returns the errors that prevented loading. Does not include [`FileSet::errors`].
     pub fn errors(&self) -> &[InputError] {
         match &self.content {
             Ok(_) => &[],
@@ -134,17 +133,17 @@ impl Input {
         }
     }
 
-    /// Returns the first reason why it cannot be read, if that is of this kind.
+    /// Returns the first load error if it matches `kind`.
     pub fn error_of_kind(&self, kind: ErrorKind) -> Option<&InputError> {
         self.errors().first().filter(|error| error.kind == kind)
     }
 
-    /// Returns the linked files, if it consists of sources or descriptors.
+    /// Returns the linked Protobuf sources or descriptors, if any.
     pub fn files(&self) -> Option<&Arc<FileSet>> {
         self.schemas()?.protobuf()
     }
 
-    /// Returns the schema, if it is data from Pulsar's registry.
+    /// Returns the schema if it came from Pulsar's registry.
     pub fn stored(&self) -> Option<&StoredSchema> {
         match &self.content {
             Ok(Content::Stored(schema)) => Some(schema),
@@ -152,19 +151,19 @@ impl Input {
         }
     }
 
-    /// Returns the schema, if it is an Avro schema that is not from Pulsar's registry.
+    /// Returns the Avro schema, unless it came from Pulsar's registry.
     pub fn avro_document(&self) -> Option<&AvroDocument> {
         Some(self.schemas()?.avro()?.document()?)
     }
 
-    /// Whether it is an IDL file or a protocol, and none of its types has been chosen.
+    /// Whether this is an IDL file or protocol with no root type selected.
     pub fn is_avro_collection(&self) -> bool {
         self.avro_document()
             .is_some_and(AvroDocument::is_collection)
     }
 
-    /// Returns the one schema of some Avro files that is compared, which is unreadable if
-    /// that is not clear. Any other input stays as it is.
+    /// Narrows Avro files to the single schema to compare. An ambiguous root yields an unreadable
+    /// input. Non-Avro inputs are returned unchanged.
     #[must_use]
     pub fn with_avro_root(&self, root: AvroRoot<'_>) -> Self {
         let Some([SchemaSet::Avro(set)]) = self.schemas().map(|schemas| &schemas.sets[..]) else {
@@ -177,8 +176,7 @@ impl Input {
         }
     }
 
-    /// Whether a live registry with Confluent's interface takes it for the same schema as another
-    /// one.
+    /// Whether a Confluent-compatible registry would consider the two schemas identical.
     pub fn is_same_schema(&self, other: &Self) -> bool {
         let inputs = OldNew {
             old: self,
@@ -193,12 +191,12 @@ impl Input {
             .is_some_and(|schemas| confluent::avro::are_same(schemas.map(AsRef::as_ref)))
     }
 
-    /// Whether it is one type with all that this reaches, so that nobody has to choose a root.
+    /// Whether the root is implied, because the input is a single type and its dependencies.
     pub fn names_root(&self) -> bool {
         self.stored().is_some() || self.avro_document().is_some()
     }
 
-    /// Whether it is an Avro schema, wherever it is from.
+    /// Whether this is an Avro schema, from any source.
     pub fn is_avro(&self) -> bool {
         self.avro_document().is_some()
             || self
@@ -206,10 +204,10 @@ impl Input {
                 .is_some_and(|schema| schema.schema_type().is_avro())
     }
 
-    /// Returns the full names of the possible root messages.
+    /// Returns the full names of the candidate root messages.
     ///
-    /// Registry data has one, which is that of the value if there is also a key. Files have the
-    /// top-level messages of all files that no other file imports.
+    /// Registry data has a single root (the value, for a key/value schema). For files, the
+    /// candidates are the top-level messages of every file that is not imported.
     pub fn roots(&self) -> Vec<String> {
         if let Some(files) = self.files() {
             let roots = files.roots().into_iter();
@@ -221,7 +219,8 @@ impl Input {
         Vec::from_iter(self.stored().and_then(|schema| schema.value().root_name()))
     }
 
-    /// Returns the files, or those in the registry data of a message or a value.
+    /// Returns the Protobuf files. For registry data, reconstructs them from the message or value
+    /// schema.
     pub fn declarations(&self) -> Option<Arc<FileSet>> {
         if let Some(files) = self.files() {
             return Some(Arc::clone(files));
@@ -234,11 +233,11 @@ impl Input {
         Some(Arc::new(FileSet::new(Arc::clone(schema.pool()), &[])))
     }
 
-    /// Returns the schema of a topic with this root message. Registry data and single Avro schemas
-    /// ignore `root`. Protobuf files need it, unless they have only one top-level message.
+    /// Builds a topic schema rooted at `root`. Registry data and single Avro schemas ignore `root`.
+    /// Protobuf files require it unless there is only one top-level message.
     ///
-    /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept
-    /// errors in descriptors, so those are left to [`StoredSchema::reconstruct`].
+    /// Fails if a source has errors or the root cannot be determined. The broker may accept invalid
+    /// descriptors, so their errors are deferred to [`StoredSchema::reconstruct`].
     pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
         let version = Arc::clone(&self.version);
         let schemas = match &self.content {
@@ -268,7 +267,7 @@ impl Input {
         Ok(StoredSchema::from_files(version, files, root))
     }
 
-    /// Returns all files on disk that were read or tried for it, including imports.
+    /// Returns every on-disk file that loading tried to read, including imports.
     pub fn paths(&self) -> Vec<PathBuf> {
         let mut origins = vec![&self.version.origin];
         for set in self.schemas().into_iter().flat_map(Schemas::contents) {
@@ -304,7 +303,8 @@ impl From<Arc<AvroDocument>> for Content {
     }
 }
 
-/// Returns the Protobuf files, unless `root` names an Avro type. Fails if both languages have it.
+/// Returns the Protobuf files, unless `root` names an Avro type. Fails if both languages declare
+/// `root`.
 fn protobuf_for_root<'s>(
     schemas: &'s Schemas,
     root: Option<&str>,
@@ -322,10 +322,9 @@ fn protobuf_for_root<'s>(
 
     let message = format!("`{name}` is both a Protobuf message and an Avro type");
     Err(InputError::new(ErrorKind::Usage, origin, message)
-        .help("name the file that declares the root"))
+        .help("pass the file that declares the root"))
 }
 
-/// Returns the error for a directory without schemas.
 pub fn no_sources(directory: &Origin) -> InputError {
     InputError::new(ErrorKind::NoSchema, directory, "contains no schema files")
 }

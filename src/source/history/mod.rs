@@ -1,4 +1,4 @@
-//! What reading yields: a [`History`] of versions, each of which is an [`Input`].
+//! The result of loading: a [`History`] with one [`Input`] per version.
 
 mod input;
 mod versions;

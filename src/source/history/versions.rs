@@ -11,38 +11,38 @@ use crate::registry::confluent::LiveResponse;
 use crate::source::request::Locator;
 use crate::vfs::SnapshotId;
 
-/// The versions of one schema, in all of its languages.
+/// The versions of one schema, across all languages.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// Oldest first. In a check, the last one is the proposed one.
+    /// Oldest first. In a check, the proposed version comes last.
     pub versions: Vec<Input>,
     /// Explains an empty list of existing versions.
     pub evidence_of_new: Option<NewSchema>,
-    /// Diagnostics that belong to no single version.
+    /// Diagnostics not tied to a specific version.
     pub diagnostics: Diagnostics,
     /// File-level violations, such as a changed submodule.
     pub violations: Vec<FileViolation>,
-    /// The repository of the latest version from git.
+    /// The repository containing the latest git version.
     pub repository: Option<PathBuf>,
-    /// The latest commit in which the checked path was looked up, unless a later version is from
-    /// elsewhere.
+    /// The latest commit searched for the checked path. `None` if a later version has a different
+    /// source.
     pub base: Option<SnapshotId>,
-    /// The baseline and why it was chosen, unless the user named it.
+    /// The automatically chosen baseline, and the reason for choosing it.
     pub compared_with: Option<GitBaseline>,
     pub live: LiveAnswers,
-    /// The lines for `--verbose`.
+    /// Log lines for `--verbose`.
     pub log: Vec<String>,
-    /// Whether a registry deleted all versions before these.
+    /// Whether the registry has deleted all earlier versions.
     pub restarts: bool,
 }
 
 /// The versions that a proposed schema is compared with.
 pub enum Baseline<'h> {
-    /// At least one, oldest first.
+    /// Oldest first. Never empty.
     Versions(&'h [Input]),
-    /// There are none, for a known reason.
+    /// No earlier versions exist, for a known reason.
     New(NewSchema),
-    /// None was found, although the user expects one. The check must not pass.
+    /// An earlier version was expected but not found. The check must not pass.
     Missing,
 }
 
@@ -55,24 +55,24 @@ pub enum NewSchema {
     NotInGit,
     #[strum(to_string = "the registry has no comparable version")]
     NotRegistered,
-    /// A finding reports why.
+    /// The reason is reported as a finding.
     #[strum(to_string = "the existing versions were skipped")]
     Skipped,
 }
 
-/// What a live registry answered, apart from the versions themselves.
+/// Data from a live registry other than the schema versions.
 #[derive(Clone, Debug, Default)]
 pub struct LiveAnswers {
-    /// Its strategy, if it was asked for one.
+    /// The registry's strategy, if requested.
     pub strategy: Option<Strategy>,
-    /// What a registry with Confluent's interface says about the proposed schema, if it was asked.
+    /// A Confluent-compatible registry's verdict on the proposed schema, if requested.
     pub verdict: Option<LiveResponse>,
-    /// Whether producers are known to be forbidden to register new schemas on the topic.
+    /// Whether the topic is known to forbid producers from registering new schemas.
     pub no_auto_update: bool,
 }
 
 impl LiveAnswers {
-    /// Returns the registry at `locator`, which gave these answers.
+    /// Describes the registry at `locator` using these responses.
     pub fn registry(&self, locator: &Locator) -> LiveRegistry<'_> {
         match locator {
             Locator::Topic(_) => LiveRegistry::Pulsar(self.strategy),
@@ -91,12 +91,12 @@ impl History {
         }
     }
 
-    /// Whether the last version is known to be the first one.
+    /// Whether the last version is known to have no predecessor.
     pub fn is_new(&self) -> bool {
         matches!(self.baseline(), Baseline::New(evidence) if evidence != NewSchema::Skipped)
     }
 
-    /// Whether its only version stands for a place without schemas, such as a new topic.
+    /// Whether the only version is an empty placeholder, as for a new topic.
     pub fn has_no_schema(&self) -> bool {
         let [only] = &self.versions[..] else {
             return false;
@@ -104,12 +104,12 @@ impl History {
         only.is_empty()
     }
 
-    /// Records in the log why something is not a version.
+    /// Logs why a candidate version was skipped.
     pub fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
         self.log.push(format!("skipped: {what}: {why}"));
     }
 
-    /// Drops the versions so far, because a registry has deleted them.
+    /// Discards the versions collected so far because the registry has deleted them.
     pub fn restart(&mut self) {
         for input in std::mem::take(&mut self.versions) {
             self.skip(input.version.name(), "before the last deleted version");
@@ -117,7 +117,6 @@ impl History {
         self.restarts = true;
     }
 
-    /// Adds newer versions.
     pub fn append(&mut self, newer: Self) {
         if newer.restarts {
             self.restart();
@@ -134,7 +133,8 @@ impl History {
         self.log.extend(newer.log);
     }
 
-    /// The only version. A registry response can contain several, or none.
+    /// Returns the only version, or an unreadable input if a registry response contained zero or
+    /// several.
     pub fn into_only(self, origin: &Origin) -> Input {
         let count = self.versions.len();
         if let Ok([only]) = <[Input; 1]>::try_from(self.versions) {

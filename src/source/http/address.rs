@@ -1,5 +1,5 @@
-//! Finds out where a registry is, and separates its address from the credentials for it, so that
-//! errors can show the one without the other.
+//! Resolves a registry's address and splits off the credentials so that errors can safely show the
+//! URL.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -10,39 +10,39 @@ use ureq::http::uri::Authority;
 use super::failure::RequestFailure;
 use crate::vfs::Environment;
 
-/// What differs between the interfaces of registries.
+/// Parameters that differ between registry APIs.
 pub struct RegistryApi {
-    /// What follows the address in all paths.
+    /// The prefix of every request path.
     path_prefix: &'static str,
-    /// The environment variable with the address.
+    /// The environment variable holding the address.
     address_variable: &'static str,
-    /// The environment variable with `user:password`, if there is one.
+    /// The environment variable holding `user:password`, if supported.
     user_info_variable: Option<&'static str>,
-    /// The environment variable with a bearer token.
+    /// The environment variable holding a bearer token.
     token_variable: &'static str,
-    /// Whether the registry consists of several hosts. If so, the credentials are also sent to
-    /// another host that a request is redirected to.
+    /// Whether the registry spans several hosts. If so, credentials are forwarded on cross-host
+    /// redirects.
     pub is_cluster: bool,
-    /// What to do if the address may be wrong.
+    /// Help text for a possibly incorrect address.
     pub address_help: &'static str,
-    /// What to do if a request is not allowed.
+    /// Help text for a denied request.
     pub credentials_help: &'static str,
 }
 
-/// The admin interface of a Pulsar broker.
+/// The Pulsar broker's admin API.
 pub const PULSAR: RegistryApi = RegistryApi {
     path_prefix: "/admin/v2",
     address_variable: "PULSAR_ADMIN_URL",
     user_info_variable: None,
     token_variable: "PULSAR_TOKEN",
-    // A broker redirects to the one that owns a topic, which needs the token too.
+    // Brokers redirect to the topic's owner, which also needs the token.
     is_cluster: true,
     address_help: "set PULSAR_ADMIN_URL or `--registry` to the broker's web service, \
                    such as https://pulsar.example.com:8443",
-    credentials_help: "set PULSAR_TOKEN to a token that may read this",
+    credentials_help: "set PULSAR_TOKEN to a token with read access",
 };
 
-/// The interface of Confluent's Schema Registry, which other registries offer too.
+/// The Confluent Schema Registry API, also implemented by other registries.
 pub const CONFLUENT: RegistryApi = RegistryApi {
     path_prefix: "",
     address_variable: "SCHEMA_REGISTRY_URL",
@@ -51,24 +51,24 @@ pub const CONFLUENT: RegistryApi = RegistryApi {
     is_cluster: false,
     address_help: "set SCHEMA_REGISTRY_URL or `--registry` to the registry's address, \
                    such as https://registry.example.com",
-    credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN \
-                       to credentials that may read this",
+    credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN to \
+                       credentials with read access",
 };
 
-/// The address of a registry, with its credentials taken out.
+/// A registry address, with the credentials stored separately.
 pub struct Address {
     pub api: &'static RegistryApi,
-    /// What the URLs of all requests start with: `https://pulsar.example.com/admin/v2`.
+    /// The prefix of every request URL, such as `https://pulsar.example.com/admin/v2`.
     pub base_url: String,
     /// The value of the `Authorization` header.
     pub authorization: Option<String>,
-    /// The texts that no message may contain.
+    /// Strings to redact from messages.
     secrets: Vec<String>,
 }
 
 impl Address {
-    /// Takes the address from the `--registry` option, or else from the environment. Errors do not
-    /// repeat it, because it may contain a password.
+    /// Reads the address from `--registry`, falling back to the environment. Errors omit the
+    /// address because it may contain a password.
     pub fn new(
         api: &'static RegistryApi,
         registry_option: Option<&str>,
@@ -77,15 +77,15 @@ impl Address {
         let variable = |name: &str| environment.get(name).map(str::trim);
 
         let Some(address) = registry_option.or(variable(api.address_variable)) else {
-            let message = "the address of the registry is not set";
+            let message = "the registry address is not set";
             return Err(RequestFailure::new(message, api.address_help));
         };
         let Some(url) = RegistryUrl::parse(address, api.path_prefix) else {
-            let message = "the address of the registry is not an `http://` or `https://` URL";
+            let message = "the registry address is not an `http://` or `https://` URL";
             return Err(RequestFailure::new(message, api.address_help));
         };
 
-        // Credentials in the address win over those in the environment.
+        // Credentials in the address take precedence over the environment.
         let user_info_from_variable = api.user_info_variable.and_then(variable);
         let user_info = url.user_info.as_deref().or(user_info_from_variable);
         let token = variable(api.token_variable);
@@ -98,7 +98,7 @@ impl Address {
         })
     }
 
-    /// Hides the credentials in a text from the server, which may repeat them.
+    /// Redacts any credentials echoed by the server.
     pub fn redact(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for secret in &self.secrets {
@@ -108,9 +108,9 @@ impl Address {
     }
 }
 
-/// The two parts of an address such as `https://user:password@registry.example.com`.
+/// A parsed address such as `https://user:password@registry.example.com`.
 struct RegistryUrl {
-    /// The address without credentials, followed by the prefix of all paths.
+    /// The address without credentials, including the API path prefix.
     base: String,
     /// The decoded `user:password`.
     user_info: Option<String>,
@@ -125,8 +125,8 @@ impl RegistryUrl {
             return None;
         }
 
-        // Generated passwords often contain a `/` that nobody has encoded, so the credentials are
-        // everything up to the last `@`.
+        // Generated passwords often contain an unescaped `/`, so treat everything up to the last
+        // `@` as credentials.
         let (user_info, location) = match rest.rsplit_once('@') {
             Some((user_info, location)) => (Some(percent_decode(user_info)), location),
             None => (None, rest),
@@ -153,7 +153,7 @@ fn percent_decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-/// Returns the value of the `Authorization` header. `user:password` wins over a token.
+/// `user:password` takes precedence over a token.
 fn authorization_header(user_info: Option<&str>, token: Option<&str>) -> Option<String> {
     if let Some(user_info) = user_info {
         return Some(format!("Basic {}", STANDARD.encode(user_info)));
@@ -161,7 +161,7 @@ fn authorization_header(user_info: Option<&str>, token: Option<&str>) -> Option<
     token.map(|token| format!("Bearer {token}"))
 }
 
-/// Returns all forms in which a server could repeat the credentials.
+/// Returns every form in which a server might echo the credentials.
 fn secrets(user_info: Option<&str>, token: Option<&str>) -> Vec<String> {
     let mut secrets = Vec::new();
     if let Some(user_info) = user_info {
@@ -176,7 +176,7 @@ fn secrets(user_info: Option<&str>, token: Option<&str>) -> Vec<String> {
         secrets.push(token.to_owned());
     }
 
-    // An empty text would be found everywhere.
+    // An empty string would match everywhere.
     secrets.retain(|secret| !secret.is_empty());
     secrets
 }

@@ -1,30 +1,29 @@
-//! Says why a registry gave no usable answer.
+//! Registry request errors.
 //!
-//! A failure keeps the HTTP status, because callers expect some statuses: 404 can mean that a topic
-//! has no schema yet. Only a failure that the caller does not handle becomes an [`InputError`].
+//! Failures keep their HTTP status because callers expect some of them: 404 can mean that a topic
+//! has no schema yet. Only unhandled failures become an [`InputError`].
 
 use crate::model::{ErrorKind, InputError, Origin};
 
-/// The HTTP statuses with which a server says that the credentials do not allow a request.
+/// HTTP statuses that indicate missing or insufficient credentials.
 pub(super) const DENIED_STATUSES: [u16; 2] = [401, 403];
 
-/// A request that failed, or could not be made.
+/// A request that failed or could not be sent.
 #[derive(Clone, Debug)]
 pub struct RequestFailure {
-    /// The HTTP status, if the server answered with an error.
+    /// The HTTP status, if the server returned an error.
     pub status: Option<u16>,
-    /// The `error_code` in an answer of Confluent's interface.
+    /// The `error_code` from a Confluent API response.
     pub code: Option<u64>,
-    /// What happened, with the server's reason.
+    /// The error message, including the server's reason.
     pub why: String,
-    /// What was requested, without credentials.
+    /// The request URL, without credentials.
     pub(super) url: Option<String>,
-    /// What the user can do about it.
     pub(super) help: String,
 }
 
 impl RequestFailure {
-    /// Creates a failure that is not about a particular request.
+    /// Creates a failure that is not tied to a specific request.
     pub fn new(why: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             status: None,
@@ -35,14 +34,12 @@ impl RequestFailure {
         }
     }
 
-    /// Replaces the help.
     pub(super) fn with_help(mut self, help: &str) -> Self {
         help.clone_into(&mut self.help);
         self
     }
 
-    /// If the server has denied the request, puts `help` before the advice to use other
-    /// credentials. Any other failure stays as it is.
+    /// Prepends `help` to the credentials hint if the server denied the request.
     pub fn with_help_if_denied(mut self, help: &str) -> Self {
         if self.has_status(&DENIED_STATUSES) {
             self.help = format!("{help}, or {}", self.help);
@@ -50,7 +47,7 @@ impl RequestFailure {
         self
     }
 
-    /// Turns this into an error of `input`, the source that needed the answer.
+    /// Converts this failure into an error attributed to `input`.
     pub fn into_input_error(self, input: &Origin) -> InputError {
         let message = match self.url {
             Some(url) => format!("cannot read {url}: {}", self.why),
@@ -64,9 +61,9 @@ impl RequestFailure {
     }
 }
 
-/// The result of a request that may ask for something that does not exist.
+/// Extension trait for requests whose resource may not exist.
 pub trait OptionalAnswer<T> {
-    /// Returns `None` instead of a failure if the server answered with one of these statuses.
+    /// Maps a failure with one of `statuses` to `None`.
     fn none_if_status(self, statuses: &[u16]) -> Result<Option<T>, RequestFailure>;
 }
 

@@ -1,9 +1,9 @@
-//! Talks to live registries. This is the only code that uses the network, and it opens nothing
-//! until a source names a registry.
+//! HTTP client for live registries. This is the only code that uses the network, and it connects
+//! only when a source names a registry.
 //!
-//! Addresses and credentials come from the options and the environment, and never from
-//! `protoward.toml`: a pull request can edit that file. No error contains a credential, or more of
-//! a server's answer than a short reason.
+//! Addresses and credentials come from options and the environment, never from `protoward.toml`,
+//! which a pull request can edit. Errors never contain credentials and quote only a short reason
+//! from the response.
 
 mod failure;
 mod address;
@@ -21,24 +21,22 @@ pub(super) use server::{Server, encode};
 
 use crate::vfs::Environment;
 
-/// How long one request may take, unless the user says otherwise.
+/// The default per-request timeout.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How to reach live registries. Clones share their connections.
+/// Connection settings for live registries. Clones share their connections.
 #[derive(Clone, Default)]
 pub struct Registries {
-    /// The address of the registry. By default, it is in `PULSAR_ADMIN_URL` or
-    /// `SCHEMA_REGISTRY_URL`.
+    /// The registry address. Defaults to `PULSAR_ADMIN_URL` or `SCHEMA_REGISTRY_URL`.
     pub address: Option<String>,
-    /// PEM files with a client certificate and its key.
+    /// PEM files containing a client certificate and its key.
     pub client_cert: Vec<PathBuf>,
-    /// How long one request may take. By default, 30 seconds.
+    /// The per-request timeout. Defaults to 30 seconds.
     pub timeout: Option<Duration>,
     pub(crate) servers: Arc<OpenServers>,
 }
 
-/// The server for each kind of registry, or why it cannot be used. Each is set up when it is first
-/// needed.
+/// A lazily initialized client, or its setup error, for each kind of registry.
 #[derive(Default)]
 pub(crate) struct OpenServers {
     pulsar: OnceLock<Result<Server, RequestFailure>>,
@@ -46,14 +44,14 @@ pub(crate) struct OpenServers {
 }
 
 impl Registries {
-    /// Returns the broker. Fails if its address or the client certificate cannot be used.
+    /// Returns the Pulsar client. Fails if the address or client certificate is invalid.
     pub(super) fn pulsar(&self, environment: &Environment) -> Result<&Server, RequestFailure> {
         let slot = &self.servers.pulsar;
         let server = slot.get_or_init(|| self.set_up_server(&PULSAR, environment));
         server.as_ref().map_err(RequestFailure::clone)
     }
 
-    /// Does the same for the registry with Confluent's interface.
+    /// Returns the Confluent client. Fails if the address or client certificate is invalid.
     pub(super) fn confluent(&self, environment: &Environment) -> Result<&Server, RequestFailure> {
         let slot = &self.servers.confluent;
         let server = slot.get_or_init(|| self.set_up_server(&CONFLUENT, environment));
@@ -72,7 +70,7 @@ impl Registries {
     }
 }
 
-/// Leaves out the address, which may contain a password.
+/// Omits the address, which may contain a password.
 impl fmt::Debug for Registries {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.debug_struct("Registries").finish_non_exhaustive()

@@ -1,7 +1,7 @@
-//! Sends requests to one registry, with redirects, retries and limits.
+//! Sends requests to a registry, handling redirects, retries and limits.
 //!
-//! Redirects are followed here, and not by ureq, because the kind of registry decides whether
-//! credentials may be sent on to another host.
+//! We follow redirects ourselves instead of leaving them to ureq, because forwarding credentials to
+//! a different host depends on the kind of registry.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -22,32 +22,30 @@ use super::failure::{DENIED_STATUSES, RequestFailure};
 use crate::parallel::CONCURRENT_REQUESTS;
 use crate::wording;
 
-/// How many redirects one request follows.
 const MAX_REDIRECTS: usize = 10;
 
-/// The maximum size of an answer, in MiB.
 const MAX_BODY_MIB: u64 = 64;
 
-/// The body of an error is only searched for a reason if it has fewer bytes than this.
+/// Error bodies of this size or larger are not parsed for a reason.
 const MAX_ERROR_BODY_BYTES: usize = 1 << 20;
 
-/// The pause before each further attempt, unless the server asks for another one.
+/// The delay before each retry, unless the server sends `Retry-After`.
 const RETRY_PAUSES: [Duration; 3] = [
     Duration::from_millis(250),
     Duration::from_millis(750),
     Duration::from_secs(2),
 ];
 
-/// The longest pause that a server can ask for.
+/// The upper bound on `Retry-After`.
 const MAX_RETRY_PAUSE: Duration = Duration::from_secs(10);
 
-/// If the server was unavailable for this many requests in a row, it counts as down.
+/// The server is considered down after this many consecutive requests find it unavailable.
 const MAX_UNAVAILABLE_IN_A_ROW: usize = 2 * CONCURRENT_REQUESTS;
 
-/// The HTTP statuses with which a server, or a proxy before it, says that it is busy.
+/// HTTP statuses that indicate a busy server or proxy.
 const BUSY_STATUSES: [u16; 4] = [429, 502, 503, 504];
 
-/// The errors that occur if a server closes a connection that was kept open.
+/// Errors caused by the server closing a keep-alive connection.
 const CLOSED_CONNECTION_ERRORS: [io::ErrorKind; 4] = [
     io::ErrorKind::BrokenPipe,
     io::ErrorKind::ConnectionAborted,
@@ -55,21 +53,20 @@ const CLOSED_CONNECTION_ERRORS: [io::ErrorKind; 4] = [
     io::ErrorKind::UnexpectedEof,
 ];
 
-/// A registry. Its connections stay open, and several threads can use it at once.
+/// A thread-safe registry client with persistent connections.
 ///
-/// In its methods, `path` is what follows the registry's address in a URL, such as `/subjects`.
+/// All `path` arguments are relative to the registry address, such as `/subjects`.
 pub struct Server {
     address: Address,
     agent: Agent,
     timeout: Duration,
-    /// The answers that several topics or subjects need, by path.
+    /// Cached responses shared between topics or subjects, keyed by path.
     shared_answers: Mutex<HashMap<String, Arc<SharedAnswer>>>,
-    /// For how many requests in a row the server was unavailable: even their last attempt got no
-    /// complete response, or one that says that the server is busy.
+    /// The number of consecutive requests whose final attempt got an incomplete or busy response.
     unavailable_in_a_row: AtomicUsize,
 }
 
-/// An answer that the first thread to need it fetches, while the others wait.
+/// A cached response. The first thread to need it fetches it while the others wait.
 #[derive(Default)]
 struct SharedAnswer {
     body: OnceLock<Result<Vec<u8>, RequestFailure>>,
@@ -78,19 +75,19 @@ struct SharedAnswer {
 /// A request to one URL, which may be the target of a redirect.
 struct OutgoingRequest<'a> {
     uri: &'a Uri,
-    /// The JSON to send with `POST`. Without it, the method is `GET`.
+    /// The JSON body of a `POST`, or `None` for a `GET`.
     post_body: Option<&'a str>,
     /// The value of the `Authorization` header.
     authorization: Option<&'a str>,
 }
 
 impl Server {
-    /// Sets up the client for a registry. This opens no connection yet.
+    /// Creates a client without connecting.
     pub(super) fn new(address: Address, tls: TlsConfig, timeout: Duration) -> Self {
         let config = Agent::config_builder()
             .tls_config(tls)
             .timeout_global(Some(timeout))
-            // The body of an error has the server's reason.
+            // Error bodies contain the server's reason.
             .http_status_as_error(false)
             // `fetch` follows redirects itself.
             .max_redirects(0)
@@ -109,13 +106,13 @@ impl Server {
         }
     }
 
-    /// Fetches and parses the JSON at a path. An empty answer is `null`.
+    /// Fetches and parses the JSON at `path`. An empty response parses as `null`.
     pub fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
         let body = self.fetch(path, None)?;
         self.parse(path, &body)
     }
 
-    /// Like [`Self::get`], but the server is asked only once for each path, even if that fails.
+    /// Like [`Self::get`], but caches the result for each path, including failures.
     pub fn get_shared<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
         let answer = self.shared_answer(path);
         match answer.body.get_or_init(|| self.fetch(path, None)) {
@@ -124,9 +121,8 @@ impl Server {
         }
     }
 
-    /// Returns the shared answer for a path, which is still empty if nobody has fetched it. The
-    /// lock on the map is released on return, so that a request does not block those for other
-    /// paths.
+    /// Returns the possibly uninitialized cache entry for `path`. The map is unlocked on return so
+    /// that requests for different paths don't block each other.
     fn shared_answer(&self, path: &str) -> Arc<SharedAnswer> {
         let mut answers = self
             .shared_answers
@@ -135,8 +131,8 @@ impl Server {
         Arc::clone(answers.entry(path.to_owned()).or_default())
     }
 
-    /// Posts JSON, and parses the answer. The request may be repeated, so it must only ask a
-    /// question, and change nothing on the server.
+    /// Posts JSON and parses the response. The request can be retried, so it must have no side
+    /// effects.
     pub fn post<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -146,30 +142,30 @@ impl Server {
         self.parse(path, &body)
     }
 
-    /// Parses the JSON that was fetched from a path. An empty body is `null`.
+    /// Parses JSON fetched from `path`. An empty body parses as `null`.
     pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, RequestFailure> {
         if body.trim_ascii_start().starts_with(b"<") {
-            return Err(self.unexpected(path, "it is a web page, perhaps for logging in"));
+            return Err(self.unexpected(path, "got a web page, possibly a login form"));
         }
 
         let json = if body.is_empty() { b"null" } else { body };
         serde_json::from_slice(json).map_err(|error| self.unexpected(path, &error.to_string()))
     }
 
-    /// Makes a text from the server fit for a message: short, in one line, and without credentials.
+    /// Sanitizes server text for display by redacting credentials and shortening it to one line.
     pub fn quote(&self, text: &str) -> String {
         let one_line = self.address.redact(text).split_whitespace().join(" ");
         wording::shorten(one_line)
     }
 
-    /// Builds the failure for an answer that a registry would not give.
+    /// Builds the failure for a response that doesn't look like it came from a registry.
     pub fn unexpected(&self, path: &str, why: &str) -> RequestFailure {
-        let why = format!("this is not the answer of a registry: {why}");
+        let why = format!("unexpected registry response: {why}");
         self.failure(path, &why)
     }
 
-    /// Requests a path, follows all redirects, and returns the body of the successful answer. If
-    /// there is a `post_body`, the method is `POST`, and otherwise `GET`.
+    /// Requests `path`, following redirects, and returns the body on success. Uses `POST` if
+    /// `post_body` is set and `GET` otherwise.
     fn fetch(&self, path: &str, post_body: Option<&str>) -> Result<Vec<u8>, RequestFailure> {
         let url = format!("{}{path}", self.address.base_url);
         // The address is valid and names are percent-encoded, so only the length can be wrong.
@@ -194,18 +190,18 @@ impl Server {
             };
             uri = redirect_target(&uri, location).map_err(|why| self.failure(path, why))?;
 
-            // A `POST` only asks a question, such as whether a schema is known. Posted to another
-            // path, the same body could register that schema.
+            // Our `POST` requests are read-only queries, but the same body sent to a different path
+            // could register the schema.
             if post_body.is_some() && uri.path() != first_uri.path() {
-                let why = "the server redirects the question to another path";
+                let why = "the server redirected a POST request to a different path";
                 return Err(self.failure(path, why));
             }
         }
-        Err(self.failure(path, "the server redirects in a circle"))
+        Err(self.failure(path, "too many redirects"))
     }
 
-    /// Returns the credentials to send to `uri`, to which `first_uri` may have redirected. Another
-    /// host only gets them if the registry is a cluster.
+    /// Returns the credentials for `uri`, which may be a redirect from `first_uri`. They are
+    /// forwarded to a different host only if the registry is a cluster.
     fn authorization_for(&self, uri: &Uri, first_uri: &Uri) -> Option<&str> {
         if self.address.api.is_cluster || origin(uri) == origin(first_uri) {
             self.address.authorization.as_deref()
@@ -214,11 +210,11 @@ impl Server {
         }
     }
 
-    /// Sends a request, and repeats it a few times while the server is busy or closes the
-    /// connection. Returns the last response, whatever its status is.
+    /// Sends a request, retrying a few times if the server is busy or closes the connection.
+    /// Returns the last response regardless of status.
     ///
-    /// Fails without sending anything if the server was unavailable for too many requests in a row.
-    /// `path` is only used in failures.
+    /// Fails immediately if too many consecutive requests found the server unavailable. `path` is
+    /// only used for error reporting.
     fn send_with_retries(
         &self,
         path: &str,
@@ -226,7 +222,7 @@ impl Server {
     ) -> Result<Response<Vec<u8>>, RequestFailure> {
         // If the server seems to be down, a thousand topics should not each wait for it.
         if self.unavailable_in_a_row.load(Ordering::Relaxed) >= MAX_UNAVAILABLE_IN_A_ROW {
-            let failure = self.failure(path, "the server has stopped answering");
+            let failure = self.failure(path, "the server has stopped responding");
             return Err(failure.with_help("try again later"));
         }
 
@@ -237,7 +233,7 @@ impl Server {
                 Err(error) if is_closed_connection(error) => usual_pause,
                 _ => break,
             };
-            // The last response may be large, so do not keep it during the next attempt.
+            // Free the previous response before retrying, since it may be large.
             drop(result);
             thread::sleep(pause);
             result = self.send_once(request);
@@ -252,7 +248,7 @@ impl Server {
         result.map_err(|error| self.transport_failure(path, request.uri, &error))
     }
 
-    /// Sends a request, and reads the whole response.
+    /// Sends a request and reads the entire response.
     fn send_once(&self, request: &OutgoingRequest<'_>) -> Result<Response<Vec<u8>>, ureq::Error> {
         let mut builder = Request::builder().uri(request.uri);
         if let Some(authorization) = request.authorization {
@@ -275,16 +271,16 @@ impl Server {
         Ok(Response::from_parts(head, bytes))
     }
 
-    /// Builds the failure for a request for `path` that got no complete response. `uri` is where it
-    /// was last sent.
+    /// Builds the failure for a request that got no complete response. `uri` is the URL after
+    /// redirects.
     fn transport_failure(&self, path: &str, uri: &Uri, error: &ureq::Error) -> RequestFailure {
         let mut why = match error {
-            ureq::Error::Timeout(_) => format!("no complete answer after {:?}", self.timeout),
+            ureq::Error::Timeout(_) => format!("timed out after {:?}", self.timeout),
             ureq::Error::BodyExceedsLimit(_) => {
-                format!("the answer is larger than {MAX_BODY_MIB} MiB")
+                format!("the response is larger than {MAX_BODY_MIB} MiB")
             }
-            // The request could not be built. Its URL is valid, so the credentials must contain
-            // something that is not allowed in a header.
+            // The request could not be built. The URL is valid, so the credentials must contain a
+            // character that is illegal in a header.
             ureq::Error::Http(_) => "the credentials are not valid".to_owned(),
             ureq::Error::Io(io_error) => io_error.to_string(),
             _ => error.to_string(),
@@ -293,7 +289,7 @@ impl Server {
         let last_origin = origin(uri);
         let was_redirected = !self.address.base_url.starts_with(&last_origin);
         if was_redirected {
-            why = format!("it redirects to {last_origin}: {why}");
+            why = format!("redirected to {last_origin}: {why}");
         }
 
         let api = self.address.api;
@@ -306,8 +302,7 @@ impl Server {
         self.failure(path, &why).with_help(help)
     }
 
-    /// Builds the failure for a response with an error status. Of its body, only the reason in JSON
-    /// is shown.
+    /// Builds the failure for an error response. Only the reason from the JSON body is shown.
     fn status_failure(&self, path: &str, response: &Response<Vec<u8>>) -> RequestFailure {
         let status = response.status();
         let json = parse_error_body(response.body());
@@ -318,8 +313,8 @@ impl Server {
 
         let help = match status.as_u16() {
             number if DENIED_STATUSES.contains(&number) => self.address.api.credentials_help,
-            // Too many requests, or an error in the server.
-            429 | 500.. => "try again later, or look into the server's log",
+            // Rate limit or server error.
+            429 | 500.. => "try again later, or check the server log",
             _ => self.address.api.address_help,
         };
 
@@ -330,8 +325,8 @@ impl Server {
         }
     }
 
-    /// Builds the failure of a request for `path`. Its help says that the address may be wrong;
-    /// callers that know more replace it.
+    /// Builds a failure whose help suggests checking the address. Callers can override it with more
+    /// specific advice.
     fn failure(&self, path: &str, why: &str) -> RequestFailure {
         RequestFailure {
             url: Some(format!("{}{path}", self.address.base_url)),
@@ -340,13 +335,13 @@ impl Server {
     }
 }
 
-/// Percent-encodes a name, so that it can be one segment of a URL's path.
+/// Percent-encodes `name` for use as a URL path segment.
 pub fn encode(name: &str) -> String {
     const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
     utf8_percent_encode(name, ENCODED).to_string()
 }
 
-/// Returns the scheme, the host and the port of a URL: `https://example.com:8443`.
+/// Returns the scheme, host and port of a URL, such as `https://example.com:8443`.
 fn origin(uri: &Uri) -> String {
     let scheme = uri.scheme_str().unwrap_or_default();
     let host = uri.host().unwrap_or_default();
@@ -364,8 +359,7 @@ fn redirect_location(response: &Response<Vec<u8>>) -> Option<&HeaderValue> {
     response.headers().get("location")
 }
 
-/// Returns the URL that a `Location` header in the response from `from` leads to. If it must not be
-/// followed, the error says why.
+/// Resolves a `Location` header relative to `from`. Fails if the redirect must not be followed.
 fn redirect_target(from: &Uri, location: &HeaderValue) -> Result<Uri, &'static str> {
     let location = location.to_str().unwrap_or_default();
     let url = if location.starts_with('/') {
@@ -380,7 +374,7 @@ fn redirect_target(from: &Uri, location: &HeaderValue) -> Result<Uri, &'static s
         Some("https") => Ok(target),
         Some("http") if from.scheme_str() == Some("http") => Ok(target),
         Some("http") => Err("the server redirects from `https` to `http`, which is not encrypted"),
-        _ => Err("the server redirects to something that is not an address"),
+        _ => Err("the server redirected to an invalid URL"),
     }
 }
 
@@ -395,15 +389,14 @@ fn is_closed_connection(error: &ureq::Error) -> bool {
     }
 }
 
-/// Returns the pause that a header such as `Retry-After: 5` asks for, up to [`MAX_RETRY_PAUSE`].
+/// Parses a header such as `Retry-After: 5`, capping the delay at [`MAX_RETRY_PAUSE`].
 fn retry_after(response: &Response<Vec<u8>>) -> Option<Duration> {
     let header = response.headers().get("retry-after")?;
     let seconds = header.to_str().ok()?.parse().ok()?;
     Some(Duration::from_secs(seconds).min(MAX_RETRY_PAUSE))
 }
 
-/// Says what to do about an I/O error that a certificate may have caused. Returns `None` for any
-/// other error.
+/// Returns help text if `error` may be certificate-related.
 fn tls_help(error: &io::Error) -> Option<&'static str> {
     match error.get_ref()?.downcast_ref()? {
         rustls::Error::InvalidCertificate(_) => {
@@ -416,7 +409,7 @@ fn tls_help(error: &io::Error) -> Option<&'static str> {
     }
 }
 
-/// Parses the body of a response with an error status. Returns `null` if it is large, or not JSON.
+/// Returns `null` if the body is too large or is not JSON.
 fn parse_error_body(body: &[u8]) -> Value {
     if body.len() >= MAX_ERROR_BODY_BYTES {
         return Value::Null;
@@ -424,7 +417,7 @@ fn parse_error_body(body: &[u8]) -> Value {
     serde_json::from_slice(body).unwrap_or(Value::Null)
 }
 
-/// Returns the reason in the body of an error, without a Java stack trace.
+/// Extracts the reason from an error body, stripping any Java stack trace.
 fn error_reason(json: &Value) -> Option<&str> {
     // Pulsar: `{"reason": "…"}`. Confluent: `{"error_code": 40401, "message": "…"}`.
     let mut reason = json["reason"].as_str().or(json["message"].as_str())?;

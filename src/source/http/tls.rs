@@ -1,4 +1,4 @@
-//! Sets up TLS: which certificates are trusted, and with which one the client identifies itself.
+//! TLS configuration: trusted roots and client certificates.
 
 use std::error::Error;
 use std::path::PathBuf;
@@ -13,14 +13,14 @@ use ureq::tls::{Certificate, ClientCert, PrivateKey, TlsConfig};
 use super::failure::RequestFailure;
 use crate::vfs::{MaxSize, disk};
 
-/// Builds a configuration that trusts the system's certificates, or those in `SSL_CERT_FILE`.
+/// Builds a configuration that trusts the system certificates or `SSL_CERT_FILE`.
 ///
-/// `client_cert_files` are PEM files with a client certificate and its key, if the user has named
-/// any. Fails if they cannot be used.
+/// `client_cert_files` are optional PEM files containing a client certificate and its key. Fails if
+/// they are unreadable or invalid.
 pub fn config(client_cert_files: &[PathBuf]) -> Result<TlsConfig, RequestFailure> {
     let client_cert = read_client_cert(client_cert_files).map_err(|reason| {
         let message = format!("cannot use the client certificate: {reason}");
-        let help = "name PEM files with the certificate and its unencrypted key: \
+        let help = "pass PEM files containing the certificate and its unencrypted key: \
                     `--client-cert CERT --client-cert KEY`";
         RequestFailure::new(message, help)
     })?;
@@ -33,8 +33,8 @@ pub fn config(client_cert_files: &[PathBuf]) -> Result<TlsConfig, RequestFailure
         .build())
 }
 
-/// Reads a certificate chain and its key, which can be in one PEM file or in several. Returns
-/// `None` if there are no files.
+/// Reads a certificate chain and key from one or more PEM files. Returns `None` if `files` is
+/// empty.
 fn read_client_cert(files: &[PathBuf]) -> Result<Option<ClientCert>, Box<dyn Error>> {
     if files.is_empty() {
         return Ok(None);
@@ -49,13 +49,13 @@ fn read_client_cert(files: &[PathBuf]) -> Result<Option<ClientCert>, Box<dyn Err
     let chain: Vec<_> = CertificateDer::pem_slice_iter(&pem)
         .filter_map(Result::ok)
         .collect();
-    let key = PrivateKeyDer::from_pem_slice(&pem).map_err(|_| "there is no key")?;
+    let key = PrivateKeyDer::from_pem_slice(&pem).map_err(|_| "no private key found")?;
 
-    // ureq has its own types for both.
+    // ureq has its own key and certificate types.
     let ureq_key = PrivateKey::from_pem(&pem)?;
     let client_cert = ClientCert::new_with_certs(&to_ureq_certificates(&chain), ureq_key);
 
-    // ureq would panic if the certificate and the key do not fit together, so check that here.
+    // ureq panics if the key doesn't match the certificate, so check up front.
     CertifiedKey::from_der(chain, key, &crypto_provider())?;
     Ok(Some(client_cert))
 }

@@ -1,7 +1,7 @@
 //! Reads the files in `.protoward/` that apply to a history.
 //!
-//! A file applies unless the old version already has it. So it holds for its branch and for the
-//! next release, and later branches do not even read it. A file is known by its name.
+//! A file applies unless the baseline already contains it. It therefore covers its own branch and
+//! the next release, and later branches never read it. Files are identified by name.
 
 use std::mem;
 use std::path::{Path, PathBuf};
@@ -17,26 +17,25 @@ use crate::source::read::{accept_file, proposed};
 use crate::source::request::{Inputs, RuleLookup};
 use crate::vfs::{Child, FileTree, Snapshot, SnapshotId, TreePath};
 
-/// The files of the directory, and those that were read so far.
+/// The `.protoward/` directory, with a cache of parsed files.
 struct AcceptDirectory<'a> {
     context: &'a LoadContext<'a>,
     find_rule: RuleLookup,
     tree: FileTree,
-    /// Where the directory is on disk, or would be checked out.
+    /// The directory's on-disk path, or where it would be checked out.
     path: PathBuf,
     files: Vec<Child>,
-    /// By the name of the file. `None` if it is damaged.
+    /// Parsed files by name. `None` marks a malformed file.
     read: HashMap<String, Option<Arc<AcceptFile>>>,
-    /// Which of them apply since each commit that was asked about.
+    /// The applicable files for each commit seen so far.
     applying: AcceptFiles,
-    /// Why the damaged files cannot be read.
+    /// Errors from malformed files.
     errors: Vec<InputError>,
 }
 
-/// Completes what was `loaded` with the accept files for its histories. A file that applies and is
-/// damaged becomes an error.
+/// Adds the accept files for each history to `loaded`. A malformed file is an error if it applies.
 ///
-/// `base` is the commit that the proposed schemas are compared with, if there is one.
+/// `base` is the baseline commit, if any.
 pub(super) fn load(
     context: &LoadContext<'_>,
     find_rule: RuleLookup,
@@ -47,7 +46,7 @@ pub(super) fn load(
         return Ok(());
     };
 
-    // A branch must not bring in a damaged file, even if it changes no schema.
+    // Reject a malformed file even if the branch changes no schemas.
     if base.is_some() {
         directory.read_since(base)?;
     }
@@ -73,7 +72,7 @@ pub fn load_accept_files(inputs: &Inputs, find_rule: RuleLookup, base: &Snapshot
 }
 
 impl<'a> AcceptDirectory<'a> {
-    /// Lists the directory. Returns `None` if it has no files.
+    /// Lists the directory. Returns `None` if it contains no accept files.
     fn open(context: &'a LoadContext<'a>, find_rule: RuleLookup) -> Result<Option<Self>> {
         let Some(source) = &context.inputs.accept_files else {
             return Ok(None);
@@ -112,8 +111,7 @@ impl<'a> AcceptDirectory<'a> {
         self.read_since(history.base.as_ref())
     }
 
-    /// Reads the accept files that a commit lacks, unless that was done before. Without a commit,
-    /// all of them apply.
+    /// Reads and caches the accept files added since `commit`, or all files if it is `None`.
     fn read_since(&mut self, commit: Option<&SnapshotId>) -> Result<()> {
         match commit {
             Some(commit) if !self.applying.since_commit.contains_key(commit) => {
@@ -129,7 +127,6 @@ impl<'a> AcceptDirectory<'a> {
         Ok(())
     }
 
-    /// Returns the accept files in all files that do not have one of these `names`.
     fn accept_files_except(&mut self, names: &HashSet<String>) -> AcceptFileList {
         let mut accept_files = Vec::new();
         for index in 0..self.files.len() {
@@ -140,7 +137,7 @@ impl<'a> AcceptDirectory<'a> {
         accept_files.into()
     }
 
-    /// Returns the names of the files that the directory has in a snapshot.
+    /// Returns the names of the accept files in `snapshot`.
     fn names_in(&self, snapshot: &Snapshot) -> Result<HashSet<String>> {
         let Some(path) = snapshot.repository.path_from_top(&self.path) else {
             return Ok(HashSet::default());
@@ -150,7 +147,7 @@ impl<'a> AcceptDirectory<'a> {
             return Ok(files.into_iter().map(|file| file.name).collect());
         }
 
-        // The directory may have been moved since.
+        // The directory may have moved since that commit.
         let mut names = HashSet::default();
         for path in snapshot.repository.files(Some(snapshot))?.paths() {
             if let Some((directory, name)) = path.rsplit_once('/')
@@ -162,7 +159,7 @@ impl<'a> AcceptDirectory<'a> {
         Ok(names)
     }
 
-    /// Returns the file with this index, unless it is damaged. Each is only read once.
+    /// Returns the file at `index`, or `None` if it is malformed. Results are cached.
     fn accept_file(&mut self, index: usize) -> Option<Arc<AcceptFile>> {
         let file = &self.files[index];
         if let Some(known) = self.read.get(&file.name) {

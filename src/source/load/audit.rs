@@ -1,4 +1,4 @@
-//! Loads versions of which none is proposed, for `audit` and `inspect`.
+//! Loads histories without a proposed version, for `audit` and `inspect`.
 
 use std::mem;
 use std::sync::Arc;
@@ -12,14 +12,14 @@ use crate::source::history::Input;
 use crate::source::read::proposed;
 use crate::source::request::{Inputs, LoadOptions, Source};
 
-/// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
+/// Loads the versions in [`Inputs::against`] for an audit, where `git:REF` means the whole
 /// repository.
 pub fn load_history(inputs: &Inputs, load_options: LoadOptions<'_>) -> Loaded {
     Loaded::with(inputs, |context, loaded| {
         let mut history =
             ExistingReader::without_proposed(context, load_options.strategy).read(&inputs.against);
 
-        // A topic without a schema is not an error, and its audit says so.
+        // A topic without a schema is not an error. The audit reports it as empty.
         if let [only @ Source::Registry(_)] = &inputs.against[..]
             && history.versions.is_empty()
         {
@@ -41,7 +41,7 @@ pub fn load_history(inputs: &Inputs, load_options: LoadOptions<'_>) -> Loaded {
     })
 }
 
-/// Loads one schema, or all versions in the response of a registry. Returns at least one.
+/// Loads a single schema, or every version in a registry response. The result is never empty.
 pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
     let history = proposed::read(
         &LoadContext::with_exclusions(inputs, Arc::default()),
@@ -54,20 +54,20 @@ pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
     history.versions
 }
 
-/// Returns the errors of a history without versions. There is at least one.
+/// Returns at least one error explaining why a history is empty.
 fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError> {
     if diagnostics.has_errors() {
         return diagnostics.errors().cloned().collect();
     }
 
     let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
-    let message = "there is no version to audit";
+    let message = "no versions to audit";
     let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
     error.help = diagnostics.notes().next();
     vec![error]
 }
 
-/// Fails if the versions are from several topics, each of which starts with version 0.
+/// Fails if version 0 appears more than once, which indicates several topics.
 fn reject_several_topics(versions: &[Input]) -> Result<()> {
     let mut firsts = versions
         .iter()
@@ -78,5 +78,5 @@ fn reject_several_topics(versions: &[Input]) -> Result<()> {
     };
 
     let message = format!("`{one}` and `{other}` both contain a version 0");
-    Err(InputError::new(ErrorKind::Usage, other, message).help("name one topic at a time"))
+    Err(InputError::new(ErrorKind::Usage, other, message).help("audit one topic at a time"))
 }

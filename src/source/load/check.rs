@@ -1,4 +1,4 @@
-//! Loads the proposed schemas of a check, each after its existing versions.
+//! Loads each proposed schema together with its existing versions.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -19,11 +19,11 @@ use crate::source::request::{Extent, Inputs, LoadOptions, Source, is_input_name}
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{Revision, SnapshotId, TreePath};
 
-/// From this size on, it pays to read a file and its existing versions at the same time.
+/// The size above which a file and its existing versions are worth reading in parallel.
 const LARGE_FILE_BYTES: u64 = 100_000;
 
-/// The same for the files of a directory. It is more, because a second thread has to list them
-/// again.
+/// The parallel read threshold for directories. It is higher because the second thread must list
+/// the files again.
 const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
 /// Loads one history for each proposed source.
@@ -57,14 +57,13 @@ struct CheckLoader<'a> {
     context: &'a LoadContext<'a>,
     plan: &'a Plan,
     load_options: LoadOptions<'a>,
-    /// The existing versions, if they are the same for all proposed schemas and have been read.
+    /// Cached existing versions, if all proposed schemas share them.
     shared_existing: Option<History>,
     /// The latest commit that any proposed schema was compared with.
     base: Option<SnapshotId>,
     loaded: &'a mut Loaded,
 }
 
-/// A proposed schema and its existing versions.
 struct BothSides {
     existing: History,
     proposed: Input,
@@ -76,7 +75,6 @@ struct ListedDirectories {
 }
 
 impl CheckLoader<'_> {
-    /// Adds the histories of a proposed source.
     fn add(&mut self, source: &Source) -> Result<()> {
         let followed = self.plan.follow(self.context, source)?;
         let directories = self.list_directories(source);
@@ -123,7 +121,7 @@ impl CheckLoader<'_> {
         self.add_with_baseline(source, followed.as_ref(), OldNew::default())
     }
 
-    /// Adds the history that consists of the baseline and a proposed source.
+    /// Adds a history consisting of the baseline followed by `source`.
     fn add_with_baseline(
         &mut self,
         source: &Source,
@@ -157,8 +155,8 @@ impl CheckLoader<'_> {
             }
         }
 
-        // A hook must not block commits in a repository without schemas. A changed submodule is
-        // still reported there.
+        // A hook must not block commits in a repository without schemas, but changed submodules are
+        // still reported.
         let inputs = self.context.inputs;
         let never_had_schemas =
             history.versions.is_empty() && proposed.error_of_kind(ErrorKind::NoSchema).is_some();
@@ -194,8 +192,8 @@ impl CheckLoader<'_> {
         Ok(())
     }
 
-    /// Handles a path that has lost all files of a language since the latest commit. Usually they
-    /// were deleted. If they were moved, that is an error, because their changes would be missed.
+    /// Handles a path where every file of one language has disappeared since the baseline. This is
+    /// usually a deletion. A move is an error, because changes to the moved files would be missed.
     fn interpret_if_gone(
         &self,
         source: &Source,
@@ -242,9 +240,9 @@ impl CheckLoader<'_> {
         Ok(proposed)
     }
 
-    /// Describes the baseline commit, unless the user named it.
+    /// Describes the baseline commit, unless the user specified it.
     fn describe_baseline(&self, existing: &[Input]) -> Option<GitBaseline> {
-        // `git:main...` does not tell the user which commit it is.
+        // `git:main...` doesn't show which commit it resolves to.
         if let [only] = existing
             && only.content.is_ok()
             && let [against] = &self.plan.against[..]
@@ -256,16 +254,16 @@ impl CheckLoader<'_> {
         self.plan.compared_with.clone()
     }
 
-    /// Reads a proposed schema and its existing versions. If all proposed schemas have the same
-    /// existing versions, those are read once.
+    /// Reads a proposed schema and its existing versions. Versions shared by all proposed schemas
+    /// are read only once.
     fn read_both_sides(&mut self, source: &Source, selection: OldNew<LoadSelection>) -> BothSides {
         if let Some(existing) = self.shared_existing.clone() {
             let proposed = proposed::read_one(self.context, source, None);
             return BothSides { existing, proposed };
         }
 
-        // A second thread needs its own context, which several schemas could not share. And a live
-        // registry is asked about the proposed schema, so that has to be read first.
+        // A second thread needs its own context, which could not be shared between schemas. Live
+        // registry queries also need the proposed schema to be read first.
         let is_alone = self.plan.proposed.len() == 1 && self.context.inputs.live().is_none();
         let mut sides = if is_alone && is_large(source, &selection.new) {
             self.read_in_parallel(source, &selection)
@@ -283,7 +281,7 @@ impl CheckLoader<'_> {
         sides
     }
 
-    /// Selects the files that the change can affect, except the `omitted` ones.
+    /// Selects the files the change can affect, excluding `omitted`.
     fn select_files(
         &self,
         followed: Option<&FollowedPath>,
@@ -304,7 +302,8 @@ impl CheckLoader<'_> {
                 .new
                 .files
                 .retain(|file| !omitted.contains(Path::new(&file.name)));
-            // After an error, all files are read, which reports the error for the right version.
+            // On error, fall back to reading every file, which attributes the error to the right
+            // version.
             if let Ok(Some(affected)) =
                 LoadSelection::affected(&self.context.loader, paths, listings)
             {
@@ -322,7 +321,7 @@ impl CheckLoader<'_> {
         Ok(selection)
     }
 
-    /// Lists the files of both sides, if each is one readable directory.
+    /// Lists both sides, provided each is a single readable directory.
     fn list_directories(&self, source: &Source) -> Option<ListedDirectories> {
         if self.load_options.extent == Extent::Roots {
             return None;
@@ -385,12 +384,12 @@ impl CheckLoader<'_> {
     }
 }
 
-/// Whether it pays to read a proposed schema and its existing versions in parallel.
+/// Whether a proposed schema and its existing versions are worth reading in parallel.
 fn is_large(source: &Source, selection: &LoadSelection) -> bool {
     if let Some(affected) = &selection.affected {
         return affected.size > LARGE_DIRECTORY_BYTES;
     }
-    // On one thread, the versions share their unchanged files.
+    // Stay on one thread so that the versions can share unchanged files.
     if !selection.repository_wide.is_empty() {
         return false;
     }

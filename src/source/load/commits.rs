@@ -1,7 +1,7 @@
 //! Reads one version from each commit of a revision.
 //!
-//! Old commits cannot be corrected any more. So it is no error if they lack the schema, or have an
-//! invalid one, unless the user asked for exactly that version.
+//! Old commits cannot be fixed, so a missing or invalid schema is only an error if the user
+//! requested that exact version.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -21,31 +21,30 @@ use crate::wording;
 /// Reads a path from several commits.
 pub(super) struct CommitReader<'a> {
     pub(super) context: &'a LoadContext<'a>,
-    /// What names the commits.
     pub(super) revision: &'a Revision,
     pub(super) tracked: &'a TrackedPath,
     pub(super) choice: PathChoice,
-    /// Whether the path is the checked one, so that the commits are its past.
+    /// Whether the commits are the history of the checked path itself.
     pub(super) is_checked_path: bool,
     pub(super) kind: PathKind,
-    /// The sources that have to be read, unless all have to.
+    /// The files to read, or `None` for all files.
     pub(super) chosen: Option<&'a LoadSelection>,
     /// The version from the preceding argument, if these commits continue its history.
     pub(super) previous: Option<&'a Input>,
-    /// The versions that have been read.
+    /// The versions read so far.
     pub(super) history: History,
 }
 
-/// Who chose the path that is read.
+/// How the path was chosen.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PathChoice {
-    /// The user, with `git:REF:PATH`.
+    /// Specified explicitly with `git:REF:PATH`.
     Named,
-    /// It is that of the proposed schema, which may have been moved, or may be new.
+    /// Taken from the proposed schema, which may be new or have moved.
     Followed,
 }
 
-/// Where a commit is among those of its revision.
+/// A commit's position within its revision.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CommitAge {
     Earlier,
@@ -53,10 +52,11 @@ enum CommitAge {
 }
 
 impl CommitReader<'_> {
-    /// Reads a version from each commit, oldest first. Commits that lack the path are skipped.
+    /// Reads a version from each commit, oldest first. Skips commits where the path does not exist.
     pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<History> {
         let Some(latest) = snapshots.last() else {
-            // A revision can name no commit at all, such as the tags before the first release.
+            // A revision can resolve to zero commits, such as a tag pattern before the first
+            // release.
             self.history.evidence_of_new = Some(NewSchema::NoCommit);
             return Ok(self.history);
         };
@@ -76,7 +76,7 @@ impl CommitReader<'_> {
                 // Types may have moved to the path, even if it did not exist.
                 Ok(exists) if exists || searches_repository(self.chosen) => {
                     self.read_commit(snapshots, index, path)?;
-                    // The commits so far without the path are just older than this schema.
+                    // Earlier commits without the path simply predate the schema.
                     if !self.may_have_outdated_path() {
                         without_path.clear();
                     }
@@ -94,8 +94,8 @@ impl CommitReader<'_> {
         Ok(self.history)
     }
 
-    /// Adds a note if the `latest` commit is the checked one itself, or if files seem to have
-    /// moved into the path since. The comparison then sees less than the user expects.
+    /// Adds a note if `latest` is the commit being checked, or if files appear to have moved into
+    /// the path since then. In both cases the comparison covers less than the user expects.
     fn warn_if_comparison_misleads(&mut self, latest: &Snapshot) -> Result<()> {
         let tracked = self.tracked;
         let notes = [
@@ -108,13 +108,13 @@ impl CommitReader<'_> {
         Ok(())
     }
 
-    /// Whether early commits may lack the path because the schema was elsewhere then. A path that
-    /// the user named is not followed through moves, so it may be wrong for old releases.
+    /// Whether the schema may have lived elsewhere in early commits. Explicit paths don't follow
+    /// renames, so they can be wrong for old releases.
     fn may_have_outdated_path(&self) -> bool {
         self.choice == PathChoice::Named && matches!(self.revision, Revision::Tags { .. })
     }
 
-    /// Reads the commit with this `index`, which has the schema at `path`.
+    /// Reads the schema at `path` in `snapshots[index]`.
     fn read_commit(&mut self, snapshots: &[Snapshot], index: usize, path: &Path) -> Result<()> {
         let snapshot = &snapshots[index];
         if path != self.tracked.path {
@@ -142,7 +142,7 @@ impl CommitReader<'_> {
         Ok(())
     }
 
-    /// Returns the last of the `earlier` commits, or else that of the preceding argument.
+    /// Returns the last commit in `earlier`, falling back to the preceding argument's commit.
     fn preceding_commit(&self, earlier: &[Snapshot]) -> Result<Option<Snapshot>> {
         let ([], Some(id)) = (
             earlier,
@@ -154,7 +154,7 @@ impl CommitReader<'_> {
         Ok(Rc::ptr_eq(&snapshot.repository, &self.tracked.repository).then_some(snapshot))
     }
 
-    /// Returns the id of a commit, if it is in the past of the checked path.
+    /// Returns the snapshot's ID if it is part of the checked path's history.
     fn past_commit(&self, snapshot: &Snapshot) -> Option<SnapshotId> {
         if self.is_checked_path {
             Some(snapshot.id())
@@ -163,7 +163,7 @@ impl CommitReader<'_> {
         }
     }
 
-    /// Adds the submodules that changed between the last version that was read and the next commit.
+    /// Reports submodules that changed between the last version read and the next commit.
     fn add_changed_submodules(&mut self, commits: OldNew<&Snapshot>, path: &Path) -> Result<()> {
         let Some(last) = self.history.versions.last().or(self.previous) else {
             return Ok(());
@@ -185,7 +185,7 @@ impl CommitReader<'_> {
         Ok(())
     }
 
-    /// Adds what was read from one commit.
+    /// Adds the versions read from one commit.
     fn add(&mut self, read: History, age: CommitAge) {
         let is_followed = self.choice == PathChoice::Followed;
         let [input] = &read.versions[..] else {
@@ -208,7 +208,6 @@ impl CommitReader<'_> {
         }
     }
 
-    /// Leaves out a commit from before the first schema was added.
     fn skip_before_first_schema(&mut self, input: &Input, age: CommitAge) {
         self.history.evidence_of_new = Some(NewSchema::NotInGit);
         let name = input.version.origin.argument();
@@ -221,7 +220,7 @@ impl CommitReader<'_> {
         }
     }
 
-    /// Leaves out a version that has an `error`, and reports that.
+    /// Skips an invalid version and records a violation for it.
     fn skip_invalid(&mut self, input: &Input, error: &InputError, age: CommitAge) {
         let file = match &error.location {
             Some(location) => &location.file,
@@ -241,7 +240,8 @@ impl CommitReader<'_> {
         }
     }
 
-    /// Says which commits lack the path. Fails if the user named it, and no commit has it.
+    /// Adds a note listing the commits without the path. Fails if an explicit path exists in no
+    /// commit.
     fn report_commits_without_path(&mut self, commits: &[&Snapshot]) -> Result<()> {
         let Some(last) = commits.last() else {
             return Ok(());
@@ -260,8 +260,8 @@ impl CommitReader<'_> {
 
         self.history.evidence_of_new = Some(NewSchema::NotInGit);
         self.history.diagnostics.note(format!(
-            "`{path}` is new: it does not exist in {}; \
-             if it was moved, name its old path: `--against git:{}:OLD-PATH`",
+            "`{path}` is new: it does not exist in {}; if it was moved, pass its old path: \
+             `--against git:{}:OLD-PATH`",
             last.name, self.revision
         ));
         Ok(())

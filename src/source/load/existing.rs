@@ -1,4 +1,4 @@
-//! Reads the existing versions of a schema: files, directories of versions, commits and registries.
+//! Reads the existing versions of a schema from files, history directories, commits and registries.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -15,22 +15,22 @@ use crate::source::request::{NameResolver, Source};
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{FileTree, GitPath, Revision, TreePath, disk};
 
-/// Reads existing versions. Which these are can depend on the proposed schema.
+/// Reads existing versions, which can depend on the proposed schema.
 #[derive(Clone, Copy)]
 pub(super) struct ExistingReader<'a> {
     pub(super) context: &'a LoadContext<'a>,
-    /// Without a strategy, a live registry is asked for its own.
+    /// If `None`, the strategy is fetched from the live registry.
     pub(super) strategy: Option<Strategy>,
-    /// Where the proposed schema is. An audit has none.
+    /// The source of the proposed schema. `None` in an audit.
     pub(super) proposed: Option<&'a Source>,
-    /// The proposed schema itself. Only a live registry needs it, which is asked about it.
+    /// The loaded proposed schema. Only needed to query a live registry.
     pub(super) proposed_schema: Option<ProposedSchema<'a>>,
-    /// The sources that have to be read of the only existing version, unless all have to.
+    /// The files to read when there is a single existing version, or `None` for all files.
     pub(super) chosen: Option<&'a LoadSelection>,
 }
 
 impl<'a> ExistingReader<'a> {
-    /// Makes the reader for an audit.
+    /// Creates a reader for an audit.
     pub(super) fn without_proposed(
         context: &'a LoadContext<'a>,
         strategy: Option<Strategy>,
@@ -103,7 +103,6 @@ impl<'a> ExistingReader<'a> {
         ))
     }
 
-    /// Reads a `source` that consists of a revision and perhaps a path.
     fn read_from_git(
         self,
         source: &Source,
@@ -134,7 +133,8 @@ impl<'a> ExistingReader<'a> {
             let reader = self.reader(FileTree::Git(only.clone()));
             history.append(reader.history(&tracked.path, &self.proposed_names())?);
 
-            // If the directory is one version after all, it is what the checked path was then.
+            // A directory that turns out to be a single version is an earlier revision of the
+            // checked path.
             if is_checked_path && let [input] = &mut history.versions[..] {
                 input.commit = Some(only.id());
                 history.base = Some(only.id());
@@ -159,8 +159,8 @@ impl<'a> ExistingReader<'a> {
         reader.read(&commits.snapshots)
     }
 
-    /// Finds the path after a revision. Without one, that is the path of the proposed schema, or
-    /// else the whole repository.
+    /// Resolves the `PATH` in `git:REF:PATH`. Defaults to the proposed schema's path, then to the
+    /// repository root.
     fn find_in_git(self, path: Option<&GitPath>) -> Result<TrackedPath> {
         let repositories = &self.context.repositories;
         match (path, self.proposed) {
@@ -173,19 +173,20 @@ impl<'a> ExistingReader<'a> {
         }
     }
 
-    /// Whether a path in git is the one that is checked. In an audit, any is.
+    /// Whether `tracked` is the checked path. Always true in an audit.
     fn is_checked(self, tracked: &TrackedPath) -> bool {
         let Some(source) = self.proposed else {
             return true;
         };
-        // A schema that is not in git has no past there.
+        // A schema outside git has no history.
         let proposed = TrackedPath::find(source, &self.context.repositories);
         proposed.is_ok_and(|proposed| {
             Rc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
         })
     }
 
-    /// Returns the names in the proposed directory. If it cannot be listed, reading it reports why.
+    /// Returns the entry names in the proposed directory. Errors are reported when the directory is
+    /// loaded.
     fn proposed_names(self) -> Vec<String> {
         let Some(source) = self.proposed else {
             return Vec::new();

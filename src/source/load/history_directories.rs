@@ -1,5 +1,5 @@
-//! Loads the versions in history directories that a check compares with their predecessors: the
-//! latest ones of a named directory, and those that a branch adds.
+//! Loads the history directory entries to check against their predecessors: the latest versions in
+//! a directory given as an argument, and any versions added by the branch.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -21,9 +21,9 @@ use crate::wording;
 pub(super) struct HistoryLoader<'a> {
     pub(super) context: &'a LoadContext<'a>,
     pub(super) options: LoadOptions<'a>,
-    /// The source itself, if the user named a history directory and no baseline.
+    /// The source itself, if the user specified a history directory without a baseline.
     pub(super) named: Option<HistoryDirectory>,
-    /// `None` if there is no baseline with a list of files.
+    /// `None` unless the baseline's files can be listed.
     pub(super) changes: Option<ChangedFiles>,
 }
 
@@ -31,7 +31,8 @@ pub(super) struct HistoryLoader<'a> {
 pub(super) enum Remainder {
     /// Everything but these added files, whose paths are relative to the source.
     AllExcept(BTreeSet<PathBuf>),
-    /// The edited entries of a history that cannot be loaded as one schema, such as descriptor sets.
+    /// The edited entries of a history that cannot be loaded as one schema, such as descriptor
+    /// sets.
     Entries(Vec<PathBuf>),
     Nothing,
 }
@@ -65,7 +66,7 @@ impl HistoryLoader<'_> {
         extended: &'h [HistoryDirectory],
     ) -> Result<Vec<(&'h HistoryDirectory, &'h HistoryEntry)>> {
         let mut versions = Vec::new();
-        // A named history that is new as a whole is checked as it would be outside git.
+        // Check an entirely new history directory as if it were outside git.
         if let Some(changes) = self.changes_to_existing_path()? {
             for directory in extended {
                 versions.extend(
@@ -105,7 +106,7 @@ impl HistoryLoader<'_> {
         Ok(added)
     }
 
-    /// In a check of a whole branch, a subject's old break must not fail again.
+    /// When checking a whole branch, a subject must not fail again for an old break.
     fn checks_latest(&self, named: &HistoryDirectory) -> Result<bool> {
         Ok(!self.context.inputs.covers_branch
             || self.changes_to_existing_path()?.is_none()
@@ -126,7 +127,7 @@ impl HistoryLoader<'_> {
             .all(|root| entry.types.contains(root))
     }
 
-    /// Loads an entry after those of its predecessors that the check can select.
+    /// Loads `entry`, preceded by the earlier versions that the check may need.
     fn history(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> History {
         // A registry can reuse any earlier version, whatever the strategy.
         let needs_all = self.options.extent == Extent::Roots || self.is_transitive();
@@ -172,7 +173,8 @@ impl HistoryLoader<'_> {
         Ok(Remainder::AllExcept(omitted))
     }
 
-    /// Descriptor sets do not, and a root would be declared several times.
+    /// Returns false for descriptor sets, and when comparing roots, since each version would
+    /// redeclare the root.
     fn loads_as_one_schema(&self, directory: &HistoryDirectory) -> Result<bool> {
         let listing = self
             .context

@@ -1,5 +1,5 @@
-//! Reports changed schemas in `.json` files. A directory is loaded by extension, so they would
-//! otherwise pass without a comparison.
+//! Reports changed schemas in `.json` files. Directories are loaded by file extension, so these
+//! schemas would otherwise pass unchecked.
 
 use std::path::Path;
 
@@ -13,8 +13,8 @@ use crate::source::plan::FollowedPath;
 use crate::source::read::is_json_schema;
 use crate::vfs::{FileTree, has_suffix, walk_files};
 
-/// Reports the changed files that contain a named Avro schema, if there are other Avro files.
-/// With the profile `confluent`, also reports JSON Schemas.
+/// Reports changed files that contain a named Avro schema, if the project has other Avro files. The
+/// `confluent` profile also reports JSON Schemas.
 pub(super) fn skipped(
     context: &LoadContext<'_>,
     profile: Option<Profile>,
@@ -46,7 +46,7 @@ pub(super) fn skipped(
     };
     let mut violations = Vec::new();
     for name in candidates(context, &trees.new, &directories.new.path, followed)? {
-        // A file that cannot be read, such as a deleted one, has no schema to check.
+        // Skip deleted and otherwise unreadable files.
         let paths = directories.map(|directory| directory.path.join(&name));
         let texts = trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
             tree.reject_escaping_symlinks(path).ok()?;
@@ -109,7 +109,7 @@ fn candidates(
         .collect())
 }
 
-/// Whether a file is compared after all, because it is imported or named as an argument.
+/// Whether `file` is compared anyway, because it is imported or passed as an argument.
 fn is_loaded(context: &LoadContext<'_>, version: &Input, file: &Origin) -> bool {
     let mut sets = version.schemas().into_iter().flat_map(Schemas::contents);
     sets.any(|set| set.file_origins().contains(&file))

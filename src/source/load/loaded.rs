@@ -1,4 +1,4 @@
-//! Everything that was read for one subject.
+//! The result of loading a subject.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -8,25 +8,25 @@ use crate::source::context::LoadContext;
 use crate::source::history::{AcceptFiles, History, Input};
 use crate::source::request::{Inputs, Source};
 
-/// Everything that was read for one subject.
+/// Everything loaded for one subject.
 #[derive(Debug, Default)]
 pub struct Loaded {
-    /// One for each proposed schema. There may be none without an error: if
-    /// a hook runs in a repository without schemas.
+    /// One history per proposed schema. Can be empty without an error when a hook runs in a
+    /// repository without schemas.
     pub histories: Vec<History>,
     /// The files in `.protoward/` that apply to the histories.
     pub accept_files: AcceptFiles,
     pub exclusions: Arc<Exclusions>,
-    /// Diagnostics that belong to no history.
+    /// Diagnostics not tied to a specific history.
     pub diagnostics: Diagnostics,
-    /// What was read and skipped, for `--verbose`.
+    /// A log of loaded and skipped inputs, for `--verbose`.
     pub log: Vec<String>,
-    /// The files and directories on disk that were read or tried, including imports.
+    /// Every on-disk path that loading tried to read, including imports.
     pub files: Vec<PathBuf>,
 }
 
 impl Loaded {
-    /// Runs `load` with a new context, and records its error.
+    /// Runs `load` in a new context and records any error.
     pub(super) fn with(
         inputs: &Inputs,
         load: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
@@ -40,7 +40,7 @@ impl Loaded {
         loaded
     }
 
-    /// Starts with nothing read. The files that the user named already count as inputs.
+    /// Creates an empty result with the path arguments already recorded in `files`.
     fn new(inputs: &Inputs) -> Self {
         let sources = inputs.proposed.iter().chain(&inputs.against);
         let paths = sources.filter_map(Source::path).map(Path::to_owned);
@@ -50,7 +50,6 @@ impl Loaded {
         }
     }
 
-    /// Notes which files were read for some versions.
     pub(super) fn record_files(&mut self, versions: &[Input]) {
         for input in versions {
             self.files.extend(input.paths());

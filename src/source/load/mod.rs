@@ -1,16 +1,16 @@
 //! Loads all versions that a command compares. Start at `check`.
 //!
-//! Errors are part of the result, because one unreadable version must not hide the breaks in the
+//! Errors are part of the result, because one unreadable version must not hide breaks in the
 //! others.
 //!
-//! | file | job |
+//! | module | purpose |
 //! |---|---|
-//! | `loaded` | the result |
-//! | `commits`, `existing` | read the versions to compare with |
-//! | `history_directories` | loads new versions in history directories after their predecessors |
+//! | `loaded` | the result type |
+//! | `commits`, `existing` | read the baseline versions |
+//! | `history_directories` | loads new history directory entries and their predecessors |
 //! | `json_files` | reports changed schemas in `.json` files |
-//! | `accept_files` | finds the accepted breaks that apply |
-//! | `check`, `audit` | put these together for each command |
+//! | `accept_files` | finds the applicable accepted breaks |
+//! | `check`, `audit` | entry points for each command |
 
 mod loaded;
 mod commits;

@@ -15,7 +15,7 @@ use crate::vfs::{
 
 /// The schema files that differ between the baseline and the proposed version.
 pub struct ChangedFiles {
-    /// The compared directories, or the top of the repository. All paths are relative to them.
+    /// The compared directories, or the repository root. All other paths are relative to these.
     roots: OldNew<TreePath>,
     checked: PathBuf,
     added: BTreeSet<PathBuf>,
@@ -25,7 +25,7 @@ pub struct ChangedFiles {
 }
 
 impl ChangedFiles {
-    /// Asks git for the changes since the latest commit of the baseline, if there is one.
+    /// Collects the changes since the latest baseline commit, if any.
     pub fn in_git(followed: &FollowedPath) -> Result<Option<Self>> {
         let FollowedPath { new, snapshots } = followed;
         let Some(old) = snapshots.last() else {
@@ -105,7 +105,6 @@ impl ChangedFiles {
         Ok(())
     }
 
-    /// Whether the baseline lacks the checked path.
     pub fn is_checked_path_new(&self) -> Result<bool> {
         Ok(!exists(&self.roots.old, &self.checked)?)
     }
@@ -138,7 +137,7 @@ impl ChangedFiles {
         Ok(histories)
     }
 
-    /// Whether an entry is a new version that the check covers.
+    /// Whether `entry` is a new version covered by the check.
     pub fn adds_version(
         &self,
         context: &LoadContext<'_>,
@@ -150,8 +149,9 @@ impl ChangedFiles {
             && !self.is_moved(context, history, entry)?)
     }
 
-    /// Returns the files of an added version that the comparison with the baseline must not take for
-    /// additions or moves, relative to the checked path. A version that replaces the latest one has none.
+    /// Returns the files of an added version, relative to the checked path, so that the baseline
+    /// comparison doesn't treat them as additions or moves. Empty if the version replaces the
+    /// latest one.
     pub fn files_to_omit(
         &self,
         history: &HistoryDirectory,
@@ -179,7 +179,7 @@ impl ChangedFiles {
         has_edits || !self.deleted.is_empty() || self.added.len() > omitted.len()
     }
 
-    /// Whether the baseline may have other contents for an entry.
+    /// Whether `entry` may differ from the baseline.
     pub fn edits(&self, entry: &HistoryEntry) -> bool {
         let path = self.relative(entry.path());
         self.edited
@@ -236,7 +236,7 @@ impl ChangedFiles {
         })
     }
 
-    /// Converts a relative path to one in the proposed tree.
+    /// Resolves a relative path in the proposed tree.
     fn locate(&self, relative: &Path) -> TreePath {
         let TreePath { tree, path } = &self.roots.new;
         let mut path: PathBuf = path.join(relative).components().collect();

@@ -1,4 +1,4 @@
-//! Finds the two directories of a check, if each of its sides is one.
+//! Detects checks that compare one directory with another.
 
 use crate::model::{OldNew, Result};
 use crate::source::context::LoadContext;
@@ -7,8 +7,8 @@ use crate::source::request::Source;
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{FileTree, TreePath};
 
-/// Returns the directories of both versions, or `None` if one is anything else, such as a file or a
-/// list of versions.
+/// Returns the old and new directories, or `None` if either side is something else, such as a file
+/// or a list of versions.
 pub fn compared_directories(
     context: &LoadContext<'_>,
     proposed: &Source,
@@ -38,8 +38,8 @@ fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Opti
     }
 }
 
-/// Returns the directory that the existing `source` names. Returns `None` if it is no directory, or
-/// a revision that is not exactly one commit.
+/// Resolves the existing `source` to a directory. Returns `None` if it is not a directory or its
+/// revision is not a single commit.
 fn existing_directory(
     context: &LoadContext<'_>,
     proposed: &Source,
@@ -62,7 +62,7 @@ fn existing_directory(
         snapshot.prefetch();
     }
 
-    // Without a path of its own, a revision follows the proposed directory to where it was.
+    // A bare revision follows the proposed directory to its old location.
     let path = match path {
         Some(_) => tracked.path,
         None => tracked.old_paths(&snapshots)?.remove(0),
@@ -71,7 +71,6 @@ fn existing_directory(
     if_directory(TreePath { tree, path })
 }
 
-/// Returns a place unless it has no directory.
 fn if_directory(place: TreePath) -> Result<Option<TreePath>> {
     place.tree.reject_escaping_symlinks(&place.path)?;
     if !place.tree.is_dir(&place.path)? {

@@ -1,6 +1,6 @@
-//! A proposed file or directory that is compared with its own earlier versions in git.
+//! A proposed path that is compared against its own git history.
 //!
-//! That is what `git:REF` without a path means, and what happens without `--against`.
+//! This applies to `git:REF` without a path, and is the default without `--against`.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,16 +12,16 @@ use crate::source::request::Source;
 use crate::source::tracked::TrackedPath;
 use crate::vfs::Snapshot;
 
-/// A proposed path, and the commits that it is compared with.
+/// A proposed path and its baseline commits.
 pub struct FollowedPath {
-    /// Where it is now.
+    /// The current location.
     pub new: TrackedPath,
     /// Oldest first.
     pub snapshots: Vec<Snapshot>,
 }
 
 impl FollowedPath {
-    /// Finds a source in git, and the commits that the revisions in `against` name.
+    /// Locates `source` in git and resolves the revisions in `against`.
     pub fn find(context: &LoadContext<'_>, source: &Source, against: &[Source]) -> Result<Self> {
         let mut followed = Self {
             new: TrackedPath::find(source, &context.repositories)?,
@@ -32,7 +32,7 @@ impl FollowedPath {
             followed.snapshots.extend(commits.snapshots);
         }
 
-        // Git lists the files in the background, because they are needed next.
+        // The file list is needed next, so start fetching it in the background.
         if let Some(latest) = followed.snapshots.last()
             && source.path().is_some_and(Path::is_dir)
         {
@@ -43,8 +43,8 @@ impl FollowedPath {
 
     /// Returns the languages whose types may have moved to or from this path.
     pub fn languages_to_search(&self) -> Result<Vec<Language>> {
-        // A single file may be the schema of a topic. If it has kept its path, that is its earlier
-        // version, whatever type it contained.
+        // A single file may be a topic's schema. If the path already existed, the old file is the
+        // baseline regardless of which type it declared.
         if let Some(language) = Language::of(&self.new.path) {
             let has_moved = language.follows_moves()
                 && self.was_missing()?
@@ -52,7 +52,7 @@ impl FollowedPath {
             return Ok(Vec::from_iter(has_moved.then_some(language)));
         }
 
-        // The diffs come first, because git is listing the files in the background.
+        // Run the diffs first, while git lists the files in the background.
         let mut languages = BTreeSet::new();
         for old in &self.snapshots {
             for change in old.diff(self.new.snapshot.as_ref())? {
@@ -72,7 +72,7 @@ impl FollowedPath {
             .collect())
     }
 
-    /// Whether one of the commits has nothing at this path.
+    /// Whether the path is missing from any baseline commit.
     fn was_missing(&self) -> Result<bool> {
         for old in &self.snapshots {
             if !old.contains(&self.new.path)? {

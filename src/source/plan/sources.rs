@@ -1,4 +1,4 @@
-//! Completes what the user left out: which schemas to check, and what to compare them with.
+//! Fills in defaults for the proposed sources and the baseline.
 
 use std::path::{Path, PathBuf};
 
@@ -15,20 +15,20 @@ use crate::vfs::{
 
 /// The sources of a check.
 pub struct Plan {
-    /// What is checked. There is at least one, and no two are the same.
+    /// The sources to check. Deduplicated and never empty.
     pub proposed: Vec<Source>,
     /// The existing versions. Empty if everything is new.
     pub against: Vec<Source>,
-    /// Whether a proposed directory of versions is checked as a history. That requires naming it,
-    /// so that its old breaks do not fail later branches.
+    /// Whether to check a proposed directory of versions as a history. The directory must be given
+    /// explicitly, so that its old breaks don't fail later branches.
     pub detects_histories: bool,
     pub diagnostics: Diagnostics,
-    /// Which commit `against` is, if the user did not name it.
+    /// The baseline commit, if it was chosen automatically.
     pub compared_with: Option<GitBaseline>,
 }
 
 impl Plan {
-    /// Fails if the sources contradict each other, or if no commit to compare with can be found.
+    /// Fails if the sources conflict or no baseline commit can be found.
     pub fn new(context: &LoadContext<'_>) -> Result<Self> {
         let inputs = context.inputs;
         let mut plan = Self {
@@ -46,7 +46,7 @@ impl Plan {
             plan.read_from_index(context)?;
         }
 
-        // Files in memory have no past in git, so without existing versions they are simply new.
+        // In-memory files have no git history, so they are new unless existing versions are given.
         let is_in_memory = |source: &Source| matches!(source, Source::Memory { .. });
         if plan.against.is_empty()
             && !plan.proposed.iter().all(is_in_memory)
@@ -66,18 +66,18 @@ impl Plan {
         Source::are_bare_revisions(&self.against)
     }
 
-    /// Whether several proposed schemas have the same existing versions. They do not if `git:REF`
-    /// follows their paths, or if a registry is asked about each one.
+    /// Whether several proposed schemas share the same existing versions. False for a bare
+    /// `git:REF` or a live registry, which are resolved per schema.
     pub fn shares_existing_versions(&self) -> bool {
         let depends_on_proposed =
             |source: &Source| source.bare_revision().is_some() || source.locator().is_some();
         self.proposed.len() > 1 && !self.against.iter().any(depends_on_proposed)
     }
 
-    /// Finds a proposed source in git, if it is compared with its earlier versions there.
+    /// Locates a proposed source in git, if it is compared against its own history.
     ///
-    /// An error in one source does not keep the others from being checked. So the result is then
-    /// `None`, and reading the source reports it.
+    /// An invalid source yields `None` so that the others can still be checked. The error is
+    /// reported when the source is read.
     pub fn follow(
         &self,
         context: &LoadContext<'_>,
@@ -122,8 +122,8 @@ impl Plan {
         Ok(())
     }
 
-    /// Sets [`Self::against`] to the commit that the checked revision builds on, if there is one.
-    /// Fails unless all proposed schemas are from the same revision.
+    /// Sets [`Self::against`] to the base commit of the checked revision, if any. Fails unless all
+    /// proposed schemas come from the same revision.
     fn choose_base(&mut self, context: &LoadContext<'_>) -> Result<()> {
         let named = self.proposed[0].commit();
         if let Some(other) = self.proposed.iter().find(|source| source.commit() != named) {
@@ -131,7 +131,7 @@ impl Plan {
             return Err(usage(other, "these schemas are from different revisions").help(help));
         }
 
-        // With pre-commit, a branch that is not checked out can be pushed.
+        // Under pre-commit, the branch being pushed may not be checked out.
         let pushed = context.inputs.environment.get("PRE_COMMIT_TO_REF");
         let checked = match (named, pushed) {
             (Some(name), _) => CheckedRevision::Named(name),
@@ -146,7 +146,7 @@ impl Plan {
         }
         let base = GitBaseline::find(&repository, checked)?;
 
-        // Then the paths mean the files of the pushed commit, not those on disk.
+        // Resolve paths in the pushed commit rather than on disk.
         if let Some(name) = pushed {
             let revision = Revision::Commit(name.to_owned());
             for source in &mut self.proposed {
@@ -164,7 +164,8 @@ impl Plan {
         Ok(())
     }
 
-    /// Returns the `error` unless all proposed sources are histories, which are their own baseline.
+    /// Propagates `error` unless every proposed source is a history, which provides its own
+    /// baseline.
     fn continue_without_base(
         &mut self,
         context: &LoadContext<'_>,
@@ -185,7 +186,7 @@ impl Plan {
         Ok(())
     }
 
-    /// Makes a proposed `git:REF` without a path mean all schemas in that revision.
+    /// Expands a proposed bare `git:REF` to all schemas in that revision.
     fn complete_revisions(&mut self) {
         for source in &mut self.proposed {
             if let Source::Git { path, .. } = source {
@@ -223,7 +224,7 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     Ok(Source::Path(top))
 }
 
-/// Returns a directory in the repository that has the proposed schemas, which may be a submodule.
+/// Returns a directory in the repository or submodule containing the proposed schemas.
 fn directory_of_schemas(context: &LoadContext<'_>) -> PathBuf {
     if let Some(path) = context.inputs.proposed.iter().find_map(Source::path) {
         let path = Path::new(".").join(path);
@@ -235,8 +236,8 @@ fn directory_of_schemas(context: &LoadContext<'_>) -> PathBuf {
     home(context)
 }
 
-/// Returns a directory in the repository to check. Several repositories may share settings, so the
-/// working directory comes first.
+/// Returns a directory in the repository to check. Prefers the working directory, since several
+/// repositories can share settings.
 fn home(context: &LoadContext<'_>) -> PathBuf {
     let here = PathBuf::from(".");
     if repository_top(&here).is_some() {
@@ -247,7 +248,7 @@ fn home(context: &LoadContext<'_>) -> PathBuf {
 }
 
 fn bare_repository_error(source: &Source) -> InputError {
-    let help = "name the schemas to check: `protoward check git:REF:PATH --against git:REF`";
+    let help = "specify the schemas to check: `protoward check git:REF:PATH --against git:REF`";
     usage(source, "a bare repository has no working tree").help(help)
 }
 

@@ -1,4 +1,4 @@
-//! The text of a file in `.protoward/`.
+//! Parses and serializes the files in `.protoward/`.
 //!
 //! ```toml
 //! reason = "ids stay small"
@@ -41,7 +41,7 @@ struct BreakKeys {
     changes: Vec<AcceptedChange>,
 }
 
-/// Parses the file at `path`. Fails with the first error, and its position.
+/// Parses an accept file. Stops at the first error and reports its position.
 pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<AcceptFile> {
     let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
     let origin = Origin::from(path);
@@ -74,7 +74,7 @@ pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<AcceptF
     })
 }
 
-/// Returns the text of a file that accepts some breaks.
+/// Serializes an accept file.
 pub fn text(reason: &str, breaks: &[AcceptedBreak]) -> String {
     let tables: ArrayOfTables = breaks.iter().map(break_table).collect();
 

@@ -1,4 +1,4 @@
-//! Tells versions of one schema from unrelated schemas, by the full names of their types.
+//! Uses full type names to distinguish versions of one schema from unrelated schemas.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -26,12 +26,12 @@ pub struct TypeName {
 #[derive(Default)]
 pub struct DeclaredTypes {
     pub(super) names: BTreeSet<TypeName>,
-    /// The types in a package that is named after the directory: `shop.v1.Order` in `v1/`.
+    /// Types whose package is named after the directory, such as `shop.v1.Order` in `v1/`.
     in_own_package: BTreeSet<TypeName>,
 }
 
 impl DeclaredTypes {
-    /// Scans a file or directory. An unreadable file declares nothing; loading it reports the error.
+    /// Scans a file or directory. Unreadable files are skipped here and reported when loaded.
     pub fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
         let mut types = Self::default();
         if tree.reject_escaping_symlinks(path).is_err() {
@@ -65,8 +65,8 @@ impl DeclaredTypes {
         self.names.insert(declared);
     }
 
-    /// Whether `later` is a version of the same schema. In the same packages, one shared type is
-    /// enough. Otherwise, it takes half of the types of the smaller version.
+    /// Whether `later` is a version of the same schema. If the packages match, one shared type is
+    /// enough. Otherwise, at least half of the smaller version's types must be shared.
     pub fn is_continued_by(&self, later: &Self) -> bool {
         // The packages `shop.v1` and `shop.v2` may both have copies of the same dependencies.
         let earlier = if self.in_own_package.is_empty() {
@@ -134,7 +134,7 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Vec<Typ
         .collect()
 }
 
-/// Whether there are several proposed paths, and each continues the schema in the previous one.
+/// Whether there are several proposed paths, each a later version of the one before.
 pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
     let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
     let scan = |source: &Source| {

@@ -1,4 +1,4 @@
-//! Detects what a file contains. The content counts before the name, because downloads and pipes
+//! Detects a file's format. Contents take precedence over the name, because downloads and pipes
 //! have arbitrary names.
 
 use std::path::Path;
@@ -10,7 +10,7 @@ use crate::registry::pulsar::envelope;
 use crate::source::registry::ALL_VERSIONS;
 use crate::source::request::InputType;
 
-/// Members that only registry responses have.
+/// JSON keys that identify a registry response.
 const RESPONSE_KEYS: [&str; 6] = [
     ALL_VERSIONS,
     "schemaInfo",
@@ -20,7 +20,7 @@ const RESPONSE_KEYS: [&str; 6] = [
     "type",
 ];
 
-/// Members of JSON Schema, which no registry response has. Other formats use them, too.
+/// JSON Schema keywords that never appear in a registry response. Other formats also use them.
 const JSON_SCHEMA_KEYS: [&str; 12] = [
     "$schema",
     "$id",
@@ -36,20 +36,20 @@ const JSON_SCHEMA_KEYS: [&str; 12] = [
     "enum",
 ];
 
-/// The types of JSON Schema that Avro does not have.
+/// JSON Schema types that don't exist in Avro.
 const JSON_SCHEMA_TYPES: [&str; 3] = ["object", "integer", "number"];
 
-/// The ways in which a `.proto` source can start. The last two are a merge conflict and a comment.
+/// Tokens that can start a `.proto` source. The last two begin a conflict marker and a comment.
 const PROTO_STARTS: [&str; 12] = [
     "syntax", "edition", "package", "import", "option", "message", "enum", "service", "extend",
     ";", "<<", "/",
 ];
 
-const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descriptor set or a saved \
-                                registry response; if this is one, set `--input-type`";
+const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descriptor set or a \
+                                saved registry response, or set `--input-type`";
 
 impl InputType {
-    /// Returns the type of a file. Fails if it is none that can be checked.
+    /// Detects a file's type. Fails if the format is unsupported.
     pub(crate) fn detect(bytes: &[u8], input: &Origin) -> Result<Self> {
         if is_descriptor_set(bytes) {
             return Ok(Self::DescriptorSet);
@@ -60,8 +60,8 @@ impl InputType {
             return Ok(Self::Avro);
         }
 
-        // A source with a syntax error can start with a bracket or a brace, and a template with two
-        // braces. So a `.proto` file only counts as JSON if its second character fits, too.
+        // An invalid source can start with `[` or `{`, and a template with `{{`. A `.proto` file is
+        // therefore only treated as JSON if its second character also matches.
         let is_named_source = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
@@ -77,12 +77,12 @@ impl InputType {
         if is_truncated_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
-        // `<<` is no tag, but the start of a merge conflict.
+        // `<<` starts a conflict marker, not a tag.
         if !is_named_source && start.starts_with(b"<") && start != b"<<" {
             return Err(markup_error(bytes, input));
         }
 
-        // The content has not settled it, so the name does.
+        // The contents are inconclusive, so fall back to the file name.
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
@@ -101,7 +101,7 @@ fn starts_like_proto(bytes: &[u8]) -> bool {
     text.is_empty() || (has_known_start && !text.contains('\0'))
 }
 
-/// Names HTML, because a download often yields a login page instead of the schema.
+/// Special-cases HTML, because a download often yields a login page instead of the schema.
 fn markup_error(bytes: &[u8], input: &Origin) -> InputError {
     if bytes
         .windows(5)
@@ -112,8 +112,7 @@ fn markup_error(bytes: &[u8], input: &Origin) -> InputError {
     unrecognized(input)
 }
 
-/// Returns the first two bytes of a text, apart from white space, byte order marks and the zero
-/// bytes of UTF-16.
+/// Returns the first two bytes, skipping whitespace, byte order marks and UTF-16 zero bytes.
 fn first_characters(bytes: &[u8]) -> Vec<u8> {
     const ENCODING_BYTES: &[u8] = b"\0\xef\xbb\xbf\xfe\xff";
 
@@ -121,7 +120,7 @@ fn first_characters(bytes: &[u8]) -> Vec<u8> {
     bytes.iter().copied().filter(is_character).take(2).collect()
 }
 
-/// What a member of a JSON object says about it, from the weakest evidence to the strongest.
+/// The format suggested by a JSON member, ordered from weakest to strongest evidence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum JsonEvidence {
     Nothing,
@@ -134,7 +133,7 @@ enum JsonEvidence {
 }
 
 impl JsonEvidence {
-    /// `value` is the JSON text of the member's value.
+    /// `value` is raw JSON.
     fn of_member(key: &str, value: &str) -> Self {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
@@ -148,13 +147,13 @@ impl JsonEvidence {
     }
 }
 
-/// Whether the JSON text of a `type` is one that only JSON Schema has.
+/// Whether a raw `type` value is specific to JSON Schema.
 fn is_type_of_json_schema(value: &str) -> bool {
     value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
 }
 
-/// Whether a text is a JSON Schema. Many configuration files have a `$schema` or a `required` key
-/// too, so it must name the specification, or describe the properties of an object.
+/// Whether `bytes` is a JSON Schema. Many config files also have a `$schema` or `required` key, so
+/// it must reference the specification or describe an object's properties.
 pub fn is_json_schema(bytes: &[u8]) -> bool {
     let mut names_specification = false;
     let mut is_object = false;
@@ -168,7 +167,6 @@ pub fn is_json_schema(bytes: &[u8]) -> bool {
     parsed.is_ok() && (names_specification || (is_object && has_properties))
 }
 
-/// Returns the type of a JSON object.
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     let text = envelope::to_utf8(bytes);
     let mut evidence = JsonEvidence::Nothing;
@@ -176,8 +174,8 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
         evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
     });
 
-    // Invalid JSON may be broken data that a broker has stored. But if it mentions a list of
-    // versions, it is a damaged response.
+    // Invalid JSON may be corrupt data stored by a broker. If it contains the version list key, it
+    // is a malformed response instead.
     if parsed.is_err() {
         return Ok(match memchr::memmem::find(&text, ALL_VERSIONS.as_bytes()) {
             Some(_) => InputType::Registry,
@@ -195,8 +193,7 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
             Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
         }
         JsonEvidence::Unsupported => {
-            let message = "is a registry's error or a descriptor set in JSON, \
-                           neither of which can be checked";
+            let message = "is a registry error or a JSON descriptor set, which cannot be checked";
             Err(unsupported(input, message))
         }
     }
@@ -219,7 +216,8 @@ fn no_schema(input: &Origin) -> InputError {
 mod tests {
     use super::*;
 
-    /// A set of one file named `a.proto` whose package fills it up to `length` bytes.
+    /// Builds a descriptor set with one file, `a.proto`, padded to `length` bytes by its package
+    /// name.
     fn set(length: u8) -> Vec<u8> {
         let package = length - 11;
         let mut bytes = vec![0x0a, length, 0x0a, 7];

@@ -1,7 +1,7 @@
-//! Reads a directory, which is either one schema or a history with one version per entry.
+//! Reads a directory as either a single schema or a history with one version per entry.
 //!
-//! In a history, entries without a version in their name are skipped, but such a schema file is an
-//! error.
+//! In a history, a schema file without a version in its name is an error. Other unversioned entries
+//! are skipped.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,15 +16,15 @@ use crate::source::request::{InputType, Source};
 use crate::vfs::{Child, FileTree};
 use crate::wording;
 
-/// Reads a file or a directory that is one version, and may have a version number in its name.
+/// Reads a file or directory as one version, given the version number in its name, if any.
 type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> History;
 
-/// What the path of one version may lead to.
+/// The kinds of path accepted for a version.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum PathKind {
     /// A file or a directory.
     Any,
-    /// Only a directory, as after `tree:`.
+    /// Only a directory, as with `tree:`.
     Directory,
 }
 
@@ -37,10 +37,10 @@ impl PathKind {
     }
 }
 
-/// Reads a directory that is either a list of versions, such as `1.proto` and `2.proto`, or one
-/// version with several files. Its names and its contents decide which.
+/// Reads a directory as either a list of versions, such as `1.proto` and `2.proto`, or a single
+/// multi-file version, depending on its entry names and contents.
 ///
-/// `proposed` are the names in the proposed directory.
+/// `proposed` lists the entry names in the proposed directory.
 pub fn versions(
     tree: &FileTree,
     directory: &Path,
@@ -59,30 +59,30 @@ pub fn versions(
         let mut history = entries.empty_history(tree);
         history
             .diagnostics
-            .note(format!("`{origin}` contains no version yet"));
+            .note(format!("`{origin}` contains no versions yet"));
         return Ok(history);
     }
 
-    // If the names suggest one version, the contents have to confirm that. Unlike the parts of a
-    // schema, its versions declare the same names.
+    // The names suggest a single version, so confirm it from the contents. Versions of a schema
+    // declare the same types, while parts of a schema don't.
     if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
         let one_version = read_as_one_version();
         if !has_copies(&one_version) {
             return Ok(one_version);
         }
         if entries.numbered.is_empty() {
-            let message = "has copies of a schema, but no version numbers";
+            let message = "contains copies of a schema without version numbers";
             return Err(no_history(&origin, message));
         }
     }
 
     let mut history = entries.read_numbered(tree, &origin, read)?;
 
-    // The packages `shop.v1` and `shop.v2` exist side by side, and are parts of one version.
+    // Packages such as `shop.v1` and `shop.v2` coexist within a single version.
     if history.versions.len() > 1 && history.versions.iter().all(is_package) {
         return Ok(read_as_one_version());
     }
-    // Registry responses contain version numbers, which can contradict the names of their files.
+    // The version numbers inside registry responses can contradict their file names.
     if let Some(message) = out_of_order(&history.versions) {
         let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
         history.diagnostics.push(error);
@@ -90,8 +90,8 @@ pub fn versions(
     Ok(history)
 }
 
-/// Whether a directory is an earlier state of the proposed one, judging by the names in both: they
-/// have some in common, including all that look like versions.
+/// Whether a directory looks like an earlier state of the proposed directory. They must share at
+/// least one entry name, and every version-like name must be shared.
 pub fn mirrors(children: &[Child], proposed: &[String]) -> bool {
     let entries = DirectoryEntries::new(children);
     let mut numbered = entries.numbered.values().flatten();
@@ -106,11 +106,11 @@ fn is_shared(child: &Child, proposed: &[String]) -> bool {
     !is_hidden_or_document(child) && proposed.contains(&child.name)
 }
 
-/// A file or directory whose name has a version number or a date.
+/// A file or directory with a version number or date in its name.
 #[derive(Clone)]
 pub struct NumberedEntry {
     pub child: Child,
-    /// The most significant number first: `[7, 1]` for `v7.1` and for `7/1`.
+    /// Most significant component first: `[7, 1]` for both `v7.1` and `7/1`.
     pub version: Vec<u64>,
 }
 
@@ -120,7 +120,7 @@ impl NumberedEntry {
         stem(&self.child)
     }
 
-    /// Whether the name is like `1.0.0-rc1` or `v1beta1`.
+    /// Matches names such as `1.0.0-rc1` and `v1beta1`.
     fn is_prerelease(&self) -> bool {
         let mut words = self.stem().split(|c: char| !c.is_ascii_alphabetic());
         words.any(|word| ["alpha", "beta", "rc"].contains(&word))
@@ -144,26 +144,25 @@ pub fn numbered_entries(tree: &FileTree, directory: &Path) -> Result<Vec<Numbere
     Ok(entries)
 }
 
-/// Fails if the names of some versions do not sort by time, as with `01-03-2024`.
+/// Fails if the names don't sort chronologically, as with `01-03-2024`.
 pub fn ensure_clear_order(versions: &[&Child], directory: &Origin) -> Result<()> {
     let stems: Vec<&str> = versions.iter().copied().map(stem).collect();
     if version_name::have_clear_order(&stems) {
         return Ok(());
     }
-    let message = format!("the order of {} is not clear", names(versions));
+    let message = format!("the order of {} is ambiguous", names(versions));
     Err(no_history(directory, message))
 }
 
-/// The entries of a directory, as they would count in a history.
+/// Directory entries, grouped by their role in a history.
 #[derive(Default)]
 struct DirectoryEntries<'c> {
-    /// The schema files and directories with a version in their name, by that version.
+    /// Schema files and directories, keyed by the version in their name.
     numbered: BTreeMap<Vec<u64>, Vec<&'c Child>>,
-    /// The schema files without one.
+    /// Schema files without a version.
     unnumbered: Vec<&'c Child>,
-    /// The directories without one.
     unnumbered_directories: Vec<&'c Child>,
-    /// What is hidden, or no schema.
+    /// Hidden entries and non-schema files.
     others: Vec<&'c Child>,
 }
 
@@ -191,12 +190,12 @@ impl<'c> DirectoryEntries<'c> {
         entries
     }
 
-    /// Returns a history without versions, which says what is left out of it.
+    /// Returns an empty history that records the skipped entries.
     fn empty_history(&self, tree: &FileTree) -> History {
         let mut history = History::default();
         for child in &self.unnumbered_directories {
             let origin = tree.origin(&child.path);
-            let note = format!("`{origin}` has no version number, and is left out");
+            let note = format!("`{origin}` has no version number and was skipped");
             history.diagnostics.note(note);
         }
         for child in &self.others {
@@ -206,8 +205,8 @@ impl<'c> DirectoryEntries<'c> {
         history
     }
 
-    /// Reads each numbered entry of a `directory` as a version, in the order of the numbers. A
-    /// schema file without a number becomes an error in the history.
+    /// Reads the numbered entries in version order. Unnumbered schema files are recorded as an
+    /// error.
     fn read_numbered(
         &self,
         tree: &FileTree,
@@ -233,8 +232,7 @@ impl<'c> DirectoryEntries<'c> {
     }
 }
 
-/// Reads the entry of a `directory` that has a `version` in its name. It is an error if there are
-/// several.
+/// Reads the entry for `version`. Multiple entries for one version are an error.
 fn read_version(
     tree: &FileTree,
     directory: &Origin,
@@ -255,8 +253,8 @@ fn read_version(
     Ok(history)
 }
 
-/// Expands a directory like `7/` to its entries if it has only directories like `0/` and `1/`. No
-/// package has such a name.
+/// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
+/// `1/`, which cannot be package names.
 fn with_minor_versions(
     tree: &FileTree,
     major: &Child,
@@ -285,7 +283,7 @@ fn with_minor_versions(
     Ok(if minors.is_empty() { itself } else { minors })
 }
 
-/// Returns the name of a directory, or that of a file without its extension.
+/// Returns the entry name, minus the extension if it is a file.
 fn stem(child: &Child) -> &str {
     match child.name.rsplit_once('.') {
         Some((stem, _)) if !child.is_dir => stem,
@@ -293,7 +291,7 @@ fn stem(child: &Child) -> &str {
     }
 }
 
-/// Whether a history without versions can contain this entry.
+/// Whether this entry is allowed in an otherwise empty history.
 fn is_hidden_or_document(child: &Child) -> bool {
     let lower = child.name.to_ascii_lowercase();
     let is_document = [".md", ".txt"].iter().any(|ending| lower.ends_with(ending));
@@ -309,7 +307,7 @@ fn has_copies(directory: &History) -> bool {
     sets.any(|set| !set.declared_names().iter().all_unique())
 }
 
-/// Whether an input is the directory of a package, such as `v1/` for `shop.v1`.
+/// Whether `input` is a package directory, such as `v1/` for `shop.v1`.
 fn is_package(input: &Input) -> bool {
     let name = input.version.origin.path().rsplit('/').next();
     let Some(files) = input.files() else {
@@ -324,8 +322,8 @@ fn is_package(input: &Input) -> bool {
 
 fn no_history(directory: &Origin, message: impl Into<String>) -> InputError {
     let help = format!(
-        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; \
-         if all of it is one version, use `tree:{}`",
+        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; if the directory is a \
+         single version, use `tree:{}`",
         directory.argument()
     );
     InputError::new(ErrorKind::InvalidInput, directory, message).help(help)
@@ -335,7 +333,7 @@ fn names(children: &[&Child]) -> String {
     wording::list(children.iter().map(|child| child.name.as_str()))
 }
 
-/// Returns a sentence about the first neighbors whose version numbers do not ascend, if any.
+/// Describes the first pair of adjacent versions whose numbers don't increase, if any.
 pub fn out_of_order(inputs: &[Input]) -> Option<String> {
     let mut previous: Option<(u64, &Origin)> = None;
     for input in inputs.iter().filter(|input| input.content.is_ok()) {
@@ -349,7 +347,7 @@ pub fn out_of_order(inputs: &[Input]) -> Option<String> {
         {
             return Some(format!(
                 "version {number} in `{origin}` comes after version {previous_number} in \
-                 `{previous_origin}`: list each version of one topic once, the oldest first"
+                 `{previous_origin}`: list each version once, oldest first"
             ));
         }
         previous = Some((number, origin));

@@ -1,7 +1,7 @@
-//! Detects histories: numbered or dated entries of a directory that declare the same types.
+//! Detects histories: numbered or dated directory entries that declare the same types.
 //!
-//! `v1.proto` and `v2.proto` form one if both declare `shop.Order`. The packages `shop.v1` and
-//! `shop.v2` do not. A directory can have several histories, and other schemas next to them.
+//! `v1.proto` and `v2.proto` form a history if both declare `shop.Order`. The packages `shop.v1`
+//! and `shop.v2` do not. A directory can contain several histories alongside other schemas.
 
 use std::cell::OnceCell;
 use std::path::PathBuf;
@@ -37,12 +37,12 @@ pub struct HistoryEntry {
 }
 
 impl HistoryDirectory {
-    /// Returns the directory that a source names, if it has a history.
+    /// Returns `None` unless `source` is a directory containing a history.
     pub fn detect(context: &LoadContext<'_>, source: &Source) -> Result<Option<Self>> {
         if !source.may_list_versions() {
             return Ok(None);
         }
-        // Loading the source reports why it cannot be found or listed.
+        // Lookup and listing errors are reported when the source is loaded.
         let Ok(Some(directory)) = proposed::locate(context, source) else {
             return Ok(None);
         };
@@ -53,7 +53,7 @@ impl HistoryDirectory {
         Self::link(context, directory, listed.unwrap_or_default())
     }
 
-    /// Finds the predecessor of each entry. Returns `None` if no entry has one.
+    /// Links each entry to its predecessor. Returns `None` if no entries are linked.
     pub fn link(
         context: &LoadContext<'_>,
         directory: TreePath,
@@ -135,7 +135,7 @@ impl HistoryDirectory {
         Ok(())
     }
 
-    /// Loads an entry, at most once. Only a saved registry response has several versions.
+    /// Loads and caches an entry. Only a saved registry response yields multiple versions.
     pub fn load(&self, context: &LoadContext<'_>, entry: &HistoryEntry) -> History {
         let reader = Reader::new(context, self.tree.clone(), None);
         let read = || reader.entry(&self.path, &entry.numbered);

@@ -1,7 +1,7 @@
 //! Reads a file or directory in any format. Start at [`Reader`].
 //!
-//! `detect` finds out what a file contains, and `directory` whether a directory is one schema or a
-//! list of versions. `accept_file` is the format of the files in `.protoward/`.
+//! `detect` identifies file formats, `directory` distinguishes a single schema from a list of
+//! versions, and `accept_file` implements the format of the files in `.protoward/`.
 
 mod detect;
 pub mod version_name;

@@ -1,4 +1,4 @@
-//! Reads a source as a proposed schema. Then a directory is always one schema.
+//! Reads a source as a proposed schema. Directories are always treated as a single schema.
 
 use std::path::Path;
 
@@ -13,15 +13,15 @@ use crate::source::request::Source;
 use crate::source::tracked::TrackedPath;
 use crate::vfs::{FileTree, LocatedPath, Repositories, Revision, TreePath, disk};
 
-/// Reads a source. Only a registry or its response has several versions.
+/// Reads a source. Only a registry or saved response yields multiple versions.
 ///
-/// Of a directory, only the `chosen` sources are read, if there are any.
+/// `chosen`, if given, limits which files are read from a directory.
 pub fn read(context: &LoadContext<'_>, source: &Source, chosen: Option<&LoadSelection>) -> History {
     try_read(context, source, chosen)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
-/// Does the same as [`read`], for a source that must have one version.
+/// Like [`read`], but requires exactly one version.
 pub fn read_one(
     context: &LoadContext<'_>,
     source: &Source,
@@ -30,8 +30,7 @@ pub fn read_one(
     read(context, source, chosen).into_only(&source.origin())
 }
 
-/// Returns the tree that has the file or directory of a source, and its path there. Standard input
-/// and registries have none.
+/// Resolves a source to a file tree and path. Returns `None` for stdin and registries.
 pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreePath>> {
     let (tree, path) = match source {
         Source::Path(path) | Source::Tree(path) => (FileTree::Disk, path.clone()),
@@ -46,14 +45,14 @@ pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeP
     Ok(Some(TreePath { tree, path }))
 }
 
-/// Does the same as [`read`], but fails if the source cannot be found or fetched.
+/// Like [`read`], but fails if the source cannot be found or fetched.
 fn try_read(
     context: &LoadContext<'_>,
     source: &Source,
     chosen: Option<&LoadSelection>,
 ) -> Result<History> {
     if let Source::Registry(locator) = source {
-        // With this strategy, the registry is asked for all versions.
+        // A transitive strategy fetches all versions.
         return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);
     }
     let Some(TreePath { tree, path }) = locate(context, source)? else {
@@ -73,7 +72,7 @@ fn try_read(
     Ok(Reader::new(context, tree, chosen).schema(&path, PathKind::of(source)))
 }
 
-/// Whether a file or directory is missing only because a sparse checkout leaves it out.
+/// Whether `path` is missing only because of a sparse checkout.
 fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
     if disk::exists(path)? {
         return Ok(false);

@@ -18,24 +18,24 @@ use crate::source::request::{InputType, is_input_name};
 use crate::vfs::{FileTree, conceal};
 use crate::wording;
 
-/// The versions in a file or directory, or all errors of its only version.
+/// The versions in a file or directory, or the errors that prevented reading it.
 type HistoryOrErrors = Result<History, Vec<InputError>>;
 
-/// Whether some language looks for types in the whole repository, so that a path need not exist.
+/// Whether any language searches the whole repository for types, in which case the path need not
+/// exist.
 pub fn searches_repository(selection: Option<&LoadSelection>) -> bool {
     selection.is_some_and(|selection| !selection.repository_wide.is_empty())
 }
 
-/// Reads versions from one file tree. What cannot be read becomes an unreadable version.
+/// Reads versions from one file tree. Errors are returned as unreadable versions.
 pub struct Reader<'a> {
     context: &'a LoadContext<'a>,
     tree: FileTree,
-    /// The sources of a directory that are read, with their imports. By default, all are.
+    /// The files to read from a directory, along with their imports. `None` selects all files.
     chosen: Option<&'a LoadSelection>,
 }
 
 impl<'a> Reader<'a> {
-    /// Makes a reader that reads only the `chosen` sources of their directory, if there are any.
     pub fn new(
         context: &'a LoadContext<'a>,
         tree: FileTree,
@@ -48,21 +48,21 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads a directory with one version per numbered name, or else as one version. `proposed` are
-    /// the names in the proposed directory.
+    /// Reads a directory as a list of numbered versions, falling back to a single version.
+    /// `proposed` lists the entry names in the proposed directory.
     pub fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
         self.tree.reject_escaping_symlinks(directory)?;
         let read = |path: &Path, kind, number| self.numbered_schema(path, kind, number);
         directory::versions(&self.tree, directory, proposed, &read)
     }
 
-    /// Reads a file, or a directory that is one version. Only the response of a registry can have
-    /// another number of versions than one.
+    /// Reads a file or directory as a single version. A registry response can yield any number of
+    /// versions.
     pub fn schema(&self, path: &Path, kind: PathKind) -> History {
         self.numbered_schema(path, kind, None)
     }
 
-    /// Reads the text from standard input. It imports files from this tree.
+    /// Parses `bytes` from stdin, resolving imports in this tree.
     pub fn piped(&self, bytes: Vec<u8>) -> History {
         let version = Arc::new(Version::new(Origin::Stdin, None));
         let read = match self.input_type(&bytes, &version.origin) {
@@ -72,7 +72,7 @@ impl<'a> Reader<'a> {
         read.unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
-    /// Like [`Self::schema`], for a path with this version number in its name.
+    /// Like [`Self::schema`], with a version number taken from the file name.
     fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
         self.read_as(Version::new(self.tree.origin(path), number), path, kind)
     }
@@ -129,8 +129,8 @@ impl<'a> Reader<'a> {
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
 
-        // Errors in sources quote whole lines, and many secrets are named like a response:
-        // `key.json`.
+        // Source errors quote whole lines, and secrets such as `key.json` are named like registry
+        // responses.
         let is_named_like_input = match input_type.language() {
             Some(_) => is_schema,
             None => is_input_name,
@@ -151,9 +151,9 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Single files. One from standard input has no `path`.
+/// Single files. `path` is `None` for stdin.
 impl Reader<'_> {
-    /// Parses the `bytes` of a file. Only the response of a registry can have several versions.
+    /// Parses a file. Only a registry response can yield multiple versions.
     fn file(
         &self,
         bytes: Vec<u8>,
@@ -184,9 +184,9 @@ impl Reader<'_> {
     }
 }
 
-/// Directories that are one version.
+/// Single-version directories.
 impl Reader<'_> {
-    /// Reads a directory of sources, or a directory with one input of another type.
+    /// Reads a directory containing either sources or exactly one non-source input.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref())
             && listing.path == directory
@@ -214,13 +214,13 @@ impl Reader<'_> {
             )),
             _ => {
                 let names = wording::list(files.iter().map(|file| &file.name));
-                let message = format!("name one of its schemas: {names}");
+                let message = format!("specify one of its schemas: {names}");
                 Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into())
             }
         }
     }
 
-    /// Lets each language load its files. Fails if no language has a valid one.
+    /// Loads the files of each language. Fails if no language has a valid file.
     fn load_languages(
         &self,
         listing: &DirectoryListing,

@@ -1,10 +1,9 @@
-//! The version in the name of a file or directory.
+//! Parses versions from file and directory names.
 //!
-//! It is at the start of a name, or after a `v`, or a date, or at the end: `1.proto`,
+//! A version is a leading number, a number after `v`, a date or a trailing number: `1.proto`,
 //! `0003-add-note.binpb`, `order-v10.json`, `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
 
-/// Returns the numbers of the version in a name without its extension, the most significant one
-/// first.
+/// Returns the version components in a file stem, most significant first.
 pub fn of(stem: &str) -> Option<Vec<u64>> {
     let starts = number_starts(stem);
     let certain = starts
@@ -13,12 +12,12 @@ pub fn of(stem: &str) -> Option<Vec<u64>> {
     let trailing = starts
         .iter()
         .find(|start| is_only_numbers(&stem[**start..]));
-    // Any other number only counts at the end of the name, as in `order-7`.
+    // Any other number must end the name, as in `order-7`.
     let start = *certain.or(trailing)?;
 
     let mut parts = Vec::new();
     for digits in leading_numbers(&stem[start..]) {
-        // `20240301` is split, so that it sorts like `2024-03-01`.
+        // Split `20240301` so that it sorts like `2024-03-01`.
         if is_compact_date(digits) {
             parts.extend([&digits[..4], &digits[4..6], &digits[6..8], &digits[8..]]);
         } else {
@@ -37,8 +36,7 @@ fn number_starts(stem: &str) -> Vec<usize> {
         .collect()
 }
 
-/// Whether the number at an offset is a version wherever it is: it starts the name or a date, or
-/// follows a `v`.
+/// Whether the number at `start` begins the name, begins a date or follows a `v`.
 fn is_certainly_version(stem: &str, start: usize) -> bool {
     match leading_numbers(&stem[start..])[..] {
         [year, _, ..] if is_year(year) => true,
@@ -52,8 +50,8 @@ fn is_only_numbers(text: &str) -> bool {
         .all(|letter| is_digit(letter) || SEPARATORS.contains(&letter))
 }
 
-/// Returns the start of a name whose only digits end a word. They are a version in `order2` next to
-/// `order1`, but not in `oauth2` alone.
+/// Returns the prefix of a name whose only digits end a word. The digits are a version in `order2`
+/// next to `order1`, but not in a lone `oauth2`.
 pub fn numbered_word(stem: &str) -> Option<&str> {
     let word = stem.trim_end_matches(is_digit);
     let is_word = word.ends_with(char::is_alphabetic) && !word.contains(is_digit);
@@ -67,18 +65,18 @@ enum VersionNotation {
     Number,
     /// Like `2024`, which may be a year or a number.
     Year,
-    /// A date that starts with the year and the number of the month.
+    /// A date starting with the year and a numeric month.
     Date,
     /// Any other date: `11-02-12`, `01-03-2024`, `2024-jan-05`, `01032024`.
     UnclearDate,
 }
 
-/// Whether the versions in some names sort in the order of time. They do not if dates and numbers
-/// are mixed, or if all are dates, but some do not start with the year.
+/// Whether the names sort chronologically. They don't if dates are mixed with numbers, or if all
+/// are dates but not all are year-first.
 pub fn have_clear_order(stems: &[&str]) -> bool {
     let notations: Vec<VersionNotation> = stems.iter().map(|stem| notation(stem)).collect();
     if notations.contains(&VersionNotation::Number) {
-        // Among numbers, `10.11.12` is just another one.
+        // Alongside version numbers, `10.11.12` is a version rather than a date.
         return !notations.contains(&VersionNotation::Date);
     }
     notations.len() < 2 || !notations.contains(&VersionNotation::UnclearDate)
@@ -106,7 +104,7 @@ fn notation(stem: &str) -> VersionNotation {
     VersionNotation::Number
 }
 
-/// Tells `20240301`, `01032024`, `2024` and `7` apart.
+/// Distinguishes between `20240301`, `01032024`, `2024` and `7`.
 fn notation_of_one_number(digits: &str) -> VersionNotation {
     if is_compact_date(digits) {
         VersionNotation::Date
@@ -119,17 +117,17 @@ fn notation_of_one_number(digits: &str) -> VersionNotation {
     }
 }
 
-/// Returns the notation of a name with several numbers, of which one is a year.
+/// Classifies a name containing a year and at least one other number.
 fn notation_with_year(stem: &str) -> VersionNotation {
     match of(stem).unwrap_or_default()[..] {
         [first, _, ..] if is_year(&first.to_string()) => VersionNotation::Date,
-        // The version comes first, and the date only describes it: `v1.4-2024-03-01`.
+        // The date only annotates a leading version, as in `v1.4-2024-03-01`.
         [_, _, ..] => VersionNotation::Number,
         _ => VersionNotation::UnclearDate,
     }
 }
 
-/// Whether the `numbers` in a name end like `01-03-2024`, or are like `03-2024`.
+/// Matches a suffix like `01-03-2024`, or a name like `03-2024`.
 fn ends_with_year(stem: &str, numbers: &[&str]) -> bool {
     match numbers {
         [.., day, month, year] => {
@@ -140,7 +138,7 @@ fn ends_with_year(stem: &str, numbers: &[&str]) -> bool {
     }
 }
 
-/// Whether the `numbers` in a name end like `11-02-12`.
+/// Matches a suffix like `11-02-12`.
 fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
     let Some(last) = numbers.last_chunk::<3>() else {
         return false;
@@ -148,21 +146,21 @@ fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
     !has_v(stem) && last.iter().all(|digits| may_be_day_or_month(stem, digits))
 }
 
-/// A single digit only counts in a name without dots, because `1.2.3` is no date.
+/// Single digits only match in names without dots, because `1.2.3` is not a date.
 fn may_be_day_or_month(stem: &str, digits: &str) -> bool {
     digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'))
 }
 
-/// Whether a `v` marks any number in a name as a version.
+/// Whether any number in `stem` has a `v` prefix.
 fn has_v(stem: &str) -> bool {
     let starts = number_starts(stem);
     starts.iter().any(|start| follows_v(&stem[..*start]))
 }
 
-/// What is between the numbers of a version, or between a date and its time.
+/// Separators between version components, or between a date and time.
 const SEPARATORS: [char; 4] = ['-', '_', '.', 'T'];
 
-/// The numbers at the start of a text. Only the first one may be followed by letters.
+/// Returns the numbers at the start of `text`. Only the first can be followed by letters.
 fn leading_numbers(text: &str) -> Vec<&str> {
     let (first, rest) = text.split_at(text.find(|c| !is_digit(c)).unwrap_or(text.len()));
     let more = rest

@@ -1,7 +1,7 @@
-//! Turns registry responses into a history.
+//! Converts registry responses into a history.
 //!
-//! Not every response is a version of the schema. Some were deleted, and others are only there
-//! because a version references them. A reference is a registry's way to import a file.
+//! Not every response is a version of the schema: it may be deleted, or included only as a
+//! reference (the registry's equivalent of an import).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt::Display;
@@ -22,17 +22,17 @@ use crate::registry::pulsar::envelope;
 use crate::source::history::{Content, History, Input, NewSchema};
 use crate::wording;
 
-/// A copy of a file that a registry has built in, and so does not list as a reference.
+/// A local copy of a file that is built into the registry and therefore not listed as a reference.
 pub(super) struct BuiltInFile {
-    /// The path with which it is imported.
+    /// The import path.
     pub(super) import: String,
     pub(super) text: Vec<u8>,
 }
 
-/// Reads the versions in a file with saved responses, oldest first.
+/// Reads the versions in a file of saved responses, oldest first.
 ///
-/// Imports that the responses do not contain are looked up with a resolver. `new_resolver` creates
-/// it, and is only called if the schemas can have imports.
+/// Imports missing from the responses go through a resolver, which `new_resolver` creates only if
+/// the schemas can have imports.
 pub fn read<'r>(
     json: &[u8],
     file: &Version,
@@ -42,7 +42,7 @@ pub fn read<'r>(
     let text = envelope::to_utf8(json);
     let mut responses = parse_versions(&text, file)
         .map_err(|why| invalid(origin, format!("cannot read this registry response: {why}")))?;
-    // Responses without a number come last, in their order in the file.
+    // Unnumbered responses come last, in file order.
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
 
     // Protobuf sources and schemas with references must be read together with their imports.
@@ -64,23 +64,22 @@ pub fn read<'r>(
     let is_empty = responses.is_empty();
     let mut history = of_stored_schemas(responses, origin);
     if is_empty {
-        let note = format!("`{origin}` contains no versions; check the name of the topic");
+        let note = format!("`{origin}` contains no versions; check the topic name");
         history.diagnostics.note(note);
     }
     Ok(history)
 }
 
-/// Reads the versions that a running broker lists for a topic. Fails with a message if the list is
-/// malformed.
+/// Reads a topic's versions as listed by a live broker. Fails if the list is malformed.
 pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
     let items: Vec<&RawValue> = versions.iter().map(|json| &**json).collect();
     let mut responses = parse_list(&items, topic)?;
 
     for response in &responses {
-        // A response without a `type` is parsed in Confluent's format, and only that sets `text`.
+        // `text` is only set for Confluent's format, which is assumed when `type` is missing.
         let lacks_type = !response.text.is_empty();
         if lacks_type || response.version.is_none() {
-            return Err("a schema lacks its type or version".to_owned());
+            return Err("a schema is missing its type or version".to_owned());
         }
     }
 
@@ -88,13 +87,13 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
     Ok(of_stored_schemas(responses, &topic.origin))
 }
 
-/// Reads the `versions` of a subject, each with all that it references.
+/// Reads the `versions` of a subject along with their references.
 ///
-/// An import is looked for among all `responses` first, then among the `built_in` files, and last
-/// with the `resolver`. A reference that no response contains becomes a finding.
+/// Imports are looked up in `responses`, then `built_in`, then `resolver`. A reference missing from
+/// `responses` is reported as a finding.
 ///
-/// This only fails if the versions are too large together. A file that several versions reference
-/// counts once for each of them.
+/// Fails only if the total size exceeds the limit. A shared file is counted once per version that
+/// references it.
 pub(super) fn of_subject(
     versions: &[&Response],
     responses: &[Response],
@@ -115,8 +114,8 @@ pub(super) fn of_subject(
         let missing = index.missing_references(&files);
         let content = files.read(built_in, &version, resolver);
 
-        // A Protobuf source can be read without some of its references, but an Avro schema cannot.
-        // Such a version is left out of the history, which may then be empty.
+        // Protobuf tolerates missing references, but Avro does not. Skip the version, even if this
+        // leaves the history empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
                 history.violations.push(report_missing(reference, &version));
@@ -144,18 +143,18 @@ pub(super) fn of_subject(
     Ok(history)
 }
 
-/// Returns the history of a name that a live registry does not know. It has no versions, but a
-/// finding, so that a misspelled name never passes.
+/// Returns an empty history for a name unknown to the registry. It includes a finding so that a
+/// typo never passes.
 ///
-/// `noun` is "topic" or "subject", and `similar` is a name that the user may have meant.
+/// `noun` is "topic" or "subject", and `similar` is a suggested correction.
 pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> History {
     let message = format!("the {noun} `{origin}` does not exist");
     let help = match similar {
         Some(similar) => format!(
-            "did you mean `{}`? Or if it is yet to be created, accept this",
+            "did you mean `{}`? If it has not been created yet, accept this change",
             wording::cut(similar)
         ),
-        None => "check the name; or if it is yet to be created, accept this".to_owned(),
+        None => "check the name, or accept this change if it has not been created yet".to_owned(),
     };
     History {
         violations: vec![not_compared::change(origin.to_string(), message, help)],
@@ -164,12 +163,12 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
     }
 }
 
-/// Returns the history of sorted responses whose schemas are complete without any other file.
+/// Builds a history from sorted responses with self-contained schemas.
 fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
     let mut history = History::default();
     for response in responses {
         if response.is_deleted {
-            // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
+            // In Pulsar (no subject), deleting a version also deletes all earlier versions.
             if response.subject.is_none() {
                 history.restart();
             }
@@ -191,8 +190,8 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
     history
 }
 
-/// Whether the responses are Protobuf sources. Fails if only some of them are. Deleted versions do
-/// not count, because they may lack their type.
+/// Whether the responses are Protobuf sources. Fails on a mix of sources and other types. Deleted
+/// versions are ignored because their type may be missing.
 fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool> {
     let mut has_sources = false;
     let mut has_other_types = false;
@@ -212,9 +211,8 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
 
 /// Returns the responses that are versions of the schema to check.
 ///
-/// A saved file may also contain deleted versions, and subjects that are only there because another
-/// subject references them. Both are left out, and logged in `history` as skipped. Fails unless
-/// exactly one subject remains.
+/// Deleted versions and subjects included only as references are skipped and logged in `history`.
+/// Fails unless exactly one subject remains.
 fn select_versions<'r>(
     responses: &'r [Response],
     origin: &Origin,
@@ -249,7 +247,7 @@ fn select_versions<'r>(
     Ok(versions)
 }
 
-/// Fails unless the responses are different versions of one subject.
+/// Fails unless the responses are distinct versions of one subject.
 fn ensure_one_history(responses: &[&Response], origin: &Origin) -> Result<()> {
     let subjects: BTreeSet<&str> = responses
         .iter()
@@ -257,7 +255,7 @@ fn ensure_one_history(responses: &[&Response], origin: &Origin) -> Result<()> {
         .collect();
     if subjects.len() > 1 {
         let message = format!("contains several subjects: {}", wording::list(subjects));
-        let help = "pass one subject, and the subjects that it references";
+        let help = "pass a single subject and its references";
         return Err(invalid(origin, message).help(help));
     }
 
@@ -269,12 +267,11 @@ fn ensure_one_history(responses: &[&Response], origin: &Origin) -> Result<()> {
     Ok(())
 }
 
-/// Finds the response that a reference means.
+/// Resolves references to responses.
 struct ResponseIndex<'r> {
     responses: HashMap<ResponseKey<'r>, &'r Response>,
 }
 
-/// What a reference says about the response that it means.
 #[derive(PartialEq, Eq, Hash)]
 struct ResponseKey<'r> {
     subject: Option<&'r str>,
@@ -305,8 +302,8 @@ impl<'r> ResponseIndex<'r> {
         self.responses.get(&key).copied()
     }
 
-    /// Collects a version and all responses that it references, directly or indirectly. If several
-    /// responses are imported with the same path, the one that is reached first counts.
+    /// Collects a version and its transitive references. If several responses have the same import
+    /// path, the first one reached wins.
     fn files_of(&self, version: &'r Response) -> VersionFiles<'r> {
         let main_name = file_name_of(version);
 
@@ -331,8 +328,7 @@ impl<'r> ResponseIndex<'r> {
         }
     }
 
-    /// Returns the references in `files` that cannot be followed: there is no response for them,
-    /// and they do not name a file that is bundled with this program.
+    /// Returns the references in `files` that resolve to neither a response nor a bundled file.
     fn missing_references(&self, files: &VersionFiles<'r>) -> Vec<&'r Reference> {
         files
             .by_name
@@ -344,17 +340,17 @@ impl<'r> ResponseIndex<'r> {
     }
 }
 
-/// One version of a subject and all that it references, as if they were files.
+/// A subject version and its references, viewed as files.
 struct VersionFiles<'r> {
-    /// The file name that stands for the version itself.
+    /// The synthetic file name of the version itself.
     main_name: String,
     main: &'r Response,
-    /// All files, including the main one. A reference is named by its import path.
+    /// All files, including `main`. References are keyed by import path.
     by_name: BTreeMap<String, &'r Response>,
 }
 
 impl VersionFiles<'_> {
-    /// Returns the size of all texts in bytes.
+    /// Returns the total size in bytes.
     fn size(&self) -> u64 {
         let files = self.by_name.values();
         files.map(|file| file.text.len() as u64).sum()
@@ -401,7 +397,7 @@ impl VersionFiles<'_> {
         Ok(Content::from(files))
     }
 
-    /// Parses the files as Avro schemas, of which the main one comes first.
+    /// Parses the files as Avro schemas, starting with the main file.
     fn read_avro(&self, version: &Arc<Version>) -> Result<Content, Vec<InputError>> {
         let main_origin = origin_of_file(&self.main_name, version);
         let main = AvroFile::new(main_origin, self.main.text.clone());
@@ -419,8 +415,8 @@ impl VersionFiles<'_> {
     }
 }
 
-/// Makes up a file name for a version from its subject, such as `orders-value.proto`. If there is
-/// no subject, or it is not a valid import path, the name is `schema.proto` or `schema.avsc`.
+/// Derives a file name such as `orders-value.proto` from the subject. Falls back to `schema.proto`
+/// or `schema.avsc` if the subject is missing or is not a valid import path.
 fn file_name_of(response: &Response) -> String {
     let stem = match response.subject.as_deref() {
         Some(subject) if is_import_path(subject) => subject,
@@ -432,13 +428,13 @@ fn file_name_of(response: &Response) -> String {
     }
 }
 
-/// Returns how reports name a file inside a version: `responses.json#money.proto`.
+/// Returns the origin of a file within a version, such as `responses.json#money.proto`.
 fn origin_of_file(name: &str, version: &Version) -> Origin {
     version.origin.with_suffix(&format!("#{name}"))
 }
 
-/// Reports that a version references a schema for which there is no response. A file on disk with
-/// the same name is no substitute, because it may have changed since the version was registered.
+/// Reports an unresolved reference. We can't substitute a file from disk, because it may have
+/// changed since the version was registered.
 fn report_missing(reference: &Reference, version: &Version) -> FileViolation {
     let name = wording::cut(&reference.name);
     let message = format!(
@@ -449,13 +445,13 @@ fn report_missing(reference: &Reference, version: &Version) -> FileViolation {
     let subject = wording::cut(reference.subject.as_deref().unwrap_or(&reference.name));
     let wanted = with_version(format!("`{subject}`"), reference.version);
     let help = match version.origin {
-        Origin::Registry(_) => format!("restore {wanted} in the registry, or accept this"),
-        _ => format!("append the response for {wanted} to those that reference it"),
+        Origin::Registry(_) => format!("restore {wanted} in the registry, or accept this change"),
+        _ => format!("append the response for {wanted} to the file that references it"),
     };
     not_compared::change(name, message, help)
 }
 
-/// Adds a version number to a name, if there is one: `orders (v3)`.
+/// Appends the version number, if any: `orders (v3)`.
 fn with_version(name: impl Display, number: Option<u64>) -> String {
     match number {
         Some(number) => format!("{name} (v{number})"),

@@ -1,8 +1,7 @@
-//! Reads JSON without building a tree of its values.
+//! Parses JSON lazily, without building a value tree.
 //!
-//! A schema can be a part of a response's JSON. It must keep the order of its members and the
-//! spelling of its numbers, and may be nested very deeply. So values stay text until they are
-//! needed.
+//! A schema embedded in a response must keep its member order and number formatting, and can be
+//! very deeply nested. Values therefore remain raw text until needed.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -10,7 +9,7 @@ use std::collections::HashMap;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
-/// The members of a JSON object, each as its text. If a name appears twice, the last one counts.
+/// A JSON object with unparsed values. For duplicate keys, the last value wins.
 #[derive(Default, Deserialize)]
 #[serde(transparent)]
 pub(super) struct RawObject<'a> {
@@ -19,7 +18,7 @@ pub(super) struct RawObject<'a> {
 }
 
 impl<'a> RawObject<'a> {
-    /// Splits the text of an object into its members. Fails for any other text.
+    /// Fails if `text` is not a JSON object.
     pub(super) fn parse(text: &'a str) -> Result<Self, String> {
         if !text.trim_start().starts_with('{') {
             return Err("expected an object with a schema".to_owned());
@@ -27,18 +26,18 @@ impl<'a> RawObject<'a> {
         parse_json(text)
     }
 
-    /// Returns the text of a member, or `None` if it is absent or `null`.
+    /// Returns a raw value, or `None` if it is absent or `null`.
     pub(super) fn member(&self, name: &str) -> Option<&'a RawValue> {
         self.member_or_null(name)
             .filter(|json| json.get() != "null")
     }
 
-    /// Returns the text of a member, even if that is `null`.
+    /// Returns a raw value, even if it is `null`.
     pub(super) fn member_or_null(&self, name: &str) -> Option<&'a RawValue> {
         self.members.get(name).copied()
     }
 
-    /// Parses a member. Returns `None` if it is absent or `null`, and fails if it has another type.
+    /// Returns `None` if the member is absent or `null`, and fails if it has the wrong type.
     pub(super) fn parse_member<T: Deserialize<'a>>(&self, name: &str) -> Result<Option<T>, String> {
         let Some(json) = self.member(name) else {
             return Ok(None);
@@ -48,13 +47,12 @@ impl<'a> RawObject<'a> {
     }
 }
 
-/// Parses a JSON text. The error is the message of the parser.
 pub(super) fn parse_json<'a, T: Deserialize<'a>>(text: &'a str) -> Result<T, String> {
     serde_json::from_str(text).map_err(|error| error.to_string())
 }
 
-/// Returns the bytes of a schema that is given as a JSON value: the contents of a string, nothing
-/// for `null`, and the compact text of any other value.
+/// Extracts a schema from a JSON value. Strings are unescaped, `null` is empty, and anything else
+/// is compacted.
 pub(super) fn schema_bytes(json: &RawValue) -> Result<Vec<u8>, String> {
     match json.get() {
         "null" => Ok(Vec::new()),
@@ -63,8 +61,8 @@ pub(super) fn schema_bytes(json: &RawValue) -> Result<Vec<u8>, String> {
     }
 }
 
-/// Removes the white space from well-formed JSON, as a registry does when it stores it. Members
-/// keep their order, numbers are unchanged, and strings get as few escapes as possible.
+/// Strips whitespace from well-formed JSON, as a registry does when storing it. Preserves member
+/// order and numbers, and escapes strings minimally.
 fn compact(json: &str) -> String {
     let mut compacted = String::with_capacity(json.len());
     let mut rest = json;
@@ -77,15 +75,14 @@ fn compact(json: &str) -> String {
             compacted += &with_fewest_escapes(literal);
             rest = after;
         } else {
-            // Skip one character of white space.
+            // Skip one whitespace character.
             rest = &rest[1..];
         }
     }
     compacted + rest
 }
 
-/// Splits a text that starts with a JSON string after the closing quote. If the string is
-/// malformed, all of the text counts as the string.
+/// Splits `text` after its leading JSON string. A malformed string extends to the end of `text`.
 fn split_after_string(text: &str) -> (&str, &str) {
     let mut parser = serde_json::Deserializer::from_str(text);
     match <&RawValue>::deserialize(&mut parser) {
@@ -94,8 +91,8 @@ fn split_after_string(text: &str) -> (&str, &str) {
     }
 }
 
-/// Writes a JSON string with only the escapes that are necessary: `"a\u003db"` becomes `"a=b"`. A
-/// string with half a surrogate pair stays as it is.
+/// Removes unnecessary escapes from a JSON string: `"a\u003db"` becomes `"a=b"`. Strings with an
+/// unpaired surrogate are returned unchanged.
 fn with_fewest_escapes(literal: &str) -> Cow<'_, str> {
     if literal.contains('\\')
         && let Ok(text) = serde_json::from_str::<String>(literal)

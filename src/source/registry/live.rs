@@ -1,4 +1,4 @@
-//! Hands a topic or subject to the code for its kind of registry.
+//! Dispatches requests to the Pulsar or Confluent client.
 
 use super::confluent::{self, ConfluentSubject};
 use super::pulsar;
@@ -8,10 +8,10 @@ use crate::source::history::{History, ProposedSchema};
 use crate::source::http::{RequestFailure, Server};
 use crate::source::request::{Inputs, Locator, Source};
 
-/// Asks a live registry for the versions of a topic or subject.
+/// Fetches the versions of a topic or subject from a live registry.
 ///
-/// Without a `strategy`, the registry is also asked which strategy it applies. With a `proposed`
-/// schema, only those versions of a subject are fetched that the strategy compares it with.
+/// If `strategy` is `None`, also fetches the registry's strategy. With a `proposed` schema, fetches
+/// only the subject versions required by the strategy.
 pub fn fetch(
     context: &LoadContext<'_>,
     locator: &Locator,
@@ -21,7 +21,7 @@ pub fn fetch(
     let origin = &locator.origin();
     if locator.is_pattern() && proposed.is_some() {
         let error = InputError::new(ErrorKind::Usage, origin, "only `audit` takes a pattern");
-        return Err(error.help("name one topic or subject"));
+        return Err(error.help("specify a single topic or subject"));
     }
 
     let server = server_for(locator, context.inputs, origin)?;
@@ -43,12 +43,12 @@ pub fn fetch(
     }
 }
 
-/// Returns the topics or subjects that a pattern matches, in the order of their names. A name that
-/// is no pattern stands for itself, and the registry is not asked.
+/// Expands a pattern to the matching topics or subjects, sorted by name. A literal name is returned
+/// as is, without contacting the registry.
 ///
 /// # Errors
 ///
-/// If the registry cannot list them, or if there are none.
+/// Fails if the listing request fails or nothing matches.
 pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
     if !locator.is_pattern() {
         return Ok(vec![Source::Registry(locator.clone())]);
@@ -59,14 +59,13 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
     let matches =
         list_matches(server, locator).map_err(|failure| failure.into_input_error(origin))?;
     if matches.is_empty() {
-        let message = "nothing in the registry matches this";
+        let message = "nothing in the registry matches this pattern";
         let error = InputError::new(ErrorKind::NotFound, origin, message);
-        return Err(error.help("check its spelling, and the address of the registry"));
+        return Err(error.help("check the pattern and the registry address"));
     }
     Ok(matches.into_iter().map(Source::Registry).collect())
 }
 
-/// Asks a registry for its topics or subjects that match a pattern.
 fn list_matches(server: &Server, pattern: &Locator) -> Result<Vec<Locator>, RequestFailure> {
     match pattern {
         Locator::Topic(pattern) => {
@@ -80,8 +79,7 @@ fn list_matches(server: &Server, pattern: &Locator) -> Result<Vec<Locator>, Requ
     }
 }
 
-/// Returns the server that has a topic or subject. Fails if its address or the certificates for it
-/// are missing or invalid.
+/// Returns the client for `locator`. Fails if the address or certificates are missing or invalid.
 fn server_for<'a>(locator: &Locator, inputs: &'a Inputs, origin: &Origin) -> Result<&'a Server> {
     let server = match locator {
         Locator::Topic(_) => inputs.registries.pulsar(&inputs.environment),

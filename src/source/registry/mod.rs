@@ -1,7 +1,7 @@
-//! Reads the versions of a schema from a schema registry, which is never changed.
+//! Read-only access to schema registries.
 //!
-//! The versions come either from a running server (`live`) or from responses that
-//! were saved to a file. In both cases, `response` parses them and `history` puts them in order.
+//! Versions come from a running server (`live`) or from responses saved to a file. Either way,
+//! `response` parses them and `history` orders them.
 
 mod json;
 mod response;

@@ -1,11 +1,11 @@
-//! Takes the place of `live` in a library that is built without the feature `registries`.
+//! A stub for `live`, used when the `registries` feature is disabled.
 
 use crate::model::{ErrorKind, InputError, Result, Strategy};
 use crate::source::context::LoadContext;
 use crate::source::history::{History, ProposedSchema};
 use crate::source::request::Locator;
 
-/// Fails, because no registry can be asked.
+/// Always fails.
 pub fn fetch(
     _context: &LoadContext<'_>,
     locator: &Locator,
@@ -14,5 +14,5 @@ pub fn fetch(
 ) -> Result<History> {
     let message = "protoward was built without support for live registries";
     let error = InputError::new(ErrorKind::Registry, &locator.origin(), message);
-    Err(error.help("enable its feature `registries`"))
+    Err(error.help("enable the `registries` feature"))
 }

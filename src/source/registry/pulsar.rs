@@ -1,7 +1,7 @@
-//! Asks Pulsar's admin interface for topics, their schemas and their policies.
+//! Fetches topics, schemas and policies from Pulsar's admin API.
 //!
-//! Only `GET` is used. The broker can check a schema itself, but that needs a tenant's admin, and
-//! names only the first problem.
+//! Only `GET` is used. The broker's own compatibility check requires tenant admin rights and
+//! reports only the first problem.
 
 use std::collections::BTreeSet;
 
@@ -17,16 +17,16 @@ use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::request::{Topic, is_name};
 use crate::{parallel, wording};
 
-/// The policies of a namespace that can name its strategy, in their order of precedence.
+/// Namespace policies that can set the strategy, in order of precedence.
 const NAMESPACE_POLICIES: [&str; 2] = [
     "schemaCompatibilityStrategy",
     "schemaAutoUpdateCompatibilityStrategy",
 ];
 
-/// The HTTP statuses for a policy that the credentials or a proxy do not allow reading.
+/// HTTP statuses returned when the broker or a proxy denies access to a policy.
 const UNREADABLE_POLICY: &[u16] = &[401, 403, 404];
 
-/// The broker's answer with all versions of a topic.
+/// The broker response listing all versions of a topic.
 #[derive(Deserialize)]
 #[serde(
     rename_all = "camelCase",
@@ -36,9 +36,9 @@ struct TopicSchemas {
     get_schema_responses: Vec<Box<RawValue>>,
 }
 
-/// Fetches all versions of a topic, and its strategy unless the user has chosen one.
+/// Fetches all versions of a topic, and its strategy unless `chosen_strategy` is set.
 ///
-/// For a `proposed` schema, it also fetches all policies that the credentials allow reading.
+/// With a `proposed` schema, also fetches every accessible policy.
 pub(super) fn fetch_history(
     server: &Server,
     topic: &Topic,
@@ -49,7 +49,7 @@ pub(super) fn fetch_history(
     let path = format!("/schemas/{}/schemas", topic.encoded_name());
     let schemas = server.get::<TopicSchemas>(&path)?.get_schema_responses;
 
-    // The broker also answers with an empty list for a topic that does not exist.
+    // The broker also returns an empty list for a nonexistent topic.
     if schemas.is_empty() && !topic_exists(server, topic)? {
         let similar = similar_topic(server, topic).map(|topic| topic.to_string());
         return Ok(history::of_unknown_name(
@@ -71,11 +71,11 @@ pub(super) fn fetch_history(
 
     if chosen_strategy.is_none() {
         history.live.strategy = fetch_strategy(server, topic).map_err(|failure| {
-            failure.with_help_if_denied("name the topic's strategy with `--strategy`")
+            failure.with_help_if_denied("set the topic's strategy with `--strategy`")
         })?;
         if history.live.strategy.is_none() {
-            let note = "the broker does not tell its default strategy, so FULL is assumed: \
-                          set `--strategy` if it has another one";
+            let note = "the broker does not report its default strategy, so FULL is assumed: use \
+                        `--strategy` to override it";
             history.diagnostics.note(note);
         }
     } else if proposed.is_some() {
@@ -96,8 +96,8 @@ fn topic_exists(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> 
     Ok(partitions.is_some())
 }
 
-/// Whether the namespace of a topic is known to forbid producers to register new schemas. This is
-/// `false` if the credentials do not allow reading policies.
+/// Whether the topic's namespace forbids producers from registering new schemas. Returns `false` if
+/// the policy is inaccessible.
 fn is_auto_update_off(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
     let is_allowed: Option<bool> = server
         .get_shared(&topic.namespace_resource_path("isAllowAutoUpdateSchema"))
@@ -106,14 +106,13 @@ fn is_auto_update_off(server: &Server, topic: &Topic) -> Result<bool, RequestFai
     Ok(is_allowed == Some(false))
 }
 
-/// Fetches the strategy that applies to a topic. Returns `None` if neither the topic nor its
-/// namespace has one.
+/// Fetches a topic's effective strategy, or `None` if neither the topic nor its namespace sets it.
 fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, RequestFailure> {
     let path = topic.resource_path("schemaCompatibilityStrategy?applied=true");
     let unexpected = |why: String| server.unexpected(&path, &why);
 
-    // The status is 404 if the topic has a schema but does not exist, and 405 if the broker keeps
-    // no policies for single topics. In both cases, the policies of the namespace apply.
+    // 404 means the topic has a schema but does not exist, and 405 means topic-level policies are
+    // disabled. Both fall back to the namespace policies.
     let name: Option<String> = server.get(&path).none_if_status(&[404, 405])?.flatten();
     if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
         return Ok(Some(strategy));
@@ -128,8 +127,8 @@ fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, Re
     Ok(None)
 }
 
-/// Parses the value of a policy. Returns `None` if the policy is not set, which the broker says
-/// with an empty answer or with `UNDEFINED`.
+/// Returns `None` for an unset policy, which the broker reports as an empty response or
+/// `UNDEFINED`.
 fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
     let Some(name) = name else {
         return Ok(None);
@@ -154,13 +153,13 @@ fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
 
 /// Lists the topics that match a pattern.
 ///
-/// A pattern that starts with `non-persistent://` only matches such topics. Any other matches both
-/// persistent and non-persistent ones.
+/// A `non-persistent://` pattern matches only non-persistent topics. Other patterns match both
+/// kinds.
 pub(super) fn matching_topics(
     server: &Server,
     pattern: &Topic,
 ) -> Result<BTreeSet<Topic>, RequestFailure> {
-    // Topics can only be listed by namespace. So `shop/*/orders-*` is first expanded to
+    // Topics can only be listed per namespace, so first expand `shop/*/orders-*` to
     // `shop/prod/orders-*`, `shop/test/orders-*` and so on.
     let mut expanded_patterns = Vec::new();
     for tenant in matching_names(server, "/tenants", &pattern.tenant)? {
@@ -191,7 +190,6 @@ pub(super) fn matching_topics(
     Ok(matches)
 }
 
-/// Lists the namespaces of a tenant that match a pattern.
 fn matching_namespaces(
     server: &Server,
     tenant: &str,
@@ -200,7 +198,7 @@ fn matching_namespaces(
     matching_names(server, &format!("/namespaces/{}", encode(tenant)), pattern)
 }
 
-/// Returns the tenants or namespaces that match a pattern, among those listed at `path`.
+/// Lists the tenants or namespaces at `path` that match `pattern`.
 fn matching_names(
     server: &Server,
     path: &str,
@@ -220,7 +218,7 @@ fn matching_names(
     Ok(matches.map(str::to_owned).collect())
 }
 
-/// Lists all topics in the same namespace as `topic`, once for each of their partitions.
+/// Lists the topics in the namespace of `topic`. Partitioned topics appear once per partition.
 fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, RequestFailure> {
     let path = topic.namespace_resource_path("topics?mode=ALL");
     let names: Vec<String> = server.get_shared(&path)?;
@@ -235,10 +233,10 @@ fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, Req
     Ok(topics)
 }
 
-/// Guesses what the user meant by a topic that does not exist: one with a similar name in the same
-/// namespace or, if the namespace does not exist, the same name in a similar namespace.
+/// Suggests a correction for a nonexistent topic: a similar name in the same namespace or, if the
+/// namespace does not exist, the same name in a similar namespace.
 ///
-/// Returns `None` if nothing is similar, or if the broker does not tell.
+/// Returns `None` if there is no close match or a request fails.
 fn similar_topic(server: &Server, topic: &Topic) -> Option<Topic> {
     let listing = topics_in_namespace(server, topic).none_if_status(&[404]);
     if let Some(neighbors) = listing.ok()? {
@@ -257,9 +255,9 @@ fn similar_topic(server: &Server, topic: &Topic) -> Option<Topic> {
     })
 }
 
-/// The paths of the admin interface.
+/// Admin API paths.
 impl Topic {
-    /// Returns `TENANT/NAMESPACE/NAME`, with each part encoded for a URL.
+    /// Returns `TENANT/NAMESPACE/NAME` with each part percent-encoded.
     fn encoded_name(&self) -> String {
         let tenant = encode(&self.tenant);
         let namespace = encode(&self.namespace);
@@ -267,7 +265,7 @@ impl Topic {
         format!("{tenant}/{namespace}/{name}")
     }
 
-    /// Returns the path of something that belongs to this topic, such as its `partitions`.
+    /// Returns the path of a topic resource, such as `partitions`.
     fn resource_path(&self, resource: &str) -> String {
         let domain = if self.is_persistent {
             "persistent"
@@ -277,7 +275,6 @@ impl Topic {
         format!("/{domain}/{}/{resource}", self.encoded_name())
     }
 
-    /// Returns the path of something that belongs to the namespace of this topic.
     fn namespace_resource_path(&self, resource: &str) -> String {
         let tenant = encode(&self.tenant);
         let namespace = encode(&self.namespace);

@@ -1,8 +1,8 @@
-//! Parses registry responses: JSON that contains one version of a schema, or a list of versions.
+//! Parses JSON registry responses containing one or more schema versions.
 //!
-//! Pulsar returns `type` and `data`, or `type` and `schema` in uploads and from `pulsar-admin`.
-//! Registries with Confluent's interface return `schemaType`, and the text of a Protobuf source or
-//! an Avro schema in `schema`. Errors are messages, to which callers add where the JSON came from.
+//! Pulsar uses `type` and `data`, or `type` and `schema` in uploads and `pulsar-admin` output.
+//! Confluent-compatible registries use `schemaType` and `schema`, which holds Protobuf or Avro
+//! source text. Errors are plain strings; callers attach the origin.
 
 use std::sync::Arc;
 
@@ -15,17 +15,17 @@ use crate::model::Version;
 use crate::registry::pulsar::{SchemaType, StoredSchema};
 use crate::wording;
 
-/// The member of a registry response that contains all versions.
+/// The response key that holds the list of versions.
 pub const ALL_VERSIONS: &str = "getSchemaResponses";
 
-/// How many versions one response may contain.
+/// The maximum number of versions per response.
 const MAX_VERSIONS: usize = 100_000;
 
-/// The members in which Pulsar may put a schema, in their order of precedence. If there is a
-/// `schemaDefinition`, then `schema` is the same in base64.
+/// Keys that can hold a Pulsar schema, in order of precedence. When `schemaDefinition` is present,
+/// `schema` is its base64 encoding.
 const DATA_MEMBERS: [&str; 3] = ["data", "schemaDefinition", "schema"];
 
-/// What a registry says about one version of a schema.
+/// A registry's record of one schema version.
 pub(super) struct Response {
     pub(super) version: Option<u64>,
     pub(super) is_deleted: bool,
@@ -36,20 +36,19 @@ pub(super) struct Response {
     pub(super) references: Vec<Reference>,
 }
 
-/// The schema in a response.
 pub(super) enum ResponseSchema {
-    /// One of Pulsar's schemas.
+    /// A Pulsar schema.
     Stored(StoredSchema),
-    /// An Avro schema from a registry with Confluent's interface, without its references.
+    /// An Avro schema from a Confluent-compatible registry, without its references.
     Avro {
         version: Arc<Version>,
         document: Arc<AvroDocument>,
     },
-    /// A Protobuf source, which cannot be read without its imports. It is in [`Response::text`].
+    /// A Protobuf source, kept in [`Response::text`] until its imports are available.
     ProtobufSource,
 }
 
-/// Says where the text of an imported file is registered: under which subject and version.
+/// The subject and version under which an imported file is registered.
 #[derive(Clone, Deserialize, Serialize)]
 pub(super) struct Reference {
     /// The import path.
@@ -64,13 +63,13 @@ pub(super) struct Reference {
     pub(super) version: Option<u64>,
 }
 
-/// Parses all versions in the text of a `file`.
+/// Parses all versions in `text`.
 ///
-/// The text is one version, an array of versions, an object with such an array, or several versions
-/// after each other, which is what `pulsar-admin` prints.
+/// Accepts a single version, an array of versions, an object wrapping that array, or concatenated
+/// versions as printed by `pulsar-admin`.
 pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response>, String> {
     let text = std::str::from_utf8(text).map_err(|error| format!("not UTF-8: {error}"))?;
-    // One more than the maximum is enough to notice that there are too many.
+    // Read one past the limit to detect oversized input.
     let values: Vec<&RawValue> = serde_json::Deserializer::from_str(text)
         .into_iter()
         .take(MAX_VERSIONS + 1)
@@ -78,7 +77,7 @@ pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response
         .map_err(|error| error.to_string())?;
 
     let only_value = match values[..] {
-        // This fails below, with the same message as any other text that is no object.
+        // Empty input fails below with the same error as any other non-object.
         [] => "",
         [value] => value.get(),
         _ => return parse_list(&values, file),
@@ -96,7 +95,7 @@ pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response
     parse_list(&items, file)
 }
 
-/// Parses the items of a list of versions. An error names the item, counting from 1.
+/// Parses a list of versions. Errors include the 1-based item number.
 pub(super) fn parse_list(items: &[&RawValue], file: &Version) -> Result<Vec<Response>, String> {
     if items.len() > MAX_VERSIONS {
         return Err(format!("more than {MAX_VERSIONS} versions"));
@@ -111,10 +110,10 @@ pub(super) fn parse_list(items: &[&RawValue], file: &Version) -> Result<Vec<Resp
     Ok(responses)
 }
 
-/// Parses the JSON object for one version of a schema.
+/// Parses the JSON object for one schema version.
 ///
-/// `position` is its position in the list of versions in `file`, or `None` if it is in no list. If
-/// the object has no version number, the number of the `file` is used.
+/// `position` is its position in the enclosing list, if any. The version number defaults to
+/// `file.number`.
 fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<Response, String> {
     let outer = RawObject::parse(text)?;
     let stated_number = outer.member("version").and_then(parse_version_number);
@@ -123,7 +122,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         .member("deleted")
         .is_some_and(|json| json.get() == "true");
 
-    // Reports must tell the items of a list apart, even if they have no version numbers.
+    // Unnumbered list items still need distinct names in reports.
     let origin = match position {
         Some(position) if number.is_none() => {
             file.origin.with_suffix(&format!(" (item {position})"))
@@ -132,7 +131,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
     };
     let version = Arc::new(Version::new(origin, number));
 
-    // `pulsar-admin` puts the type and the schema into an inner object.
+    // `pulsar-admin` nests the type and schema in an inner object.
     let object = match outer.member("schemaInfo") {
         Some(inner) => RawObject::parse(inner.get())?,
         None => outer,
@@ -143,8 +142,8 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         parse_schema(&object, version)?
     };
 
-    // A response without a `type` is in Confluent's format. Only that format has references, and
-    // the text is kept because another response may reference this one.
+    // A response without `type` is in Confluent's format, the only one with references. Keep the
+    // text in case another response references it.
     let mut references = Vec::new();
     let mut text = Vec::new();
     if object.member("type").is_none() {
@@ -164,7 +163,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
     })
 }
 
-/// Parses the schema of a response: in Pulsar's format if it has a `type`, or else in Confluent's.
+/// Uses Pulsar's format if the response has a `type`, and Confluent's otherwise.
 fn parse_schema(object: &RawObject<'_>, version: Arc<Version>) -> Result<ResponseSchema, String> {
     let Some(type_name) = object.parse_member::<String>("type")? else {
         return parse_confluent_schema(object, version);
@@ -173,8 +172,8 @@ fn parse_schema(object: &RawObject<'_>, version: Arc<Version>) -> Result<Respons
     parse_pulsar_schema(object, schema_type, version)
 }
 
-/// Like [`parse_schema`], for a deleted version. Its type does not matter, so it may be unknown, or
-/// be missing together with the data.
+/// Like [`parse_schema`], but for a deleted version. Tolerates an unknown type, or a missing type
+/// if the data is also missing.
 fn parse_deleted_schema(
     object: &RawObject<'_>,
     version: Arc<Version>,
@@ -187,14 +186,13 @@ fn parse_deleted_schema(
     parse_pulsar_schema(object, schema_type, version)
 }
 
-/// Returns the member with the schema itself, under whichever name it has.
 fn find_data<'a>(object: &RawObject<'a>) -> Option<&'a RawValue> {
     DATA_MEMBERS
         .into_iter()
         .find_map(|name| object.member(name))
 }
 
-/// Parses the data of one of Pulsar's responses. Missing data counts as empty.
+/// Treats missing data as empty.
 fn parse_pulsar_schema(
     object: &RawObject<'_>,
     schema_type: SchemaType,
@@ -212,8 +210,8 @@ fn parse_pulsar_schema(
     Ok(ResponseSchema::Stored(schema))
 }
 
-/// Parses the `data` of a `KEY_VALUE` schema, which is an object with a `key` and a `value`. The
-/// properties of the `response` name the types of both.
+/// Parses `KEY_VALUE` data, an object with a `key` and a `value`. Their types are in the properties
+/// of `response`.
 fn parse_key_value(
     response: &RawObject<'_>,
     data: Vec<u8>,
@@ -228,7 +226,7 @@ fn parse_key_value(
     Ok(StoredSchema::key_value(version, key, value))
 }
 
-/// Parses the key or the value of a `KEY_VALUE` schema. `name` is `key` or `value`.
+/// Parses one half of a `KEY_VALUE` schema. `name` is `key` or `value`.
 fn parse_component(
     name: &str,
     components: &RawObject<'_>,
@@ -254,10 +252,10 @@ fn parse_component(
     ))
 }
 
-/// Takes an object such as `{"type": "AVRO", "schema": …}` apart.
+/// Unwraps an object such as `{"type": "AVRO", "schema": …}`.
 ///
-/// Returns `None` for any other JSON, which may well be a bare schema: an Avro record has a `type`,
-/// too, but not one of Pulsar's.
+/// Returns `None` for any other JSON, including a bare Avro record, whose `type` is not a Pulsar
+/// schema type.
 fn unwrap_typed_schema(json: &RawValue) -> Option<(SchemaType, &RawValue)> {
     let object = RawObject::parse(json.get()).ok()?;
     let type_name: String = parse_json(object.member("type")?.get()).ok()?;
@@ -265,8 +263,8 @@ fn unwrap_typed_schema(json: &RawValue) -> Option<(SchemaType, &RawValue)> {
     Some((schema_type, object.member("schema")?))
 }
 
-/// Returns the type that the property `key.schema.type` or `value.schema.type` names. The type is
-/// `BYTES` if the property is absent or no string. Fails for an unknown type.
+/// Parses the `key.schema.type` or `value.schema.type` property. Defaults to `BYTES` if it is
+/// absent or not a string, and fails on an unknown type.
 fn component_type(name: &str, properties: &RawObject<'_>) -> Result<SchemaType, String> {
     let property = format!("{name}.schema.type");
     let Ok(Some(type_name)) = properties.parse_member::<String>(&property) else {
@@ -279,7 +277,6 @@ fn invalid_key_value(why: impl std::fmt::Display) -> String {
     format!("`data` of a KEY_VALUE schema: {why}")
 }
 
-/// Parses the schema of a response from a registry with Confluent's interface.
 fn parse_confluent_schema(
     object: &RawObject<'_>,
     version: Arc<Version>,
@@ -295,10 +292,10 @@ fn parse_confluent_schema(
     parse_confluent_text(language.as_deref(), text, subject, version)
 }
 
-/// Turns the `text` that a registry with Confluent's interface has for a `subject` into a schema.
+/// Parses schema text from a Confluent-compatible registry.
 ///
-/// `language` is its `schemaType`, which is absent for Avro. Fails for other languages than
-/// Protobuf and Avro, such as JSON Schema.
+/// `language` is the `schemaType`, which is omitted for Avro. Fails for unsupported languages such
+/// as JSON Schema.
 pub(super) fn parse_confluent_text(
     language: Option<&str>,
     text: Vec<u8>,
@@ -319,7 +316,7 @@ pub(super) fn parse_confluent_text(
     }
 }
 
-/// Parses a version number, which may also be in a string. Returns `None` for anything else.
+/// Parses an optionally quoted version number.
 fn parse_version_number(json: &RawValue) -> Option<u64> {
     json.get().trim_matches('"').parse().ok()
 }
@@ -484,7 +481,7 @@ mod tests {
         );
         fails(
             r#"{"type":"","data":""}"#,
-            "unknown schema type ``; the types are NONE, ",
+            "unknown schema type ``; expected one of NONE, ",
         );
         let types = r#"{"key.schema.type":"INT64","value.schema.type":"PROTOBUF_NATVE"}"#;
         let data = r#"{\"key\":\"\",\"value\":{}}"#;

@@ -1,5 +1,5 @@
-//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC`,
-//! `persistent://TOPIC` and `confluent:SUBJECT`. No other code knows this syntax.
+//! Parses source arguments: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC`,
+//! `persistent://TOPIC` and `confluent:SUBJECT`. No other module depends on this syntax.
 
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
@@ -12,31 +12,32 @@ use super::locator::Locator;
 use crate::model::{InvalidValue, Origin};
 use crate::vfs::{GitPath, MemoryFiles, Revision};
 
-/// Where to read a schema, or several versions of one.
+/// The location of a schema or schema history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Source {
-    /// Standard input, which can be read once: `-`.
+    /// Standard input (`-`). Can only be read once.
     Stdin,
     /// A file or directory in memory. See [`Self::text`] and [`Self::directory`].
     Memory {
-        /// All files that it consists of, or can import.
+        /// The schema's files and any files it can import.
         files: MemoryFiles,
-        /// Its path among them.
+        /// The schema's path within `files`.
         path: PathBuf,
     },
-    /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains
-    /// numbered versions.
+    /// A file or directory. A proposed directory is a single schema, while an existing directory
+    /// can contain numbered versions.
     Path(PathBuf),
-    /// A directory that is always one schema: `tree:DIR`.
+    /// A directory that is always treated as a single schema: `tree:DIR`.
     Tree(PathBuf),
     /// A file or directory in git: `git:REF` or `git:REF:PATH`.
     Git {
         /// The commits to read.
         revision: Revision,
-        /// Without a path, this is the path of the proposed schema, or else the whole repository.
+        /// Defaults to the path of the proposed schema, or to the whole repository if there is
+        /// none.
         path: Option<GitPath>,
-        /// Whether a directory is always one schema: `tree:git:REF:PATH`.
+        /// Whether to always treat a directory as a single schema: `tree:git:REF:PATH`.
         is_tree: bool,
     },
     /// The versions in a live registry: `pulsar:TOPIC` or `confluent:SUBJECT`.
@@ -44,9 +45,10 @@ pub enum Source {
 }
 
 impl Source {
-    /// A file in memory. Messages call it `name`, whose extension helps to detect the type.
+    /// Creates an in-memory file. `name` appears in diagnostics, and its extension helps detect the
+    /// format.
     ///
-    /// It can only import the well-known files, and those in [`Inputs::proto_paths`].
+    /// The file can only import well-known types and files in [`Inputs::proto_paths`].
     ///
     /// [`Inputs::proto_paths`]: super::Inputs::proto_paths
     pub fn text(name: impl Into<PathBuf>, bytes: impl Into<Vec<u8>>) -> Self {
@@ -55,10 +57,10 @@ impl Source {
         Self::Memory { files, path }
     }
 
-    /// A directory in memory that is one version. Messages call it `name`.
+    /// Creates an in-memory directory holding a single version. `name` appears in diagnostics.
     ///
-    /// `files` has the path from the directory to each file, and its content. They can import each
-    /// other, the well-known files, and those in [`Inputs::proto_paths`].
+    /// `files` yields each file's relative path and contents. The files can import each other,
+    /// well-known types and files in [`Inputs::proto_paths`].
     ///
     /// [`Inputs::proto_paths`]: super::Inputs::proto_paths
     pub fn directory<P: AsRef<Path>, B: Into<Vec<u8>>>(
@@ -71,7 +73,7 @@ impl Source {
         Self::Memory { files, path }
     }
 
-    /// The file or directory, if it is read from disk.
+    /// Returns the path if this source is on disk.
     pub fn path(&self) -> Option<&Path> {
         if let Self::Path(path) | Self::Tree(path) = self {
             Some(path)
@@ -80,7 +82,7 @@ impl Source {
         }
     }
 
-    /// The revision of `git:REF` without a path.
+    /// Returns the revision if this is a `git:REF` without a path.
     pub fn bare_revision(&self) -> Option<&Revision> {
         if let Self::Git {
             revision,
@@ -94,15 +96,15 @@ impl Source {
         }
     }
 
-    /// Whether all sources are revisions without a path, such as `git:main`. Without any, the
-    /// default is such a revision.
+    /// Whether all sources are revisions without a path, such as `git:main`. True for an empty
+    /// list, since the default baseline is a bare revision.
     pub(crate) fn are_bare_revisions(sources: &[Self]) -> bool {
         sources
             .iter()
             .all(|source| source.bare_revision().is_some())
     }
 
-    /// The name of the branch, tag or commit, if it is read from one.
+    /// Returns the branch, tag or commit this source is read from, if any.
     pub fn commit(&self) -> Option<&str> {
         if let Self::Git {
             revision: Revision::Commit(name),
@@ -115,7 +117,7 @@ impl Source {
         }
     }
 
-    /// The topic or subject, if it is read from a live registry.
+    /// Returns the topic or subject if this source is a live registry.
     pub fn locator(&self) -> Option<&Locator> {
         if let Self::Registry(locator) = self {
             Some(locator)
@@ -124,7 +126,7 @@ impl Source {
         }
     }
 
-    /// Whether a directory that it names as an existing version may contain several versions.
+    /// Whether this source, as a baseline, can be a directory of versions.
     pub(crate) fn may_list_versions(&self) -> bool {
         match self {
             Self::Path(_) => true,
@@ -137,12 +139,12 @@ impl Source {
         }
     }
 
-    /// Whether it is a topic on a running broker.
+    /// Whether this is a topic on a live broker.
     pub fn is_topic(&self) -> bool {
         matches!(self, Self::Registry(Locator::Topic(_)))
     }
 
-    /// The same file or directory at a revision. Sources that are not on disk stay the same.
+    /// Returns the same path at `revision`. Sources that are not on disk are returned unchanged.
     #[must_use]
     pub fn at_revision(&self, revision: &Revision) -> Self {
         let Some(path) = self.path() else {
@@ -156,7 +158,8 @@ impl Source {
         }
     }
 
-    /// Returns another path in the same file tree. In git, it starts at the top of the repository.
+    /// Returns a source for `path` in the same file tree. Git paths are relative to the repository
+    /// root.
     pub(crate) fn with_path(&self, path: PathBuf) -> Self {
         match self {
             Self::Git { revision, .. } => Self::Git {
@@ -168,7 +171,7 @@ impl Source {
         }
     }
 
-    /// Turns a path that is relative to `base` into one that is relative to the working directory.
+    /// Resolves a relative on-disk path against `base`.
     #[must_use]
     pub fn under(&self, base: &Path) -> Self {
         let mut source = self.clone();
@@ -189,7 +192,7 @@ impl Source {
         source
     }
 
-    /// What errors call it before its repository and commits are known.
+    /// Returns the origin to use in errors before the repository and commits are resolved.
     pub(crate) fn origin(&self) -> Origin {
         match self {
             Self::Stdin => Origin::Stdin,
@@ -203,7 +206,7 @@ impl Source {
 }
 
 impl Locator {
-    /// Parses a topic or subject. Returns `None` if the argument does not have the prefix of one.
+    /// Parses a topic or subject. Returns `None` if `argument` has no registry prefix.
     fn parse(argument: &str) -> Result<Option<Self>, InvalidValue> {
         let locator = match argument.split_once(':') {
             Some(("pulsar", topic)) => Self::Topic(topic.parse()?),
@@ -230,8 +233,8 @@ impl Locator {
 impl FromStr for Source {
     type Err = InvalidValue;
 
-    /// Parses a source as it is written on the command line. A text without a known prefix is a
-    /// path, unless it is in the syntax of `buf`.
+    /// Parses a command-line argument. Anything without a known prefix is a path, except for `buf`
+    /// input syntax, which is rejected.
     fn from_str(argument: &str) -> Result<Self, InvalidValue> {
         if let Some(locator) = Locator::parse(argument)? {
             return Ok(Self::Registry(locator));

@@ -1,11 +1,12 @@
-//! Recognizes an input in the syntax of buf, such as `.git#branch=main`.
+//! Recognizes buf's input syntax, such as `.git#branch=main`.
 //!
-//! Teams copy these from their CI jobs. Taken as a path, it would only be a file that is missing.
+//! Teams copy these arguments from their CI jobs. Treating them as paths would only produce a
+//! missing file error.
 
 /// The options after `#` that name a commit.
 const REVISION_OPTIONS: [&str; 3] = ["ref", "tag", "branch"];
 
-/// The other options of buf's inputs.
+/// All other buf input options.
 const OTHER_OPTIONS: [&str; 8] = [
     "subdir",
     "format",
@@ -17,16 +18,16 @@ const OTHER_OPTIONS: [&str; 8] = [
     "merge_base",
 ];
 
-/// The starts of the addresses that buf can download from.
+/// Prefixes of buf's remote inputs.
 const REMOTE_STARTS: [&str; 5] = ["https://", "http://", "ssh://", "git://", "git@"];
 
-/// An argument that is split as buf would: `LOCATION#OPTION=VALUE,OPTION=VALUE`.
+/// An argument in buf's `LOCATION#OPTION=VALUE,OPTION=VALUE` form.
 struct BufInput<'a> {
     location: &'a str,
     options: &'a str,
 }
 
-/// Says how to write an argument here, or returns `None` if it is not in the syntax of buf.
+/// Suggests the protoward equivalent of a buf input. Returns `None` for other arguments.
 pub fn correction(argument: &str) -> Option<String> {
     let (location, options) = argument.split_once('#').unwrap_or((argument, ""));
     let input = BufInput { location, options };
@@ -34,23 +35,22 @@ pub fn correction(argument: &str) -> Option<String> {
     let advice = if input.is_repository() {
         input.advice_for_repository()
     } else if location.starts_with("buf.build/") {
-        "compare with a commit, as in `git:main`, or save the module with \
-         `buf build MODULE -o old.binpb` and name that file"
+        "compare with a commit, as in `git:main`, or save the module with `buf build MODULE -o \
+         old.binpb` and pass that file"
             .to_owned()
     } else if input.is_remote() {
-        "compare with a commit, as in `git:main`, or download it and name the file or directory"
-            .to_owned()
+        "compare with a commit, as in `git:main`, or download it and pass the local path".to_owned()
     } else if input.first_of(&OTHER_OPTIONS).is_some() {
         format!("write `{location}` without options, and unpack it if it is an archive")
     } else {
         return None;
     };
-    Some(format!("this is the syntax of buf: {advice}"))
+    Some(format!("buf input syntax is not supported: {advice}"))
 }
 
 impl<'a> BufInput<'a> {
     fn is_repository(&self) -> bool {
-        // A directory such as `schemas.git` may just as well have schemas in it.
+        // A local `schemas.git` could be an ordinary directory of schemas.
         let is_git_directory = self.location.rsplit('/').next() == Some(".git");
         let is_git_address = self.location.strip_suffix(".git").is_some() && self.is_remote();
         is_git_directory || is_git_address || self.first_of(&REVISION_OPTIONS).is_some()
@@ -70,7 +70,7 @@ impl<'a> BufInput<'a> {
         if let Some(directory) = self.first_of(&["subdir"]) {
             advice = format!(
                 "{advice} for the same paths in that commit, or `git:{revision}:{directory}` for \
-                 just this one"
+                 only that directory"
             );
         }
         if self.is_remote() && self.first_of(&["ref", "tag"]).is_none() {
@@ -82,7 +82,7 @@ impl<'a> BufInput<'a> {
         advice
     }
 
-    /// Returns the value of the first of these options that the input has.
+    /// Returns the value of the first option in `names` that is set.
     fn first_of(&self, names: &[&str]) -> Option<&'a str> {
         names.iter().find_map(|name| {
             let mut options = self.options.split(',');

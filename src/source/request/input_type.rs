@@ -1,11 +1,11 @@
-//! The formats in which a schema can be given.
+//! Supported input formats.
 
 use std::path::Path;
 
 use crate::lang::Language;
 use crate::model::{Choice, parse_by_name};
 
-/// What an input is.
+/// The format of an input.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,
 )]
@@ -27,7 +27,7 @@ pub enum InputType {
 impl Choice for InputType {}
 parse_by_name!(InputType);
 
-/// Whether a file is named like any type of input.
+/// Whether `path` has the extension of a supported input type.
 pub fn is_input_name(path: &Path) -> bool {
     InputType::of_name(path).is_some()
 }
@@ -42,7 +42,7 @@ impl InputType {
         }
     }
 
-    /// The type for a file name.
+    /// Infers the type from the file extension.
     pub(crate) fn of_name(path: &Path) -> Option<Self> {
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
             "proto" => Some(Self::Proto),

@@ -1,4 +1,4 @@
-//! What a check reads, as the options and the settings of a subject describe it.
+//! The inputs of a check, as specified by options and subject settings.
 
 use std::path::{Path, PathBuf};
 
@@ -10,41 +10,41 @@ use crate::model::{ErrorKind, Exclusions, InputError, Result};
 use crate::source::http::Registries;
 use crate::vfs::{Environment, MaxSize};
 
-/// The schemas of a check, and how to read them.
+/// The schemas to check and how to read them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Inputs {
-    /// The schemas to check. Empty for all schemas of the repository.
+    /// The schemas to check. If empty, all schemas in the repository are checked.
     pub proposed: Vec<Source>,
-    /// The existing versions, oldest first. Empty for the commit that the current branch, push or
-    /// release builds on, or if the proposed schemas are in memory and have no earlier version.
+    /// The existing versions, oldest first. If empty, defaults to the base commit of the current
+    /// branch, push or release. In-memory schemas are treated as new instead.
     pub against: Vec<Source>,
-    /// Whether paths are read from the git index instead of the work tree.
+    /// Whether to read paths from the git index instead of the working tree.
     pub staged: bool,
-    /// Whether all subjects of a branch are checked, as opposed to ones that the user named.
+    /// Whether the run covers every subject rather than an explicit selection.
     pub(crate) covers_branch: bool,
-    /// Patterns for packages and paths that count as if they were only imported.
+    /// Patterns for packages and paths to treat as import-only.
     pub exclude: Vec<String>,
     /// The `-I` directories, in order.
     pub proto_paths: Vec<PathBuf>,
-    /// The type of all inputs. If it is not set, it is detected.
+    /// The format of all inputs. Detected automatically if `None`.
     pub input_type: Option<InputType>,
     /// The size limit of each input.
     pub max_size: MaxSize,
-    /// The directory of `protoward.toml`; empty for the working directory. Outside of a repository,
-    /// the files below it can be imported.
+    /// The directory containing `protoward.toml`, or empty for the working directory. Outside a
+    /// repository, any file under it can be imported.
     pub base: PathBuf,
-    /// The directory with the files that `protoward accept` writes. It need not exist.
+    /// The directory that `protoward accept` writes to. It need not exist.
     pub accept_files: Option<Source>,
-    /// The variables of CI systems and hooks.
+    /// Environment variables set by CI systems and hooks.
     pub environment: Environment,
-    /// How to reach live registries.
+    /// Connection settings for live registries.
     #[cfg(feature = "registries")]
     pub registries: Registries,
 }
 
 impl Inputs {
-    /// The topic or subject among the existing versions, if there is one.
+    /// Returns the live topic or subject in the baseline, if any.
     pub(crate) fn live(&self) -> Option<&Locator> {
         self.against.iter().find_map(Source::locator)
     }
@@ -57,7 +57,7 @@ impl Inputs {
         })
     }
 
-    /// Whether the next commit is checked. Files that git does not track will not be in it.
+    /// Whether the check targets the next commit, which won't include untracked files.
     pub(crate) fn is_for_commit(&self) -> bool {
         self.staged || self.environment.is_hook()
     }

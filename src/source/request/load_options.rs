@@ -5,26 +5,26 @@ use crate::model::{Profile, Rule, Strategy, UnknownName};
 /// The settings of a subject that affect loading.
 #[derive(Clone, Copy)]
 pub struct LoadOptions<'a> {
-    /// What is compared.
+    /// How much of each schema to compare.
     pub extent: Extent,
-    /// The types that the user named.
+    /// The root types specified by the user.
     pub roots: &'a [String],
-    /// Without a strategy, a live registry is asked for its own.
+    /// If `None`, the strategy is fetched from the live registry.
     pub strategy: Option<Strategy>,
-    /// The profile that the user has set.
+    /// The explicitly configured profile.
     pub profile: Option<Profile>,
-    /// Finds the rules that accept files name. Only the caller knows all of them.
+    /// Resolves rule IDs in accept files. Supplied by the caller, which has the full rule list.
     pub find_rule: RuleLookup,
 }
 
-/// Returns the rule with an id, or an error if there is none.
+/// Looks up a rule by ID.
 pub type RuleLookup = fn(&str) -> Result<&'static Rule, UnknownName>;
 
-/// What a check compares. That decides which files have to be read.
+/// The scope of a comparison, which determines the files to read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Extent {
-    /// Only root messages, with everything that they reach.
+    /// Only root messages and the types reachable from them.
     Roots,
-    /// All declarations that a change can affect. A deleted schema counts as one without files.
+    /// All declarations that a change can affect. A deleted schema is treated as empty.
     Files,
 }

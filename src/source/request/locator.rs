@@ -1,5 +1,4 @@
-//! The names of what registries store: Pulsar's topics, and the subjects of registries with
-//! Confluent's interface.
+//! Pulsar topic names and Confluent subject names.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,7 +7,7 @@ use itertools::Itertools;
 
 use crate::model::InvalidValue;
 
-/// A history in a live registry. With a `*`, it is a pattern for several.
+/// A topic or subject in a live registry. A name containing `*` is a pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Locator {
@@ -18,8 +17,8 @@ pub enum Locator {
     Subject(String),
 }
 
-/// A topic in Pulsar. It is parsed from `orders`, `shop/prod/orders` or
-/// `persistent://shop/prod/orders`, and a partition stands for its topic.
+/// A Pulsar topic, parsed from `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`. A
+/// partition name resolves to its topic.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Topic {
     pub(crate) tenant: String,
@@ -29,12 +28,12 @@ pub struct Topic {
 }
 
 impl Locator {
-    /// Whether it stands for all names that match.
+    /// Whether the name contains a `*` wildcard.
     pub fn is_pattern(&self) -> bool {
         self.name().contains('*')
     }
 
-    /// The name without the registry: `shop/prod/orders`.
+    /// Returns the name without the registry prefix, such as `shop/prod/orders`.
     pub fn name(&self) -> String {
         match self {
             Self::Topic(topic) => topic.to_string(),
@@ -44,13 +43,14 @@ impl Locator {
 
     pub(crate) fn subject(name: &str) -> Result<Self, String> {
         if !is_name(name) {
-            return Err("expected the name of a subject".to_owned());
+            return Err("expected a subject name".to_owned());
         }
         Ok(Self::Subject(name.to_owned()))
     }
 }
 
-/// Whether a text can be one part of a URL's path. Servers resolve dots even if they are encoded.
+/// Whether `text` is usable as a URL path segment. Servers resolve dot segments even when they are
+/// percent-encoded.
 pub fn is_name(text: &str) -> bool {
     !matches!(text, "" | "." | "..")
 }

@@ -1,4 +1,4 @@
-//! What to read, as the user wrote it. Start at [`Inputs`], whose schemas are [`Source`]s.
+//! The inputs as specified by the user. Start at [`Inputs`], which lists the [`Source`]s.
 
 mod locator;
 mod buf_input;

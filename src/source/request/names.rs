@@ -16,7 +16,7 @@ use crate::vfs::{Repositories, Repository, Revision, Snapshot, name_or_head};
 pub struct NameResolver<'a> {
     repositories: Repositories,
     staged: bool,
-    /// The directory where relative paths start.
+    /// The base directory for relative paths.
     base: &'a Path,
     proposed: &'a [Source],
 }
@@ -41,9 +41,9 @@ impl<'a> NameResolver<'a> {
         sources.iter().map(|source| self.resolve(source)).collect()
     }
 
-    /// Converts a path that names a revision. An unknown name remains a path.
+    /// Converts a path to a git source if it names a revision. Unknown names remain paths.
     ///
-    /// Fails if the name is ambiguous, or if git fails.
+    /// Fails if the name is ambiguous or git fails.
     pub fn resolve(&self, source: &Source) -> Result<Source> {
         let Source::Path(path) = source else {
             return Ok(source.clone());
@@ -67,7 +67,7 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    /// Fails if a resolved source may have been meant as a revision, but names nothing.
+    /// Fails if a resolved source looks like a revision but matches no file or revision.
     pub fn ensure_known(&self, source: &Source) -> Result<()> {
         if let Source::Path(path) = source
             && let Some(in_git) = parse_revision(path)

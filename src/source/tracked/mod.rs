@@ -18,22 +18,22 @@ use crate::vfs::{
     Revision, Snapshot, disk, is_commit_id, name_or_head,
 };
 
-/// A file or directory in the work tree, in the index or in a commit. It may not exist.
+/// A path in the working tree, the index or a commit. It need not exist.
 #[derive(Clone)]
 pub struct TrackedPath {
     pub repository: Rc<Repository>,
-    /// The path from the top of the repository.
+    /// Relative to the repository root.
     pub path: PathBuf,
-    /// The commit or the index that has it, or `None` for the work tree.
+    /// The containing commit or index, or `None` for the working tree.
     pub snapshot: Option<Snapshot>,
-    /// The commit that has the proposed schema, or `HEAD` if that is in the work tree or the index.
-    /// `None` if nothing is proposed, as in an audit.
+    /// The commit containing the proposed schema, or `HEAD` for the working tree and index. `None`
+    /// if nothing is proposed, as in an audit.
     checked_commit: Option<String>,
 }
 
 impl TrackedPath {
-    /// Finds a proposed schema in git. Fails if the source has no path, or if it has a revision
-    /// that does not name exactly one version.
+    /// Locates a proposed schema in git. Fails if the source has no path or its revision does not
+    /// resolve to exactly one version.
     pub fn find(source: &Source, repositories: &Repositories) -> Result<Self> {
         match source {
             Source::Path(path) | Source::Tree(path) => {
@@ -55,8 +55,8 @@ impl TrackedPath {
         }
     }
 
-    /// Finds a path in the work tree. `proposed` is the schema that the history of this path will
-    /// be compared with, if there is one.
+    /// Locates a path in the working tree. `proposed` is the schema to compare with the path's
+    /// history, if any.
     pub fn in_work_tree(
         path: &GitPath,
         proposed: Option<&Source>,
@@ -72,7 +72,7 @@ impl TrackedPath {
         })
     }
 
-    /// Returns the top directory of a repository's work tree.
+    /// Returns the root of the working tree.
     fn whole_work_tree(repository: &Rc<Repository>) -> Self {
         Self {
             repository: Rc::clone(repository),
@@ -82,8 +82,7 @@ impl TrackedPath {
         }
     }
 
-    /// Returns the one snapshot that the revision of `source` names. Fails if it names none, or
-    /// several.
+    /// Fails unless `revision` resolves to exactly one snapshot.
     fn only_snapshot(&self, revision: &Revision, source: &Source) -> Result<Snapshot> {
         // This snapshot is the proposal itself, so it is not compared with a checked commit.
         let checked_commit = None;
@@ -98,13 +97,13 @@ impl TrackedPath {
         Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
     }
 
-    /// Returns the commits that a revision names as the history of this path.
+    /// Resolves `revision` to the commits in this path's history.
     pub fn history(&self, revision: &Revision) -> Result<NamedCommits> {
         let checked = self.checked_commit.as_deref();
         NamedCommits::find(&self.repository, revision, &self.path, checked)
     }
 
-    /// Lists the files of the whole snapshot or work tree that this path is in.
+    /// Lists every file in the containing snapshot or working tree.
     pub fn all_files(&self) -> Result<Listing> {
         self.repository.files(self.snapshot.as_ref())
     }
@@ -150,12 +149,12 @@ impl TrackedPath {
 
         let origin = self.repository.origin_on_disk(&self.path);
         let message = format!("git ignores the schemas in `{origin}`, so they have no baseline");
-        let help = "name the previous version: `--against OLD`";
+        let help = "specify the previous version: `--against OLD`";
         Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
     }
 
-    /// Reads any file of the snapshot or work tree that this path is in. `file` starts at the top
-    /// of the repository.
+    /// Reads a file from the containing snapshot or working tree. `file` is relative to the
+    /// repository root.
     pub fn read(&self, file: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         match &self.snapshot {
             Some(snapshot) => snapshot.read(file, max_size),
@@ -163,8 +162,8 @@ impl TrackedPath {
         }
     }
 
-    /// Returns the files that were edited, added or deleted since `old`, and that `is_wanted`
-    /// accepts. This covers the whole repository, and not only this path.
+    /// Returns the files matching `is_wanted` that were edited, added or deleted since `old`,
+    /// anywhere in the repository.
     pub fn differing_files(
         &self,
         old: &Snapshot,
@@ -180,15 +179,15 @@ impl TrackedPath {
                 continue;
             }
 
-            // A file that a sparse checkout leaves out of the work tree is still in the index.
+            // Files omitted by a sparse checkout are still in the index.
             let new_text = if self.snapshot.is_none() && left_out.contains(candidate) {
                 Snapshot::of_index(&self.repository)?.read(file, max_size)
             } else {
                 self.read(file, max_size)
             };
 
-            // Git also lists files whose content is the same, so compare the texts. A file that
-            // cannot be read counts as changed: checking it later reports the error.
+            // Git can list unchanged files, so compare the contents. Treat unreadable files as
+            // changed; the error is reported when they are checked.
             if let Ok(new_text) = new_text
                 && let Ok(old_text) = old.read(file, max_size)
                 && new_text == old_text
@@ -200,7 +199,7 @@ impl TrackedPath {
         Ok(differing)
     }
 
-    /// Whether `--exclude` matches the path of a file, from the top of the repository or from this
+    /// Whether `--exclude` matches `file`, relative to either the repository root or this
     /// directory.
     pub fn is_excluded(&self, file: &Path, exclusions: &Exclusions) -> bool {
         if exclusions.has_path(&with_slashes(file)) {
@@ -210,12 +209,12 @@ impl TrackedPath {
             .is_ok_and(|relative| exclusions.has_path(&with_slashes(relative)))
     }
 
-    /// Returns the path that this file or directory had in each of `snapshots`, which are ordered
-    /// oldest first. Where it did not exist yet, that is today's path.
+    /// Returns this path's location in each of `snapshots` (oldest first). Snapshots that predate
+    /// it get the current path.
     pub fn old_paths(&self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let mut paths = vec![self.path.clone(); snapshots.len()];
 
-        // Go back in time, and look for a rename whenever the last known path disappears.
+        // Walk backwards, looking for a rename whenever the last known path disappears.
         let mut last_known = self.path.clone();
         for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
             if !snapshot.exists(&last_known)? {
@@ -230,7 +229,7 @@ impl TrackedPath {
         Ok(paths)
     }
 
-    /// If this path had another name in `old`, returns the old paths of the files that came along.
+    /// If this path was renamed since `old`, returns the old paths of the files that moved with it.
     pub fn files_moved_along(&self, old: &Snapshot) -> Result<Vec<PathBuf>> {
         if old.exists(&self.path)? {
             return Ok(Vec::new());
@@ -249,11 +248,10 @@ impl TrackedPath {
         Ok(files)
     }
 
-    /// If a schema file was moved away from this path since `revision`, returns a help text that
-    /// names its new path.
+    /// If a schema file moved out of this path since `revision`, returns help text pointing to its
+    /// new location.
     ///
-    /// A moved file must not be taken for a deleted one: the check could then pass without looking
-    /// at the changes in the file.
+    /// Treating the move as a deletion could let the check pass without seeing changes to the file.
     pub fn help_if_moved_away(
         &self,
         revision: &Revision,
@@ -275,8 +273,8 @@ impl TrackedPath {
         Ok(None)
     }
 
-    /// Returns a note if a schema file may have been moved into this directory since `old`: if
-    /// one is new here, and one with the same name was deleted elsewhere.
+    /// Returns a note if a schema file appears to have moved into this directory since `old`,
+    /// meaning that a new file has the same name as a file deleted elsewhere.
     pub fn note_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
         let directory = &self.path;
         let is_whole_repository = directory.as_os_str().is_empty();
@@ -295,7 +293,7 @@ impl TrackedPath {
             }
         }
 
-        // Look for a new file in this directory that has the name of one of them.
+        // Look for a new file with a matching name.
         for file in self.all_files()?.below(directory) {
             if let Some(deleted) = deleted_by_name.get(&Path::new(file).file_name())
                 && !old.exists(Path::new(file))?
@@ -311,7 +309,7 @@ impl TrackedPath {
         Ok(None)
     }
 
-    /// Whether a file that has changed since `old` is gone from this snapshot or work tree.
+    /// Whether `file`, known to have changed since `old`, was deleted.
     fn is_deleted(&self, file: &Path, old: &Snapshot) -> Result<bool> {
         match &self.snapshot {
             Some(snapshot) => Ok(!snapshot.exists(file)?),
@@ -319,8 +317,8 @@ impl TrackedPath {
         }
     }
 
-    /// Returns a note if `latest`, the last version that `revision` names, turns out to be the
-    /// checked commit. Such a comparison always passes.
+    /// Returns a note if `latest`, the last version in `revision`, is the checked commit. Comparing
+    /// a commit with itself always passes.
     pub fn note_if_compared_with_itself(
         &self,
         revision: &Revision,
@@ -338,22 +336,22 @@ impl TrackedPath {
             return Ok(None);
         }
 
-        // If schemas were edited since that commit, the comparison is useful after all.
+        // The comparison is still useful if there are uncommitted schema changes.
         let changes = latest.diff(self.snapshot.as_ref())?;
         if changes.iter().any(|change| is_schema(change.path.as_ref())) {
             return Ok(None);
         }
 
         Ok(Some(format!(
-            "`{name}` is the checked commit, so it is compared with itself: \
-             name an earlier commit or release, or let CI find it without `--against`"
+            "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
+             commit or release, or omit `--against` in CI"
         )))
     }
 
     /// Whether `revision` could be the checked commit without the user noticing.
     ///
-    /// That can happen with a pattern such as `v*`, or with `main` when CI builds that branch. A
-    /// user who writes `HEAD` or an id knows which commit it is.
+    /// This can happen with a pattern such as `v*`, or with `main` when CI builds that branch.
+    /// `HEAD` and commit IDs are assumed to be deliberate.
     fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
         match revision {
             Revision::Commit(name) | Revision::MergeBase(name, _) => {
@@ -366,10 +364,10 @@ impl TrackedPath {
     }
 }
 
-/// Returns the old path of a file, or the old directory that most files of a directory came from.
-/// Returns `None` if no rename leads to `path`.
+/// Returns a file's old path or, for a directory, the directory most of its files came from.
+/// Returns `None` if nothing was renamed to `path`.
 fn path_before_renames(renames: &[RenamedFile], path: &Path) -> Option<PathBuf> {
-    // Git only knows renames of files, so each of them casts a vote for a directory.
+    // Git only detects file renames, so each rename votes for a directory.
     let mut votes = BTreeMap::new();
     for rename in renames {
         if rename.to == path {
@@ -384,11 +382,11 @@ fn path_before_renames(renames: &[RenamedFile], path: &Path) -> Option<PathBuf> 
     Some(winner.to_owned())
 }
 
-/// Returns where `directory` was, judging by one renamed file in it. If `old/v1/a.proto` became
+/// Infers the old location of `directory` from one renamed file. If `old/v1/a.proto` became
 /// `new/v1/b.proto`, then `new` was `old`.
 ///
-/// Returns `None` if the file is not in the directory, or if the directories between the two have
-/// changed. The file itself may have a new name.
+/// Returns `None` if the file is outside `directory` or the intermediate directories changed. The
+/// file name itself can differ.
 fn directory_before_rename<'r>(rename: &'r RenamedFile, directory: &Path) -> Option<&'r Path> {
     let directories_between = rename.to.strip_prefix(directory).ok()?.parent()?;
     let old_directory = rename.from.parent()?;

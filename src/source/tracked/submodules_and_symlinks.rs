@@ -1,8 +1,7 @@
-//! Finds changed submodules and symlinks that lead to schemas, so that they are reported as
-//! not compared.
+//! Reports changed submodules and symlinks that point to schemas as not compared.
 //!
-//! A check does not follow them: schemas in submodules belong to other repositories, and those
-//! behind symlinks are compared where they really are.
+//! Checks don't follow either. Schemas in submodules belong to other repositories, and symlink
+//! targets are compared at their real location.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -22,10 +21,10 @@ use crate::vfs::{
 };
 
 impl TrackedPath {
-    /// Reports the submodules and symlinks that lead to other schemas than they did in `old`.
-    /// A check of this path does not compare those schemas, so the user has to be told.
+    /// Reports submodules and symlinks whose schemas changed since `old`, because a check of this
+    /// path does not compare them.
     ///
-    /// `schemas` were read from this path.
+    /// `schemas` are the schemas loaded from this path.
     pub fn changed_submodules_and_symlinks(
         &self,
         old: &Snapshot,
@@ -42,7 +41,7 @@ impl TrackedPath {
                 continue;
             }
 
-            // A checked schema that is a symlink now must not lead out of the repository.
+            // A checked schema that is now a symlink must not point outside the repository.
             if changed.kinds.new == Some(EntryKind::Symlink)
                 && is_schema(path)
                 && self.is_ancestor_of(path)
@@ -67,8 +66,8 @@ impl TrackedPath {
         Ok(changes)
     }
 
-    /// Fails unless a symlink leads to something in the repository. The schema that it stands for
-    /// would otherwise look as if it were deleted.
+    /// Fails unless `symlink` resolves to a path inside the repository. The schema would otherwise
+    /// appear to be deleted.
     fn ensure_leads_inside(&self, symlink: &Path) -> Result<()> {
         if self
             .real_path(symlink)?
@@ -77,16 +76,14 @@ impl TrackedPath {
             return Ok(());
         }
         let origin = self.repository.origin_on_disk(symlink);
-        let message = format!(
-            "git tracks the symbolic link `{origin}`, which leads to no schema of the repository"
-        );
-        let help = "replace the link with a file, or leave it out with `--exclude`";
+        let message =
+            format!("tracked symlink `{origin}` does not point to a schema in the repository");
+        let help = "replace the symlink with a file, or skip it with `--exclude`";
         Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
     }
 
-    /// Describes a changed submodule. Returns `None` if its schemas are known to be the same, or if
-    /// they do not matter to the check. They matter if the submodule is in the checked directory,
-    /// or if `schemas` import from it.
+    /// Describes a changed submodule. Returns `None` if its schemas are known to be unchanged, or
+    /// if it is neither in the checked directory nor imported by `schemas`.
     fn submodule_change(
         &self,
         changed: &ChangedPath,
@@ -98,8 +95,8 @@ impl TrackedPath {
             return Ok(self.unavailable_submodule_change(changed, schemas));
         };
 
-        // In a commit or the index, the new version of the submodule is the commit recorded there.
-        // In the work tree, it is the files on disk.
+        // For a commit or the index, use the recorded submodule commit. For the working tree, use
+        // the files on disk.
         let mut commits = changed.ids.clone();
         let mut new = Self::whole_work_tree(&submodule);
         if self.snapshot.is_some() {
@@ -121,9 +118,9 @@ impl TrackedPath {
         }
 
         let commits = short_ids(&commits);
-        let message = format!("the submodule `{path}` has other schemas now");
+        let message = format!("schemas changed in submodule `{path}`");
         let help = format!(
-            "run `protoward check --against git:{}` in it, and accept this change",
+            "run `protoward check --against git:{}` in the submodule, then accept this change",
             commits.old
         );
         let change = not_compared::change(path, message, help);
@@ -134,8 +131,8 @@ impl TrackedPath {
         ))
     }
 
-    /// Opens a changed submodule. Returns `None` if it is not checked out, or lacks a commit that
-    /// is needed to see what has changed in it.
+    /// Opens a changed submodule. Returns `None` if it is not checked out or a commit needed for
+    /// the diff is missing.
     fn open_submodule(
         &self,
         changed: &ChangedPath,
@@ -149,7 +146,7 @@ impl TrackedPath {
         if submodule.commit_id(&changed.ids.old)?.is_none() {
             return Ok(None);
         }
-        // In the work tree, the new files are on disk.
+        // The working tree already has the new files on disk.
         let needs_new_commit = self.snapshot.is_some();
         if needs_new_commit && submodule.commit_id(&changed.ids.new)?.is_none() {
             return Ok(None);
@@ -157,9 +154,8 @@ impl TrackedPath {
         Ok(Some(submodule))
     }
 
-    /// Describes a changed submodule that is not checked out, or lacks one of the two commits.
-    /// Returns `None` if it is outside of the checked directory, and `schemas` cannot be importing
-    /// from it.
+    /// Describes a changed submodule that is not checked out or is missing either commit. Returns
+    /// `None` if it is outside the checked directory and `schemas` cannot depend on it.
     fn unavailable_submodule_change(
         &self,
         changed: &ChangedPath,
@@ -178,8 +174,8 @@ impl TrackedPath {
             return None;
         }
 
-        let message = format!("the submodule `{path}` may have other schemas now");
-        let help = format!("check it out with its history, or leave it out: `--exclude {path}/`");
+        let message = format!("schemas may have changed in submodule `{path}`");
+        let help = format!("check out the submodule with its history, or pass `--exclude {path}/`");
         let change = not_compared::change(path, message, help);
         let affected = if is_read {
             None
@@ -193,7 +189,7 @@ impl TrackedPath {
         )
     }
 
-    /// Whether one of the `schemas` was read from a submodule.
+    /// Whether any file in `schemas` was read from `submodule`.
     fn reads_from(&self, submodule: &Path, schemas: &Schemas) -> bool {
         schemas
             .contents()
@@ -211,8 +207,8 @@ impl TrackedPath {
         is_unused.then(|| SourceFile::new(format!("{}/", with_slashes(relative)), ""))
     }
 
-    /// Describes a symlink that has changed since `old`. Returns `None` if it led to no
-    /// schemas, or if the check compares them anyway.
+    /// Describes a symlink that changed since `old`. Returns `None` if its old target contained no
+    /// schemas or the check already compares them.
     fn symlink_change(&self, old: &Snapshot, symlink: &Path) -> Result<Option<FileViolation>> {
         let Some(old_target) = old.real_path(symlink)? else {
             return Ok(None);
@@ -220,8 +216,7 @@ impl TrackedPath {
         let new_target = self.real_path(symlink)?;
 
         if let Some(new_target) = &new_target {
-            // If the check reads both targets under the name of the symlink, it compares them
-            // itself.
+            // Targets that are both read through the symlink are compared normally.
             let are_both_followed = self.follows_symlink(symlink, &old_target)
                 && self.follows_symlink(symlink, new_target);
             if *new_target == old_target || are_both_followed {
@@ -239,8 +234,8 @@ impl TrackedPath {
 
         let path = with_slashes(symlink);
         let argument = shell_quote(self.repository.origin_on_disk(symlink).path());
-        let message = format!("the symbolic link `{path}` leads to other schemas now");
-        let help = format!("run `protoward check {argument}`, and accept this change");
+        let message = format!("symlink `{path}` now points to different schemas");
+        let help = format!("run `protoward check {argument}`, then accept this change");
         let targets = OldNew {
             old: with_slashes(&old_target),
             new: with_slashes(&new_target.unwrap_or_default()),
@@ -249,16 +244,16 @@ impl TrackedPath {
         Ok(Some(change.with_content(targets)))
     }
 
-    /// Whether a check of this directory reads `target` under the name `symlink`. It does if the
-    /// symlink is named like a schema, unless the target is in the directory, and so is read under
-    /// its own name.
+    /// Whether a check of this directory reads `target` through `symlink`. The symlink must have a
+    /// schema extension and point outside the directory, since targets inside it are read under
+    /// their own name.
     fn follows_symlink(&self, symlink: &Path, target: &Path) -> bool {
         // A symlink that was replaced by a regular file is its own target.
         is_schema(symlink) && (target == symlink || !self.is_ancestor_of(target))
     }
 
-    /// Resolves the symlinks of a path in this snapshot or work tree. Returns `None` if it
-    /// leads nowhere, or out of the repository.
+    /// Resolves symlinks within this snapshot or working tree. Returns `None` if the target is
+    /// missing or outside the repository.
     pub(super) fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         if let Some(snapshot) = &self.snapshot {
             return snapshot.real_path(path);
@@ -271,20 +266,19 @@ impl TrackedPath {
         Ok(on_disk.and_then(|on_disk| self.repository.path_from_top(&on_disk)))
     }
 
-    /// Whether `path` is inside of this directory, and not the directory itself.
+    /// Whether `path` is strictly below this directory.
     fn is_ancestor_of(&self, path: &Path) -> bool {
         path.starts_with(&self.path) && path != self.path
     }
 }
 
-/// Returns the imports that may name a file of a submodule, which is checked out at
-/// `submodule_path`.
+/// Returns the imports that may resolve to a file in the submodule at `submodule_path`.
 fn imports_from<'s>(
     submodule: &Snapshot,
     submodule_path: &str,
     schemas: &'s Schemas,
 ) -> Result<Vec<Dependency<'s>>> {
-    // An import can start at any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
+    // An import can be relative to any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
     let mut names = HashSet::default();
     for file in submodule
         .all_files()?
@@ -304,7 +298,6 @@ fn imports_from<'s>(
         .collect())
 }
 
-/// Shortens the ids of a submodule's commits for a message.
 fn short_ids(commits: &OldNew<String>) -> OldNew<String> {
     commits.as_ref().map(|id| short_id(id))
 }

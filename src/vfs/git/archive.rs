@@ -1,7 +1,7 @@
-//! Reads logs and old versions of files for a history search, within limits.
+//! Resource-limited access to logs and old file versions for the history search.
 //!
-//! A shallow or partial clone may lack them, and a history may be too long to read. Neither is an
-//! error: the search ends there, and [`Archive::into_incomplete`] says why.
+//! A shallow or partial clone may be missing data, and a history may be too long to read. Neither
+//! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -10,10 +10,10 @@ use super::log::{ChangedFile, LoggedCommit};
 use super::repository::Repository;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Result};
 
-/// How many bytes are read for each [`ReadPurpose`].
+/// The read budget for each [`ReadPurpose`].
 const MAX_BYTES: usize = 64 << 20;
 
-/// How often `git log` runs.
+/// The maximum number of `git log` invocations.
 const MAX_LOGS: usize = 500;
 
 /// The minimum cost of comparing two commits, which limits the number of comparisons.
@@ -23,20 +23,20 @@ const BYTES_PER_COMPARISON: usize = 64 << 10;
 /// search for types that never moved.
 #[derive(Clone, Copy)]
 pub enum ReadPurpose {
-    /// It is another version of the file that declares a type.
+    /// Reading a different version of the file that declares a type.
     Version,
-    /// A type may have moved from it, or to it.
+    /// Checking whether a type moved to or from the file.
     Move,
 }
 
 /// One version of a file.
 pub struct ArchivedText {
-    /// Its path in the repository.
+    /// Relative to the repository root.
     pub path: Arc<str>,
     pub bytes: Vec<u8>,
 }
 
-/// The commits of a repository, as far as the clone has them and the limits allow.
+/// A repository's history, bounded by the clone's contents and the search limits.
 pub struct Archive {
     pub repository: Rc<Repository>,
     missing_from_clone: Option<Incomplete>,
@@ -47,10 +47,10 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// How many earlier versions of its file a search follows a type through.
+    /// The maximum number of earlier file versions to search for a type.
     pub const MAX_VERSIONS: usize = 1_000;
 
-    /// How many paths one [`Self::log`] may get.
+    /// The maximum number of paths per [`Self::log`] call.
     pub const MAX_PATHS: usize = 200;
 
     pub fn new(repository: Rc<Repository>) -> Self {
@@ -64,8 +64,8 @@ impl Archive {
         }
     }
 
-    /// Lists the first-parent commits that changed some files, from `start` backwards. Returns
-    /// `None` if they are out of reach.
+    /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
+    /// if data is missing or a limit is reached.
     pub fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
         if self.log_count >= MAX_LOGS || self.is_exhausted(ReadPurpose::Version) {
             self.note_limit();
@@ -75,7 +75,8 @@ impl Archive {
         self.within_reach(self.repository.log_of_files(start, paths))
     }
 
-    /// Lists the files that differ between two commits. Returns `None` if they are out of reach.
+    /// Lists the files that differ between two commits. Returns `None` if data is missing or a
+    /// limit is reached.
     pub fn changed_files(&mut self, commits: OldNew<&str>) -> Result<Option<Vec<ChangedFile>>> {
         if self.is_exhausted(ReadPurpose::Move) {
             self.note_limit();
@@ -87,7 +88,8 @@ impl Archive {
         Ok(changed)
     }
 
-    /// Reads the object with this id as the file at `path`. Returns `None` if it is out of reach.
+    /// Reads object `id` as the file at `path`. Returns `None` if it is missing or a limit is
+    /// reached.
     pub fn read(
         &mut self,
         path: &str,
@@ -118,8 +120,8 @@ impl Archive {
         }
     }
 
-    /// Turns an answer of git into `None` if it is too large, or missing from a partial clone. Any
-    /// other failure stays an error.
+    /// Maps errors caused by oversized output or a partial clone to `None`, and propagates the
+    /// rest.
     pub fn within_reach<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
         let error = match answer {
             Ok(value) => return Ok(Some(value)),
@@ -143,13 +145,14 @@ impl Archive {
         self.has_reached_limit = true;
     }
 
-    /// Records that the search needs the parent of a commit for which the log lists none.
+    /// Records that the search needed the parent of `oldest`, but the log ended there.
     pub fn note_end_of_log(&mut self, oldest: &LoggedCommit) -> Result<()> {
         if self.repository.is_root_commit(&oldest.id)? {
             return Ok(());
         }
 
-        // This outweighs that the clone is also partial: no content helps without its commit.
+        // A shallow clone takes precedence over a partial clone, since blobs are useless without
+        // their commits.
         let what = MissingData::EarlierVersions;
         if let Some(incomplete) = self.repository.incomplete_if_shallow(what)? {
             self.missing_from_clone = Some(incomplete);

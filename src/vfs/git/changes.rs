@@ -1,4 +1,4 @@
-//! Asks git how an old snapshot differs from the proposed files.
+//! Diffs an old snapshot against the proposed files.
 
 use std::path::PathBuf;
 
@@ -13,20 +13,17 @@ use crate::model::{OldNew, Result};
 /// The mode that git prints for a path that does not exist on one side.
 const ABSENT_MODE: &str = "000000";
 
-/// A path that git lists as changed. A file in the work tree may still have its old content,
-/// because git also lists files whose time of modification has changed.
+/// A path that git lists as changed. In the working tree, only its modification time may differ.
 pub struct ChangedPath {
     pub path: String,
-    /// What is at the path, or `None` if nothing is.
+    /// The entry kind on each side, or `None` if the path is absent.
     pub kinds: OldNew<Option<EntryKind>>,
-    /// The ids of the objects or, for a submodule, of its commits. In the work tree, the new one
-    /// may be all zeros.
+    /// Object IDs, or commit IDs for a submodule. In the working tree, the new ID can be all zeros.
     pub ids: OldNew<String>,
 }
 
 impl ChangedPath {
-    /// Decodes the two fields that git prints for a path with `--raw --no-renames -z`. Returns
-    /// `None` if `details` has another form.
+    /// Parses a record of `--raw --no-renames -z` output. Returns `None` if `details` is malformed.
     pub(super) fn parse(details: &str, path: &str) -> Option<Self> {
         // `:100644 100644 8ab686e… 5716ca5… M`. In a log, a newline may come first.
         let details = details.trim_start().strip_prefix(':')?;
@@ -45,12 +42,11 @@ impl ChangedPath {
         })
     }
 
-    /// Whether the path was a submodule.
     pub fn was_submodule(&self) -> bool {
         self.kinds.old == Some(EntryKind::Submodule)
     }
 
-    /// Whether the path is a symlink or a submodule, or was one.
+    /// Whether either side is a symlink or submodule.
     pub fn involves_symlink_or_submodule(&self) -> bool {
         let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));
         is_special(self.kinds.old) || is_special(self.kinds.new)
@@ -64,16 +60,16 @@ fn kind_if_present(mode: &str) -> Option<EntryKind> {
     Some(EntryKind::from_mode(mode.as_bytes()))
 }
 
-/// A file that was moved. Both paths start at the top of the repository.
+/// Both paths are relative to the repository root.
 pub struct RenamedFile {
     pub from: PathBuf,
     pub to: PathBuf,
 }
 
 impl Snapshot {
-    /// Returns the files that may differ between this snapshot and `new`, where `None` stands for
-    /// the work tree. Unlike [`Self::diff`], this includes files on disk that `git diff` does not
-    /// look at, such as untracked ones.
+    /// Returns the files that may differ between this snapshot and `new` (the working tree if
+    /// `None`). Unlike [`Self::diff`], includes files that `git diff` skips, such as untracked
+    /// files.
     pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
         let diff = self.diff(new)?;
         let mut paths: HashSet<String> = diff.into_iter().map(|changed| changed.path).collect();
@@ -82,7 +78,8 @@ impl Snapshot {
             let work_tree = self.repository.work_tree_files()?;
             let left_out = self.repository.left_out_files()?;
             for path in work_tree.hidden_from_diff() {
-                // Outside a sparse checkout, `git diff` has already compared the staged file.
+                // For a file omitted by a sparse checkout, `git diff` has already compared the
+                // staged copy.
                 let is_only_staged =
                     left_out.contains(path) && self.repository.work_tree_lacks(path.as_ref())?;
                 if !is_only_staged {
@@ -93,11 +90,10 @@ impl Snapshot {
         Ok(paths)
     }
 
-    /// Returns the paths that `git diff` lists between this snapshot and `new`, where `None` stands
-    /// for the work tree.
+    /// Runs `git diff` between this snapshot and `new` (the working tree if `None`).
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
-        // A hostile tree can contain billions of files, and `git diff` prints nothing until it has
-        // compared them all. Listing the files first fails early, because git's output is limited.
+        // A malicious tree can contain billions of files, and `git diff` prints nothing until it
+        // has compared them all. Listing the files first hits the output limit early.
         self.all_files()?;
         if let Some(new) = new {
             new.all_files()?;
@@ -114,10 +110,10 @@ impl Snapshot {
         self.repository.raw_diff(&args)
     }
 
-    /// Returns the files that were moved between this snapshot and `new`.
+    /// Returns the files renamed between this snapshot and `new`.
     ///
-    /// If `new` is `None`, which stands for the work tree, only staged renames are found. If this
-    /// snapshot is the index, the result is empty.
+    /// If `new` is `None` (the working tree), only staged renames are found. If this snapshot is
+    /// the index, the result is empty.
     pub fn renames(&self, new: Option<&Self>) -> Result<Vec<RenamedFile>> {
         let Some(old_tree) = self.tree_id() else {
             return Ok(Vec::new());
@@ -149,8 +145,8 @@ impl Snapshot {
 }
 
 impl Repository {
-    /// Returns the changes of the next commit. For a merge, these are the paths that differ from
-    /// all of its parents.
+    /// Returns the staged changes. During a merge, only includes paths that differ from every
+    /// parent.
     pub fn staged_changes(&self) -> Result<Vec<ChangedPath>> {
         let mut changes = self.staged_since(None)?;
         for commit in self.merged_commits()? {
@@ -169,7 +165,7 @@ impl Repository {
         self.raw_diff(&std::iter::once("--cached").chain(commit).collect_vec())
     }
 
-    /// Returns the files that are untracked or have unstaged changes, except ignored ones.
+    /// Returns the modified and untracked files, excluding ignored files.
     pub fn unstaged_files(&self) -> Result<Vec<String>> {
         let output = self.output(&[
             "ls-files",
@@ -185,12 +181,12 @@ impl Repository {
     fn raw_diff(&self, sides: &[&str]) -> Result<Vec<ChangedPath>> {
         let mut args = vec![
             "diff",
-            // Print modes and whole ids instead of a patch.
+            // Print modes and full IDs instead of a patch.
             "--raw",
             "--no-abbrev",
-            // A moved file is a deleted and an added one, so that each record has one path.
+            // Report renames as a deletion plus an addition, so that each record has one path.
             "--no-renames",
-            // Untracked files alone do not make a submodule count as changed.
+            // Don't treat a submodule as changed just because it has untracked files.
             "--ignore-submodules=untracked",
             "-z",
         ];

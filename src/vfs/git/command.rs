@@ -1,7 +1,7 @@
-//! Sets up `git` so that it only reads, and tells what its error messages mean.
+//! Builds read-only `git` commands and interprets their error messages.
 //!
-//! A check never changes a repository: git takes no optional locks, and does not fetch the objects
-//! that a partial clone lacks.
+//! A check never modifies a repository: git takes no optional locks and does not fetch objects
+//! missing from a partial clone.
 
 use std::path::Path;
 use std::process::Command;
@@ -33,7 +33,7 @@ const PATHSPEC_VARIABLES: [&str; 3] = [
 
 /// Settings that override the user's and the repository's configuration.
 const CONFIG_OVERRIDES: [&str; 8] = [
-    // This can name a program. Before git 2.36, even `false` does.
+    // This setting can run a program. Before git 2.36, even `false` is treated as a program name.
     "core.fsmonitor=",
     // Otherwise, `git diff` writes to the index.
     "diff.autoRefreshIndex=false",
@@ -46,16 +46,16 @@ const CONFIG_OVERRIDES: [&str; 8] = [
     "log.diffMerges=separate",
 ];
 
-/// Builds a `git` command that runs in `directory` and only reads.
+/// Builds a read-only `git` command that runs in `directory`.
 ///
-/// If this program runs as a git hook, it inherits variables that point to the hook's repository.
-/// The command does not get them, because `directory` may be in another repository.
+/// Git hooks inherit variables that point to the hook's repository. We remove them because
+/// `directory` may be in a different repository.
 pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("git");
     command
         .current_dir(directory)
         .arg("--no-pager")
-        // A `*` or a leading `:` in a path is part of the file's name.
+        // Treat `*` and a leading `:` as part of the file name.
         .arg("--literal-pathspecs");
     for setting in CONFIG_OVERRIDES {
         command.args(["-c", setting]);
@@ -68,7 +68,7 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
         // Older versions ignore the variable above, but cannot fetch without a protocol.
         .env("GIT_ALLOW_PROTOCOL", ":")
         .env("GIT_TERMINAL_PROMPT", "0")
-        // Git's messages are recognized by their English text.
+        // We match on git's English messages.
         .env("LC_ALL", "C");
 
     for name in REPOSITORY_VARIABLES
@@ -81,7 +81,7 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
     command
 }
 
-/// Returns git's first error message or, if it printed none, how the process ended.
+/// Returns git's first error message, falling back to the exit status.
 pub(super) fn failure_reason(reply: &Reply) -> String {
     // fatal: not a git repository (or any of the parent directories): .git
     for line in reply.stderr.lines() {
@@ -94,7 +94,7 @@ pub(super) fn failure_reason(reply: &Reply) -> String {
     reply.status.to_string()
 }
 
-/// Finds a warning with which git succeeds although the list that it printed is incomplete.
+/// Finds a warning that git's output is incomplete despite a successful exit.
 pub(super) fn incomplete_list_warning(reply: &Reply) -> Option<&str> {
     reply
         .stderr
@@ -102,14 +102,14 @@ pub(super) fn incomplete_list_warning(reply: &Reply) -> Option<&str> {
         .find(|line| reports_skipped_entry(line))
 }
 
-/// Whether a line on standard error says that git skipped a ref, a file or a directory.
+/// Whether a line of stderr reports a skipped ref, file or directory.
 fn reports_skipped_entry(line: &str) -> bool {
-    // `refs/remotes/` does not count, because the default branch of a remote often dangles.
+    // Ignore `refs/remotes/`, because a remote's `HEAD` often dangles.
     let is_broken_ref = line.contains("broken ref refs/tags/")
         || line.contains("broken ref refs/heads/")
         || line.contains("not point to a valid object");
 
-    // Git also warns about its own settings, which containers often cannot read.
+    // Ignore warnings about git's config files, which are often unreadable in containers.
     let is_unreadable_file =
         line.ends_with(": Permission denied") && !line.starts_with("warning: ");
     let is_unreadable_directory = line.contains("could not open directory");
@@ -117,12 +117,12 @@ fn reports_skipped_entry(line: &str) -> bool {
     is_broken_ref || is_unreadable_file || is_unreadable_directory
 }
 
-/// Whether a command needed an object that a partial clone lacks.
+/// Whether a command needed an object missing from a partial clone.
 pub(super) fn needed_unfetched_object(reply: &Reply) -> bool {
     reply.stderr.contains("lazy fetching disabled") || reply.stderr.contains("promisor remote")
 }
 
-/// Quotes an argument for a shell, unless it has no special characters.
+/// Quotes a shell argument if it contains special characters.
 pub fn shell_quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
     if argument.chars().all(is_plain) {

@@ -1,7 +1,7 @@
 //! Finds the repository that contains a path.
 //!
-//! The schemas of one check can be in many directories, and even in several repositories. All
-//! directories of one repository share a [`Repository`], with its processes and caches.
+//! A check can span many directories and even several repositories. Directories in the same
+//! repository share one [`Repository`], including its processes and caches.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -18,19 +18,18 @@ use crate::vfs::environment::Environment;
 use crate::vfs::paths::{absolute_path, is_in_git_directory, relative_to_here, repository_top};
 use crate::vfs::revision::GitPath;
 
-/// The repositories that are open.
+/// A cache of open repositories.
 #[derive(Debug)]
 pub struct Repositories {
     environment: Environment,
     commands: Arc<Commands>,
-    /// The repository that contains each directory that was looked up.
     by_directory: Cache<PathBuf, Rc<Repository>>,
 }
 
-/// A path, and the repository that contains it.
+/// A path within a specific repository.
 pub struct LocatedPath {
     pub repository: Rc<Repository>,
-    /// The path from the top of the repository.
+    /// Relative to the repository root.
     pub path: PathBuf,
 }
 
@@ -43,7 +42,7 @@ impl Repositories {
         }
     }
 
-    /// Whether the environment names a work tree, which then need not contain `.git`.
+    /// Whether `GIT_WORK_TREE` is set, in which case the working tree need not contain `.git`.
     pub fn has_explicit_work_tree(&self) -> bool {
         self.environment.get_os("GIT_WORK_TREE").is_some()
     }
@@ -53,7 +52,7 @@ impl Repositories {
         cached(&self.by_directory, directory, || {
             let repository = self.discover(directory)?;
 
-            // It may be open already, because it was found from another of its directories.
+            // Reuse the repository if it was already opened from a different directory.
             for known in self.by_directory.borrow().values() {
                 if known.git_dir == repository.git_dir && known.top == repository.top {
                     return Ok(Rc::clone(known));
@@ -63,7 +62,7 @@ impl Repositories {
         })
     }
 
-    /// Opens the repository whose work tree starts exactly at `top`, if there is one.
+    /// Opens the repository rooted exactly at `top`, if any.
     pub fn open_at_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
         if !disk::exists(&top.join(".git"))? {
             return Ok(None);
@@ -85,8 +84,7 @@ impl Repositories {
         }
     }
 
-    /// Like [`Self::locate`], for a path on disk that can also be read without git. Returns `None`
-    /// if it is in no repository.
+    /// Like [`Self::locate`], but takes an on-disk path and returns `None` outside a repository.
     pub fn try_locate(&self, path: &Path) -> Result<Option<LocatedPath>> {
         match self.locate_on_disk(path) {
             Ok(located) => Ok(Some(located)),
@@ -95,7 +93,7 @@ impl Repositories {
         }
     }
 
-    /// Opens the repository around a path on disk. Fails unless the path is in its work tree.
+    /// Fails unless `path` is inside a working tree.
     fn locate_on_disk(&self, path: &Path) -> Result<LocatedPath> {
         let absolute = absolute_path(path).unwrap_or_else(|| path.to_owned());
 
@@ -106,7 +104,7 @@ impl Repositories {
         let Some(from_top) = repository.path_from_top(&absolute) else {
             let message = "is not in a working tree";
             let error = InputError::new(ErrorKind::NoRepository, &Origin::from(path), message);
-            return Err(error.help("name the path from the top of the repository: `git:REF:PATH`"));
+            return Err(error.help("use a path relative to the repository root: `git:REF:PATH`"));
         };
         Ok(LocatedPath {
             repository,
@@ -114,18 +112,19 @@ impl Repositories {
         })
     }
 
-    /// Asks git which repository contains a directory.
+    /// Runs git to find the repository containing `directory`.
     fn discover(&self, directory: &Path) -> Result<Repository> {
         let directory = self.skip_embedded_repositories(canonical(directory))?;
         let reply = self.commands.run(self.discovery_command(&directory))?;
 
-        // A bare repository has no top: git fails, but only after it has printed the first line.
+        // In a bare repository, `--show-toplevel` fails, but only after the git directory is
+        // printed.
         let is_bare = reply.stderr.contains("must be run in a work tree");
         if !reply.status.success() && !is_bare {
             return Err(discovery_error(&directory, &reply));
         }
 
-        // Git prints the git directory, and then the top of the work tree:
+        // Git prints the git directory, then the working tree root:
         //
         //     /home/ada/shop/.git
         //     /home/ada/shop
@@ -135,8 +134,9 @@ impl Repositories {
         };
         let top = paths.next();
 
-        // Without an enclosing repository, as in an unpacked archive, nothing shows whether this
-        // one is embedded. Its configuration could run filters on a work tree, so it must be bare.
+        // Without an enclosing repository, as in an unpacked archive, we can't tell whether this
+        // repository is embedded. Its configuration could run filters on a working tree, so require
+        // it to be bare.
         if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
             let origin = Origin::from(&*relative_to_here(&git_dir));
             let message = "this git directory is not trusted: it is neither bare nor named `.git`";
@@ -148,12 +148,12 @@ impl Repositories {
         Ok(Repository::new(top, git_dir, &self.environment, commands))
     }
 
-    /// Returns the directory in which git can safely start its search: `directory` itself, or the
-    /// top of its work tree.
+    /// Returns a safe starting point for git's discovery: either `directory` or its working tree
+    /// root.
     ///
     /// Git treats any directory with `HEAD`, `objects/` and `refs/` as a repository, even if a pull
     /// request added those files. It never tracks `.git`, so that name can be trusted.
-    /// `safe.bareRepository=explicit` would need git 2.38, and reject real bare repositories.
+    /// `safe.bareRepository=explicit` would require git 2.38 and reject real bare repositories.
     fn skip_embedded_repositories(&self, directory: PathBuf) -> Result<PathBuf> {
         let Some(top) = repository_top(&directory) else {
             return Ok(directory);
@@ -172,15 +172,14 @@ impl Repositories {
         Ok(directory)
     }
 
-    /// Builds the command that prints the git directory and the top of the work tree around
-    /// `directory`, which must be canonical.
+    /// Builds the command that prints the git directory and working tree root for `directory`,
+    /// which must be canonical.
     fn discovery_command(&self, directory: &Path) -> Command {
         let args = ["rev-parse", "--absolute-git-dir", "--show-toplevel"];
         let mut command = git_command(directory, &args);
 
-        // A git hook inherits `GIT_DIR`. With only that variable, git would take `directory` for
-        // the top of the work tree, wherever it is. So `GIT_DIR` is only passed on together with a
-        // `GIT_WORK_TREE` that contains `directory`.
+        // Git hooks inherit `GIT_DIR`. On its own, it makes git treat `directory` as the working
+        // tree root, so only forward it along with a `GIT_WORK_TREE` that contains `directory`.
         if let Some(top) = self.environment.get_os("GIT_WORK_TREE")
             && let Some(git_dir) = self.environment.get_os("GIT_DIR")
         {
@@ -194,11 +193,10 @@ impl Repositories {
     }
 }
 
-/// Builds the error for a directory in which git found no repository, or failed in another way.
 fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
     let reason = failure_reason(reply);
 
-    // Git rejects the repositories of other users, but their files can still be read from disk.
+    // Git rejects repositories owned by other users, but their files can still be read from disk.
     let belongs_to_other_user = reply.stderr.contains("safe.directory");
     let kind = if reason.starts_with("not a git repository") || belongs_to_other_user {
         ErrorKind::NoRepository
@@ -212,7 +210,8 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
         let top = shell_quote(&with_slashes(&top));
         format!("if you trust it, run `git config --global --add safe.directory {top}`")
     } else {
-        "outside git, name the older version with `--against OLD`, or check a directory of numbered versions"
+        "outside git, specify the older version with `--against OLD`, or check a directory of \
+         numbered versions"
             .to_owned()
     };
     InputError::new(kind, &origin, format!("git failed: {reason}")).help(help)

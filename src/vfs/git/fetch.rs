@@ -1,7 +1,7 @@
-//! Explains that a clone lacks a commit, and suggests the `git fetch` command that gets it.
+//! Reports missing commits and suggests the `git fetch` command to get them.
 //!
-//! Clones in CI often have a single branch, no tags and little history. The commands in this file
-//! are only shown to the user, never run.
+//! CI clones often have a single branch, no tags and little history. The commands in this module
+//! are only displayed, never run.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -12,49 +12,49 @@ use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::wording;
 
-/// The options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone.
-/// Without the tags, a clone would look complete, but lack the releases on other branches.
+/// `git fetch` options for the full history. Unlike `--unshallow`, they work in any clone. Without
+/// `--tags`, the clone would look complete while missing releases on other branches.
 const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
 
-/// A name needs at least this many hex digits to count as the id of a commit.
+/// The minimum number of hex digits for a name to be treated as a commit ID.
 const MIN_ID_LENGTH: usize = 7;
 
-/// The number of hex digits in an id that is not abbreviated.
+/// The number of hex digits in a full commit ID.
 const FULL_ID_LENGTH: usize = 40;
 
 /// The characters that select an ancestor of a commit, as in `main~2` and `main^`.
 const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
 
-/// How much a shallow clone has to fetch if it lacks a commit.
+/// How much history to fetch for a commit missing from a shallow clone.
 #[derive(Clone, Copy)]
 pub(super) enum FetchDepth {
     OneCommit,
-    /// The ancestors of the commit are needed, too.
+    /// The commit and all its ancestors.
     WholeHistory,
 }
 
 impl Repository {
-    /// Returns the files of a commit. If the clone lacks them, the error says how to fetch them.
+    /// Returns the snapshot of `commit`. If it is missing, the error explains how to fetch it.
     pub fn snapshot(self: &Rc<Self>, commit: &str) -> Result<Snapshot> {
         self.snapshot_named(commit, commit)
     }
 
-    /// Like [`Self::snapshot`], but messages call the commit `name`.
+    /// Like [`Self::snapshot`], but uses `name` in diagnostics.
     pub(super) fn snapshot_named(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
         if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
             return Ok(Snapshot::of_tree(self, name, &tree));
         }
 
-        // An unknown commit has an error of its own.
+        // Prefer the more specific error for an unknown commit.
         self.require_commit(commit, FetchDepth::OneCommit)?;
 
         // The commit exists, so this is a partial clone that has not fetched its tree.
-        let message = format!("this clone lacks the files of `{name}`");
+        let message = format!("this clone is missing the files of `{name}`");
         Err(self.revision_error(message).help(REFETCH_HELP))
     }
 
-    /// Returns the id of a commit that the user named. If there is no such commit, the error
-    /// suggests fetching it to the given depth.
+    /// Resolves a user-supplied revision to a commit ID. On failure, suggests fetching it to
+    /// `depth`.
     pub(super) fn require_commit(&self, revision: &str, depth: FetchDepth) -> Result<String> {
         match self.commit_id(revision)? {
             Some(id) => Ok(id),
@@ -62,10 +62,10 @@ impl Repository {
         }
     }
 
-    /// Whether a revision starts from a known commit, or from a name that the remote is likely to have.
+    /// Whether `revision` starts from a known commit or a name likely to exist on the remote.
     pub fn recognizes(&self, revision: &str) -> Result<bool> {
         let name = starting_name(revision);
-        // A short number, such as `2024`, can match the id of a commit by chance.
+        // A short number such as `2024` can match a commit ID by accident.
         let is_known = if name.len() < MIN_ID_LENGTH && name.parse::<u32>().is_ok() {
             self.is_tag(name)? || self.object_id(&format!("refs/heads/{name}"))?.is_some()
         } else {
@@ -73,7 +73,7 @@ impl Repository {
         };
 
         if !is_known && let Some(remote) = self.main_remote()? {
-            // A clone in CI often lacks the target branch and the tags.
+            // CI clones are often missing the target branch and tags.
             let is_usual_branch = ["main", "master", "develop", "trunk"].contains(&name)
                 || Path::new(name).starts_with(&remote);
             let is_usual_tag = name.starts_with('v') && name.contains('.') && self.is_shallow()?;
@@ -102,7 +102,7 @@ impl Repository {
         Ok(error)
     }
 
-    /// Says that something may be missing, if this is a shallow clone.
+    /// Marks `what` as incomplete if this is a shallow clone.
     pub fn incomplete_if_shallow(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_shallow()? {
             return Ok(None);
@@ -112,7 +112,8 @@ impl Repository {
         Ok(Some(Incomplete { what, why }))
     }
 
-    /// Says that something is missing, if this is a partial clone. In any other, that is an error.
+    /// Marks `what` as incomplete if this is a partial clone. In any other clone, missing data is
+    /// an error.
     pub fn incomplete_if_partial(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_partial()? {
             return Ok(None);
@@ -120,13 +121,13 @@ impl Repository {
         Ok(Some(Incomplete::in_partial_clone(what)))
     }
 
-    /// Builds the error for a revision that git does not know, with help on how to get it.
+    /// Builds the error for an unknown revision, including fetch instructions.
     fn unknown_revision_error(&self, revision: &str, depth: FetchDepth) -> Result<InputError> {
         let message = format!("unknown revision `{}`", wording::cut(revision));
         let Some(remote) = self.main_remote()? else {
             return Ok(self.revision_error(message));
         };
-        // No command is suggested for such a name, because git would read it as an option.
+        // Don't suggest a command in which git would parse the name as an option.
         if revision.starts_with('-') {
             return Ok(self.revision_error(message));
         }
@@ -136,7 +137,7 @@ impl Repository {
             // An abbreviated id cannot be fetched, but its commit may be in the missing history.
             name.len() < FULL_ID_LENGTH
         } else {
-            // If `HEAD~99` is unknown but `HEAD` exists, then the ancestor is what is missing.
+            // If `HEAD~99` is unknown but `HEAD` exists, the history is too short.
             self.object_id(name)?.is_some()
         };
         if lacks_history {
@@ -152,7 +153,7 @@ impl Repository {
         Ok(self.revision_error(message).help(help))
     }
 
-    /// Says how to get a branch, tag or commit that this clone lacks from `remote`.
+    /// Returns help text for fetching a missing branch, tag or commit from `remote`.
     fn missing_name_help(&self, name: &str, remote: &str, depth: FetchDepth) -> Result<String> {
         if self.object_id(&format!("{remote}/{name}"))?.is_some() {
             return Ok(format!("did you mean `{remote}/{name}`?"));
@@ -163,8 +164,8 @@ impl Repository {
             return Ok(format!("fetch it with `{command}`"));
         }
 
-        // The commands below name the ref to create. In a clone of a single branch, a plain
-        // `git fetch origin main` would set nothing but `FETCH_HEAD`.
+        // Use explicit destination refs. In a single-branch clone, a plain `git fetch origin main`
+        // only updates `FETCH_HEAD`.
         if let Some(branch) = name.strip_prefix(&format!("{remote}/")) {
             let refspec = shell_quote(&format!("{branch}:refs/remotes/{name}"));
             let command = self.fetch_command(&refspec, depth)?;
@@ -178,7 +179,6 @@ impl Repository {
         ))
     }
 
-    /// Says what to do about a tag that cannot be found.
     pub(super) fn missing_tag_help(&self) -> Result<String> {
         let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
         if self.main_remote()?.is_none() {
@@ -187,8 +187,8 @@ impl Repository {
         Ok(format!("fetch all tags with `{command}`"))
     }
 
-    /// Returns the command line that fetches `refs`, which must be quoted for a shell already. The
-    /// depth only matters in a shallow clone.
+    /// Returns a command that fetches `refs`, which must already be shell-quoted. `depth` only
+    /// applies to shallow clones.
     pub(super) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
         let is_shallow = self.is_shallow()?;
         let remote = self.quoted_remote()?;
@@ -203,7 +203,7 @@ impl Repository {
         Ok(format!("git fetch {option} {remote} {refs}"))
     }
 
-    /// Returns `origin` if there is such a remote, and otherwise the first one, if any.
+    /// Returns `origin` if it exists, or else the first remote.
     pub(super) fn main_remote(&self) -> Result<Option<String>> {
         let remotes = self.output(&["remote"])?;
         if remotes.lines().any(|remote| remote == "origin") {
@@ -212,14 +212,14 @@ impl Repository {
         Ok(remotes.lines().next().map(str::to_owned))
     }
 
-    /// Returns the remote to name in a suggested command.
+    /// Returns the remote to use in suggested commands.
     fn quoted_remote(&self) -> Result<String> {
         let remote = self.main_remote()?;
         Ok(shell_quote(remote.as_deref().unwrap_or("origin")))
     }
 }
 
-/// Returns the command line that fetches a branch with its history. The branch `*` means all.
+/// Returns a command that fetches `branch` with its history. Pass `*` for all branches.
 pub(super) fn fetch_branch_command(remote: &str, branch: &str) -> String {
     let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
     format!(
@@ -238,7 +238,7 @@ fn starting_name(revision: &str) -> &str {
     name.strip_prefix("refs/remotes/").unwrap_or(name)
 }
 
-/// Whether a name looks like the id of a commit, or like its abbreviation.
+/// Whether `name` looks like a full or abbreviated commit ID.
 pub fn is_commit_id(name: &str) -> bool {
     name.len() >= MIN_ID_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
 }

@@ -1,5 +1,5 @@
-//! Lists all files of a snapshot or of the work tree. Git does that faster than a walk, and leaves
-//! out ignored files.
+//! Lists the files in a snapshot or the working tree. Using git is faster than a directory walk and
+//! skips ignored files.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -15,42 +15,41 @@ use crate::vfs::disk;
 use crate::vfs::file_index::{FileIndex, IndexedSymlink};
 use crate::vfs::paths::{FileFilter, is_in_git_directory};
 
-/// The letter that `git ls-files -v` prints for an ordinary tracked file.
+/// The `git ls-files -v` status of an ordinary tracked file.
 const TRACKED: &str = "H";
 
-/// The letter that `git ls-files -v` prints for a file that a sparse checkout leaves out.
+/// The `git ls-files -v` status of a file omitted by a sparse checkout.
 const SKIP_WORKTREE: &str = "S";
 
-/// How the mode of a regular file starts: `100644`, or `100755` if it is executable.
+/// Matches regular files: `100644`, or `100755` if executable.
 const FILE_MODE_PREFIX: &str = "100";
 
-/// How the mode of a symlink starts.
 const SYMLINK_MODE_PREFIX: &str = "120";
 
 const READ_SYMLINK_SETTING: &[&str] = &["config", "--type=bool", "core.symlinks"];
 
-/// From this number of files on, their types are looked up in parallel.
+/// The minimum number of files for looking up file types in parallel.
 const MIN_PARALLEL_FILES: usize = 1_000;
 
-/// Paths from the top of a repository, as git prints them.
+/// A file listing from git, with paths relative to the repository root.
 ///
-/// The record of a file looks like this:
+/// Records look like this:
 ///
 /// ```text
-/// in a commit:       100644 blob 8ab686e…<TAB>shop/order.proto
-/// in the index:      100644 8ab686e… 0<TAB>shop/order.proto
-/// in the work tree:  H shop/order.proto
+/// commit:        100644 blob 8ab686e…<TAB>shop/order.proto
+/// index:         100644 8ab686e… 0<TAB>shop/order.proto
+/// working tree:  H shop/order.proto
 /// ```
 pub struct Listing {
-    /// The records, each followed by NUL.
+    /// NUL-terminated records.
     text: Arc<str>,
-    /// What comes between the details of a file and its path.
+    /// Separates a record's details from its path.
     separator: char,
 }
 
 /// One record of a [`Listing`].
 struct ListedFile<'l> {
-    /// In a snapshot, this starts with the mode. In the work tree, it is a letter for the status.
+    /// Starts with the mode in a snapshot. In the working tree, this is a status letter.
     details: &'l str,
     path: &'l str,
 }
@@ -62,8 +61,8 @@ impl Listing {
 
     /// The paths at or below `ancestor`.
     pub fn below<'l>(&'l self, ancestor: &'l Path) -> impl Iterator<Item = &'l str> {
-        // Comparing strings is much faster than comparing paths, so it weeds out most paths first.
-        // It only covers the first part of `ancestor`, which may have other separators than `/`.
+        // Prefilter with a string comparison, which is much faster than comparing paths. Only use
+        // the first component, since `ancestor` may have separators other than `/`.
         let first_part = ancestor.iter().next().and_then(|part| part.to_str());
         let first_part = first_part.unwrap_or_default();
 
@@ -72,8 +71,8 @@ impl Listing {
             .filter(move |path| Path::new(path).starts_with(ancestor))
     }
 
-    /// The files of the work tree that `git diff` does not look at: those that are new, or marked
-    /// with `--assume-unchanged` or `--skip-worktree`.
+    /// Returns the working tree files that `git diff` skips because they are untracked, or marked
+    /// `--assume-unchanged` or `--skip-worktree`.
     pub(super) fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
         self.files()
             .filter(|file| file.details != TRACKED)
@@ -89,7 +88,7 @@ impl Listing {
 }
 
 impl Repository {
-    /// Lists all files in a snapshot or, for `None`, in the work tree.
+    /// Lists all files in `snapshot`, or in the working tree if it is `None`.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
         match snapshot {
             Some(snapshot) => snapshot.all_files(),
@@ -97,7 +96,7 @@ impl Repository {
         }
     }
 
-    /// Lists the files in the work tree, except those that git ignores.
+    /// Lists the files in the working tree, excluding ignored files.
     pub(super) fn work_tree_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.output(&self.work_tree_listing_args())?,
@@ -105,7 +104,7 @@ impl Repository {
         })
     }
 
-    /// Starts the work of [`Self::work_tree_files`] in the background.
+    /// Starts [`Self::work_tree_files`] in the background.
     pub(super) fn prefetch_work_tree_files(&self) {
         self.start_in_background(&self.work_tree_listing_args());
         self.start_in_background(READ_SYMLINK_SETTING);
@@ -117,9 +116,9 @@ impl Repository {
     }
 
     fn work_tree_listing_args(&self) -> Vec<&'static str> {
-        // `-v` puts a letter for its status before each path.
+        // `-v` prefixes each path with a status letter.
         let mut args = vec!["ls-files", "-z", "-v", "--cached"];
-        // A git hook checks what is committed, so it leaves out untracked files.
+        // Hooks skip untracked files, which won't be committed.
         if !self.environment.is_hook() {
             args.extend(["--others", "--exclude-standard"]);
             // macOS stores metadata in `._NAME` on file systems without extended attributes.
@@ -156,7 +155,7 @@ impl Repository {
         Ok(listing.paths().map(str::to_owned).collect())
     }
 
-    /// Returns the files that a sparse checkout leaves out of the work tree.
+    /// Returns the files omitted by a sparse checkout.
     pub fn left_out_files(&self) -> Result<HashSet<String>> {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             return Ok(HashSet::default());
@@ -167,8 +166,8 @@ impl Repository {
         Ok(left_out.map(|file| file.path.to_owned()).collect())
     }
 
-    /// Builds the index of the schema files in the work tree. Git only provides their paths: the
-    /// disk says which of them exist, and which are symlinks.
+    /// Indexes the schema files in the working tree. Git provides the paths, while existence and
+    /// file types come from the disk.
     pub fn index_files(self: &Rc<Self>, filter: FileFilter) -> Result<FileIndex> {
         let top = self.directory();
         let listing = self.work_tree_files()?;
@@ -195,7 +194,7 @@ impl Repository {
         for (path, file_type) in file_types {
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
-                    // A file that is on disk is not left out, even if git has marked it so.
+                    // A file on disk overrides its skip-worktree flag.
                     left_out.remove(path);
                     if let Some(symlink) =
                         text_symlinks.as_ref().and_then(|index| index.symlink(path))
@@ -210,22 +209,21 @@ impl Repository {
                         });
                     }
                 }
-                // A sparse checkout has left the file out, but it can be read from the index.
+                // Omitted by a sparse checkout, but readable from the index.
                 None if left_out.contains(path) => files.push(path.to_owned()),
-                // Decoding git's output has altered a name that is not UTF-8. The file may exist.
+                // Lossy decoding mangled a non-UTF-8 name, so the file may still exist.
                 None if path.contains(char::REPLACEMENT_CHARACTER) => not_utf8.push(path),
                 // The file was deleted, but is still in the index.
                 None => {}
             }
         }
 
-        // Files whose names are not UTF-8 stay in the list. Reading them leads to an error, which
-        // is better than leaving them out silently.
+        // Keep non-UTF-8 names. Failing when they are read is better than silently skipping them.
         files.extend(self.without_deleted(&not_utf8)?);
         Ok(FileIndex::new(files, symlinks, left_out))
     }
 
-    /// Returns those of `paths` that git does not report as deleted from the work tree.
+    /// Filters out paths that git reports as deleted from the working tree.
     fn without_deleted(&self, paths: &[&str]) -> Result<Vec<String>> {
         if paths.is_empty() {
             return Ok(Vec::new());
@@ -238,9 +236,9 @@ impl Repository {
     }
 }
 
-/// Returns the file that a symlink in the work tree leads to, as a path from `top`.
+/// Resolves a working tree symlink to a path relative to `top`.
 ///
-/// Returns `None` if the symlink leads to no file, or to one outside of the work tree.
+/// Returns `None` unless the target is a file inside the working tree.
 fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
     let Some(real_path) = disk::real(&top.join(symlink))? else {
         return Ok(None);
@@ -252,7 +250,7 @@ fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
         return Ok(None);
     };
 
-    // The settings in `.git` may contain passwords, and an error could show a line of them.
+    // The config in `.git` may contain passwords, which an error could quote.
     if is_in_git_directory(target) {
         return Ok(None);
     }
@@ -260,7 +258,6 @@ fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
 }
 
 impl Snapshot {
-    /// Lists all files of this snapshot.
     pub fn all_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.repository.output(&self.listing_args())?,
@@ -268,14 +265,14 @@ impl Snapshot {
         })
     }
 
-    /// Starts listing the files of this snapshot and of the work tree in the background, because
-    /// comparing the two needs both lists.
+    /// Starts listing this snapshot and the working tree in the background, since a comparison
+    /// needs both.
     pub fn prefetch(&self) {
         self.repository.start_in_background(&self.listing_args());
         self.repository.prefetch_work_tree_files();
     }
 
-    /// Whether a file is left out by a sparse partial clone, and is the same here as in the index.
+    /// Whether a file is omitted by a sparse partial clone and matches the index.
     pub fn is_outside_sparse_checkout(&self, path: &Path) -> Result<bool> {
         let repository = &self.repository;
         if !repository.is_partial()? || !repository.work_tree_lacks(path)? {
@@ -291,8 +288,7 @@ impl Snapshot {
         }
     }
 
-    /// Builds the index of the schema files in this snapshot, and of the symlinks that are
-    /// named like one.
+    /// Indexes the files and symlinks in this snapshot that match `filter`.
     pub fn index_files(&self, filter: FileFilter) -> Result<FileIndex> {
         let listing = self.all_files()?;
 
@@ -313,10 +309,10 @@ impl Snapshot {
         Ok(FileIndex::new(files, symlinks, HashSet::default()))
     }
 
-    /// Converts the path of a directory on disk to its path in the repository.
+    /// Converts an on-disk directory to a repository-relative path.
     ///
-    /// Returns `None` if this repository does not track the directory: if it is outside of the work
-    /// tree, in a submodule, or ignored, as downloaded dependencies are.
+    /// Returns `None` if the directory is outside the working tree, in a submodule, or ignored
+    /// (such as downloaded dependencies).
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
         let Some(path) = self.repository.path_from_top(on_disk) else {
             return Ok(None);

@@ -1,8 +1,7 @@
-//! Looks into the commits around the compared one, which show whether a number or a name was used
-//! before.
+//! Reads commit history for the search for previously used numbers and names.
 //!
-//! A check may look at hundreds of commits. So only the log itself starts a process, and all else
-//! is read from git's objects.
+//! A check can visit hundreds of commits, so only the log itself spawns a process. Everything else
+//! is read from git objects.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,23 +14,23 @@ use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
 use crate::vfs::max_size::MaxSize;
 
-/// How many bytes of paths are looked at to compare two commits. A hostile tree can contain
-/// billions of files.
+/// The maximum total length of the paths visited when comparing two commits. A malicious tree can
+/// contain billions of files.
 const MAX_PATH_BYTES: usize = 16 << 20;
 
-/// A commit that has changed some of the files that were asked for.
+/// A commit that changed at least one of the requested files.
 pub struct LoggedCommit {
     pub id: String,
-    /// The id of its first parent. The oldest commits of a shallow clone seem to have none.
+    /// The first parent's ID. Also `None` at the boundary of a shallow clone.
     pub parent: Option<String>,
-    /// How these files differ from those of the first parent.
+    /// Changes to the requested files, relative to the first parent.
     pub files: Vec<ChangedFile>,
 }
 
 /// A path that differs between two commits.
 pub struct ChangedFile {
     pub path: String,
-    /// The ids of its contents, on each side where it is a regular file.
+    /// The blob ID on each side where the path is a regular file.
     pub ids: OldNew<Option<Rc<str>>>,
 }
 
@@ -50,24 +49,24 @@ impl From<ChangedPath> for ChangedFile {
 }
 
 impl Repository {
-    /// Lists the commits that changed some files, from `start` back along the first parents.
+    /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         let mut args = vec![
             "log",
-            // A merge counts as one change to its first parent. Without `-m`, older versions of git
-            // print no changes for it.
+            // Treat a merge as a single change to its first parent. Without `-m`, older versions of
+            // git print no diff for merges.
             "--first-parent",
             "-m",
-            // Print the modes and whole ids of the changed files.
+            // Print the modes and full IDs of the changed files.
             "--raw",
             "--no-abbrev",
-            // The user's settings may say the opposite, which would change the output.
+            // Override user configuration that would change the output.
             "--root",
             "--no-renames",
             "--no-follow",
             "--no-show-signature",
             "-z",
-            // Print the ids of each commit and of its parents.
+            // Print the commit and parent IDs.
             "--format=%H %P",
             "--end-of-options",
             start,
@@ -77,8 +76,8 @@ impl Repository {
         Ok(parse_log(&self.output(&args)?))
     }
 
-    /// Returns the files that differ between two commits, which are named by their ids. After
-    /// [`MAX_PATH_BYTES`], the rest is left out.
+    /// Returns the files that differ between two commit IDs. The result is truncated after
+    /// [`MAX_PATH_BYTES`].
     pub fn files_changed_between(&self, commits: OldNew<&str>) -> Result<Vec<ChangedFile>> {
         let top = OldNew {
             old: Some(self.tree_of(commits.old)?),
@@ -114,7 +113,8 @@ impl Repository {
         Ok(changed)
     }
 
-    /// Returns the id of what is at a path in the commit with this id, unless that is a directory.
+    /// Returns the blob ID at `path` in `commit`. Returns `None` for directories, submodules and
+    /// missing paths.
     pub fn file_id(self: &Rc<Self>, commit: &str, path: &str) -> Result<Option<Rc<str>>> {
         let snapshot = Snapshot::of_tree(self, commit, &self.tree_of(commit)?);
         let path = Path::new(path);
@@ -124,17 +124,17 @@ impl Repository {
         snapshot.object_id(path)
     }
 
-    /// Reads the object with this id.
+    /// Reads an object by ID.
     pub fn content(&self, id: &str) -> Result<Vec<u8>> {
         self.read_object(id, || self.origin(), MaxSize::default())
     }
 
-    /// Whether the commit with this id has no parent, not even one that a shallow clone lacks.
+    /// Whether `commit` is a true root commit, as opposed to the boundary of a shallow clone.
     pub fn is_root_commit(&self, commit: &str) -> Result<bool> {
         Ok(self.commit_header(commit, "parent ")?.is_none())
     }
 
-    /// Returns the id of the top directory of the commit with this id.
+    /// Returns the root tree ID of `commit`.
     fn tree_of(&self, commit: &str) -> Result<Rc<str>> {
         match self.commit_header(commit, "tree ")? {
             Some(tree) => Ok(tree.into()),
@@ -142,7 +142,7 @@ impl Repository {
         }
     }
 
-    /// Returns the rest of the first header of a commit that starts with `prefix`.
+    /// Returns the value of the first commit header starting with `prefix`.
     fn commit_header(&self, commit: &str, prefix: &str) -> Result<Option<String>> {
         // The object itself names its parents even in a shallow clone. Its headers end at the first
         // empty line:
@@ -165,7 +165,7 @@ impl Repository {
     }
 }
 
-/// Returns the ids of those of two entries that are of one kind, unless they are the same.
+/// Returns the IDs of the entries that match `kind`, or `None` if both sides are equal.
 fn differing_ids(
     entries: OldNew<Option<&TreeEntry>>,
     kind: EntryKind,

@@ -1,21 +1,22 @@
-//! Reads git repositories, so that a schema can be compared with its earlier versions.
+//! Reads earlier schema versions from git.
 //!
-//! This module finds the commits and paths that the user means, and reads the files of commits and
-//! of the index. It does so by running `git`, and never checks anything out.
+//! This module resolves revisions and paths, and reads files from commits and the index. It shells
+//! out to `git` and never checks anything out.
 //!
-//! A *snapshot* is all files of one commit, or of the index. The *proposed* schemas are the ones
-//! being checked. They are in the work tree, in the index, or in a commit: the *checked commit*.
+//! A *snapshot* is the set of files in one commit or the index. The *proposed* schemas are the ones
+//! being checked. They live in the working tree, the index, or a commit called the *checked
+//! commit*.
 //!
-//! | file | job |
+//! | module | purpose |
 //! |---|---|
-//! | `command`, `repository`, `objects` | run git, and read its objects |
-//! | `discovery` | finds the repository that contains a path |
-//! | `snapshot`, `listing` | the files of a commit, of the index or of the work tree |
-//! | `changes` | how these files differ |
-//! | `fetch` | the commands that get what a clone lacks |
-//! | `log` | the commits that changed some files, and what else they changed |
-//! | `archive` | logs and old files for a history search, within limits |
-//! | `commits` | finds the commits that a revision names, or that are meant without one |
+//! | `command`, `repository`, `objects` | run git and read objects |
+//! | `discovery` | finds the repository containing a path |
+//! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
+//! | `changes` | computes diffs |
+//! | `fetch` | suggests commands to fetch missing commits |
+//! | `log` | reads file history and per-commit changes |
+//! | `archive` | enforces limits on the history search |
+//! | `commits` | resolves revisions and default baselines |
 
 mod command;
 mod objects;

@@ -1,7 +1,7 @@
-//! Reads git's objects, and decodes its trees and its index into directories.
+//! Reads git objects and parses trees and the index into directories.
 //!
-//! A check can need thousands of objects, so they all come from one process. Trees and the index
-//! become the same kind of [`Directory`], so that other code can treat the index like a commit.
+//! A check can need thousands of objects, so a single process serves them all. Trees and the index
+//! share the [`Directory`] type, which lets other code treat the index like a commit.
 
 use std::collections::{BTreeMap, HashMap};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 
-/// A running `git cat-file --batch`, which answers each id on its input with that object.
+/// A long-running `git cat-file --batch` process.
 #[derive(Debug)]
 pub(super) struct ObjectReader {
     child: Child,
@@ -32,17 +32,17 @@ impl ObjectReader {
         })
     }
 
-    /// Reads the content of an object. Returns `None` if it is longer than `max_bytes`.
+    /// Reads an object. Returns `None` if it exceeds `max_bytes`.
     pub(super) fn read(&mut self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
         let stdin = self.child.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?;
         writeln!(stdin, "{id}")?;
 
-        // Git prints a header, the content, and one more newline.
+        // Git prints a header, the contents and a trailing newline.
         let size = self.read_size_from_header()?;
         let mut content_and_newline = (&mut self.output).take(size.saturating_add(1));
 
         if size > max_bytes {
-            // Skip the content, or it would be mistaken for the next answer.
+            // Discard the contents to stay in sync for the next response.
             io::copy(&mut content_and_newline, &mut io::sink())?;
             return Ok(None);
         }
@@ -56,7 +56,7 @@ impl ObjectReader {
         Ok(Some(content))
     }
 
-    /// Reads the line that comes before an object, and returns the object's size in bytes.
+    /// Reads an object header and returns the object's size in bytes.
     fn read_size_from_header(&mut self) -> io::Result<u64> {
         // `8ab686e… blob 1234`, or `8ab686e… missing`
         let mut header = String::new();
@@ -65,52 +65,51 @@ impl ObjectReader {
         if header.ends_with(" missing\n") {
             return Err(io::Error::new(
                 io::ErrorKind::NotFound,
-                "it is missing or damaged",
+                "it is missing or corrupt",
             ));
         }
         let size = header.split_whitespace().nth(2);
         size.and_then(|size| size.parse().ok())
-            .ok_or_else(|| io::Error::other("it is missing or damaged, or git stopped"))
+            .ok_or_else(|| io::Error::other("it is missing or corrupt, or git exited"))
     }
 }
 
 impl Drop for ObjectReader {
     fn drop(&mut self) {
-        // Waiting closes its standard input, which ends the process.
+        // `wait` closes the child's stdin, which makes it exit.
         let _ = self.child.wait();
     }
 }
 
-/// Shortens the id of a commit for a message. Unlike `Repository::abbreviate`, this does not run
-/// git, so it also works for a commit that the clone lacks.
+/// Shortens a commit ID for display. Unlike `Repository::abbreviate`, this doesn't run git, so it
+/// also works for commits missing from the clone.
 pub fn short_id(id: &str) -> String {
     format!("{id:.12}")
 }
 
-/// The id of the top directory of the index. The index has no tree objects, so the id of each of
-/// its directories is `:` and the directory's path.
+/// The ID of the index's root directory. The index has no tree objects, so its directories get
+/// synthetic IDs of the form `:PATH`.
 pub(super) const INDEX_ID: &str = ":";
 
-/// The entries of a directory by name.
+/// Directory entries, keyed by name.
 pub(super) type Directory = BTreeMap<String, TreeEntry>;
 
-/// Anything that has a path in a commit or in the index.
+/// An entry in a tree or the index.
 #[derive(Clone, Debug)]
 pub(super) struct TreeEntry {
     pub(super) kind: EntryKind,
-    /// The id of the object. For a directory of the index, see [`INDEX_ID`].
+    /// The object ID. For index directories, see [`INDEX_ID`].
     pub(super) id: Rc<str>,
 }
 
-/// What is at a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EntryKind {
     File,
     Directory,
-    /// A symlink. The content of its object is the target.
+    /// A symlink, whose blob contains the target path.
     Symlink,
     Submodule,
-    /// A file of the index with merge conflicts.
+    /// An index entry with merge conflicts.
     Unmerged,
 }
 
@@ -127,11 +126,11 @@ impl EntryKind {
     }
 }
 
-/// Decodes a tree object whose ids are `id_length` bytes long. Returns `None` if it is cut off.
+/// Parses a tree object with `id_length`-byte IDs. Returns `None` if it is truncated.
 pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory> {
     let mut directory = Directory::new();
     while !bytes.is_empty() {
-        // `100644 order.proto\0`, and then the id in binary.
+        // `100644 order.proto\0`, followed by the binary ID.
         let mode = take_until(&mut bytes, b' ')?;
         let name = take_until(&mut bytes, b'\0')?;
         let id = bytes.split_off(..id_length)?;
@@ -145,8 +144,8 @@ pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory
     Some(directory)
 }
 
-/// Returns what comes before the first `separator`, and advances `bytes` past it. Returns `None` if
-/// there is no separator.
+/// Returns the bytes before the first `separator` and advances past it. Returns `None` if there is
+/// no separator.
 fn take_until<'b>(bytes: &mut &'b [u8], separator: u8) -> Option<&'b [u8]> {
     let [before, after] = bytes.splitn(2, |byte| *byte == separator).next_array()?;
     *bytes = after;
@@ -161,10 +160,9 @@ fn to_hex(bytes: &[u8]) -> String {
         .collect()
 }
 
-/// Decodes what `git ls-files --stage -z` prints, and returns all directories of the index by their
-/// ids.
+/// Parses `git ls-files --stage -z` output into directories keyed by ID.
 pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Directory>> {
-    // The top directory exists even if the index is empty.
+    // The root directory exists even if the index is empty.
     let mut directories_by_path = HashMap::from([(String::new(), Directory::new())]);
     for record in output.split('\0') {
         if let Some((path, entry)) = parse_index_record(record) {
@@ -178,7 +176,6 @@ pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Directory>> {
         .collect()
 }
 
-/// Decodes one file of the index into its path and its entry.
 fn parse_index_record(record: &str) -> Option<(&str, TreeEntry)> {
     // `100644 8ab686e… 0\tshop/order.proto`
     let (details, path) = record.split_once('\t')?;
@@ -197,10 +194,10 @@ fn parse_index_record(record: &str) -> Option<(&str, TreeEntry)> {
     Some((path, entry))
 }
 
-/// Adds the entry at `path` to its directory, and creates the missing directories above it. For
-/// `a/b/c.proto`, this adds `c.proto` to `a/b`, `b` to `a`, and `a` to the top directory.
+/// Inserts `entry` at `path`, creating any missing parents. For `a/b/c.proto`, this adds `c.proto`
+/// to `a/b`, `b` to `a`, and `a` to the root.
 ///
-/// The top directory, whose path is empty, must exist already.
+/// The root directory (the empty path) must already exist.
 fn insert_with_parents(
     directories_by_path: &mut HashMap<String, Directory>,
     mut path: &str,

@@ -1,8 +1,8 @@
-//! A repository, and the questions that git answers about it.
+//! Queries against a git repository.
 //!
-//! Names from users follow `--end-of-options` or `--`, so that git never reads them as options. A
-//! command that fails is an error, never an empty answer. Answers are remembered, so asking the
-//! same question again starts no process.
+//! User-supplied names always follow `--end-of-options` or `--` so that git never parses them as
+//! options. A failed command is an error, never an empty result. Output is cached, so repeating a
+//! query doesn't spawn a process.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashSet;
@@ -24,11 +24,10 @@ use crate::vfs::environment::Environment;
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::paths::{path_below, relative_to_here};
 
-/// The command that lists the files of the index, each with its mode and id. With `-z`, git does
-/// not quote unusual paths.
+/// Lists the index with modes and IDs. `-z` stops git from quoting unusual paths.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
 
-/// The help for an object that git cannot read.
+/// Help text for an unreadable object.
 pub(super) const REFETCH_HELP: &str =
     "if this is a partial clone, fetch the contents with `git fetch --refetch --no-filter`";
 
@@ -38,29 +37,28 @@ const EXIT_NOT_FOUND: i32 = 1;
 /// Git's exit code after a `fatal:` message.
 const EXIT_FATAL: i32 = 128;
 
-/// A git repository. Paths in it start at the top of its work tree.
+/// A git repository. Paths are relative to the repository root.
 #[derive(Debug)]
 pub struct Repository {
-    /// The root of the work tree, unless the repository is bare.
+    /// The working tree root, or `None` for a bare repository.
     pub top: Option<PathBuf>,
-    /// Where git keeps its own files, which is usually `.git`.
+    /// The git directory, usually `.git`.
     pub git_dir: PathBuf,
     pub environment: Environment,
-    /// Whether this program was started in this repository. Only then do the [`HOOK_VARIABLES`]
-    /// that it has inherited describe this repository.
+    /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
+    /// apply to it.
     is_current: bool,
     commands: Arc<Commands>,
-    /// The process that reads objects. It starts when the first one is needed.
+    /// Started lazily on the first object read.
     object_reader: RefCell<Option<ObjectReader>>,
-    /// Ids of the objects of `HEAD` that a partial clone lacks. Listed after the first failed read.
+    /// IDs of `HEAD` objects missing from a partial clone. Populated after the first failed read.
     unfetched: OnceCell<HashSet<String>>,
-    /// The directories that were read. The key is the id of a tree object or, for a directory of
-    /// the index, `:` followed by its path.
+    /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
     directories: Cache<Rc<str>, Rc<Directory>>,
 }
 
 impl Repository {
-    /// Creates the repository with these directories, which must be canonical.
+    /// `top` and `git_dir` must be canonical.
     pub(super) fn new(
         top: Option<PathBuf>,
         git_dir: PathBuf,
@@ -85,19 +83,19 @@ impl Repository {
         }
     }
 
-    /// The top of the work tree or, in a bare repository, the git directory.
+    /// Returns the working tree root, or the git directory of a bare repository.
     pub fn directory(&self) -> &Path {
         self.top.as_ref().unwrap_or(&self.git_dir)
     }
 
-    /// Converts a path on disk to a path in the repository. Returns `None` if it is not in the work
+    /// Converts an on-disk path to a repository-relative path. Returns `None` outside the working
     /// tree.
     pub fn path_from_top(&self, on_disk: &Path) -> Option<PathBuf> {
         path_below(self.top.as_ref()?, on_disk)
     }
 
-    /// Converts a path in the repository to an absolute path on disk. Returns `None` if there is no
-    /// work tree.
+    /// Converts a repository-relative path to an absolute path. Returns `None` for a bare
+    /// repository.
     pub fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
         Some(self.top.as_ref()?.join(path))
     }
@@ -107,17 +105,16 @@ impl Repository {
         Some(relative_to_here(&self.path_on_disk(path)?))
     }
 
-    /// A file of the work tree as reports name it.
+    /// Returns the origin of a working tree file for diagnostics.
     pub fn origin_on_disk(&self, path: &Path) -> Origin {
         Origin::from(self.display_path(path).as_deref().unwrap_or(path))
     }
 
-    /// The repository as errors name it.
     pub(super) fn origin(&self) -> Origin {
         Origin::from(&*relative_to_here(self.directory()))
     }
 
-    /// Whether there is a work tree, and a path does not exist in it.
+    /// Whether `path` is missing from the working tree. Always false for a bare repository.
     pub fn work_tree_lacks(&self, path: &Path) -> Result<bool> {
         match self.path_on_disk(path) {
             Some(on_disk) => Ok(!disk::exists(&on_disk)?),
@@ -125,26 +122,23 @@ impl Repository {
         }
     }
 
-    /// Looks up the id of the object with a name such as `main^{tree}`. Returns `None` if there is
-    /// no such object.
+    /// Resolves a name such as `main^{tree}` to an object ID, if it exists.
     pub(super) fn object_id(&self, name: &str) -> Result<Option<String>> {
-        // With `--quiet`, an unknown name is an empty answer instead of a fatal error.
+        // With `--quiet`, an unknown name yields no output instead of a fatal error.
         self.query(&["rev-parse", "--verify", "--quiet", "--end-of-options", name])
     }
 
-    /// Looks up the id of the commit with a name such as `main`. Returns `None` if there is no such
-    /// commit.
+    /// Resolves a name such as `main` to a commit ID, if it exists.
     pub fn commit_id(&self, name: &str) -> Result<Option<String>> {
         self.object_id(&format!("{name}^{{commit}}"))
     }
 
-    /// Shortens the id of a commit as git does, for example to `71aa48a`.
+    /// Returns git's abbreviation of a commit ID, such as `71aa48a`.
     pub(super) fn abbreviate(&self, commit: &str) -> Result<String> {
         let output = self.output(&["rev-parse", "--short", commit])?;
         Ok(output.trim().to_owned())
     }
 
-    /// Whether there is a tag with this name.
     pub fn is_tag(&self, name: &str) -> Result<bool> {
         Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
     }
@@ -168,45 +162,46 @@ impl Repository {
         Ok(!self.output(&["tag", "--list", "--", pattern])?.is_empty())
     }
 
-    /// Whether the index has a file at `path`, or below it.
+    /// Whether the index contains a file at or below `path`.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
         let files = self.output(&["ls-files", "-z", "--", &with_slashes(path)])?;
         Ok(!files.is_empty())
     }
 
-    /// Whether the clone left out objects on purpose, as `git clone --filter` does.
+    /// Whether this is a partial clone (`git clone --filter`).
     pub fn is_partial(&self) -> Result<bool> {
         // remote.origin.promisor true
         let setting = self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?;
         Ok(setting.is_some())
     }
 
-    /// Whether the clone lacks older commits, as after `git clone --depth`.
+    /// Whether this is a shallow clone (`git clone --depth`).
     pub(super) fn is_shallow(&self) -> Result<bool> {
         let answer = self.output(&["rev-parse", "--is-shallow-repository"])?;
         Ok(answer.trim() == "true")
     }
 
-    /// Whether the current branch has no commit yet. Fails if `HEAD` is damaged.
+    /// Whether the current branch has no commits yet. Fails if `HEAD` is corrupt.
     pub(super) fn is_unborn(&self) -> Result<bool> {
         if self.object_id("HEAD")?.is_some() {
             return Ok(false);
         }
 
-        // A damaged `HEAD` looks the same to `git rev-parse`, but makes this command fail.
+        // `git rev-parse` can't distinguish an unborn `HEAD` from a corrupt one, but this command
+        // fails on corruption.
         let branch = self.output(&["symbolic-ref", "HEAD"])?;
         Ok(!branch.is_empty())
     }
 
-    /// Reads the content of an object by its id. `origin` is only called for an error, to name the
-    /// file that the object belongs to.
+    /// Reads an object by ID. `origin` is only called on error, to identify the file.
     pub(super) fn read_object(
         &self,
         id: &str,
         origin: impl Fn() -> Origin,
         max_size: MaxSize,
     ) -> Result<Vec<u8>> {
-        // Some versions of git exit at an unfetched object, so each attempt would cost a process.
+        // Some versions of git exit on an unfetched object, so each attempt would cost a new
+        // process.
         if self.unfetched.get().is_some_and(|ids| ids.contains(id)) {
             let message = format!("cannot read the object {id}: it has not been fetched");
             return Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP));
@@ -223,7 +218,7 @@ impl Repository {
         }
     }
 
-    /// Lists the missing objects of `HEAD`. The list only saves time, so a failure is ignored.
+    /// Lists the missing objects of `HEAD`. This is only an optimization, so errors are ignored.
     fn list_unfetched(&self) -> HashSet<String> {
         let args = [
             "rev-list",
@@ -238,14 +233,14 @@ impl Repository {
         missing.map(str::to_owned).collect()
     }
 
-    /// Calls [`ObjectReader::read`], after starting the reader if none is running.
+    /// Calls [`ObjectReader::read`], starting the reader if necessary.
     fn ask_object_reader(&self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
         let mut reader = match self.object_reader.take() {
             Some(reader) => reader,
             None => ObjectReader::start(self.command(&["cat-file", "--batch"]))?,
         };
 
-        // After any other error than a missing object, the next one needs a new process.
+        // Discard the process after any error other than a missing object.
         let content = reader.read(id, max_bytes);
         let failure = content.as_ref().err().map(io::Error::kind);
         if matches!(failure, None | Some(io::ErrorKind::NotFound)) {
@@ -254,9 +249,8 @@ impl Repository {
         content
     }
 
-    /// Returns the entries of the tree object with this id. After [`Self::load_index`], `id` can
-    /// also name a directory of the index. `origin` is only called for an error, to say where it
-    /// is.
+    /// Returns the entries of tree `id`. After [`Self::load_index`], `id` can also be an index
+    /// directory. `origin` is only called on error.
     pub(super) fn read_tree(
         &self,
         id: &Rc<str>,
@@ -265,8 +259,8 @@ impl Repository {
         cached(&self.directories, id, || {
             let tree = self.read_object(id, origin, MaxSize::default())?;
 
-            // The length of ids depends on the repository's hash function. The tree stores them in
-            // binary, whereas `id` has two hex digits for each byte.
+            // ID length depends on the repository's hash function. Trees store IDs in binary,
+            // whereas `id` is hex.
             let bytes_per_id = id.len() / 2;
             match parse_tree(&tree, bytes_per_id) {
                 Some(directory) => Ok(Rc::new(directory)),
@@ -275,7 +269,7 @@ impl Repository {
         })
     }
 
-    /// Adds the directories of the index to those that [`Self::read_tree`] finds.
+    /// Makes the index's directories available to [`Self::read_tree`].
     pub(super) fn load_index(&self) -> Result<()> {
         if self.directories.borrow().contains_key(INDEX_ID) {
             return Ok(());
@@ -285,8 +279,7 @@ impl Repository {
         Ok(())
     }
 
-    /// Runs git and returns what it printed. Fails if git does, or if it warns that it has left
-    /// something out.
+    /// Runs git and returns its stdout. Fails if git fails or warns that its output is incomplete.
     pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
         let reply = self.commands.run(self.command(args))?;
         let subcommand = args.first().copied().unwrap_or_default();
@@ -307,10 +300,11 @@ impl Repository {
         Err(error)
     }
 
-    /// Runs a git command that exits with 1 if it finds nothing, and returns its first line.
+    /// Runs a git command that exits with 1 when there is no match, and returns the first line of
+    /// output.
     ///
-    /// Returns `None` if it finds nothing, or if a partial clone would have to fetch the answer.
-    /// Any other failure is an error.
+    /// Returns `None` if there is no match or a partial clone would need to fetch. Any other
+    /// failure is an error.
     pub(super) fn query(&self, args: &[&str]) -> Result<Option<String>> {
         let reply = self.commands.run(self.command(args))?;
         let found_nothing = match reply.status.code() {
@@ -324,17 +318,16 @@ impl Repository {
             return Ok(None);
         }
 
-        // `output` turns a failure into an error. It reuses the reply, so git does not run again.
+        // Let `output` handle errors. The reply is cached, so git does not run again.
         let output = self.output(args)?;
         Ok(output.lines().next().map(str::to_owned))
     }
 
-    /// Starts git in the background, because its output will be needed later.
+    /// Prefetches the output of a git command.
     pub(super) fn start_in_background(&self, args: &[&str]) {
         self.commands.start(self.command(args));
     }
 
-    /// Builds a git command for this repository.
     fn command(&self, args: &[&str]) -> Command {
         let mut command = git_command(self.directory(), args);
         command.env("GIT_DIR", &self.git_dir);
@@ -342,7 +335,7 @@ impl Repository {
             command.env("GIT_WORK_TREE", top);
         }
 
-        // The index and the new objects of a hook belong to the repository in which it runs.
+        // A hook's index and object directories only apply to its own repository.
         if self.is_current {
             for name in HOOK_VARIABLES {
                 if let Some(value) = self.environment.get_os(name) {
@@ -358,7 +351,7 @@ impl Repository {
     }
 }
 
-/// Makes a path absolute and resolves its symlinks. If that fails, the path stays as it is.
+/// Canonicalizes `path`, returning it unchanged on failure.
 pub(super) fn canonical(path: &Path) -> PathBuf {
     dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }

@@ -1,7 +1,7 @@
-//! Looks at the files of a commit or of the index as if they were on disk.
+//! A file system view of a commit or the index.
 //!
-//! Paths start at the top of the repository. Symlinks are followed as on disk, but never out
-//! of the repository.
+//! Paths are relative to the repository root. Symlinks are followed as on disk, but never out of
+//! the repository.
 
 use std::mem;
 use std::path::{Component, Path, PathBuf};
@@ -14,30 +14,30 @@ use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::paths::{Child, MAX_SYMLINKS};
 
-/// Symlinks whose targets have more bytes are broken, as on Linux.
+/// Symlinks with longer targets are treated as broken, as on Linux.
 const MAX_SYMLINK_LENGTH: usize = 4096;
 
-/// All files of a commit or of the index.
+/// The files in a commit or the index.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub repository: Rc<Repository>,
-    /// What messages call it: a name that git also understands, such as `v1.4`, or "the index".
+    /// The display name: either a valid revision such as `v1.4`, or "the index".
     pub name: Rc<str>,
-    /// The id of the top directory.
+    /// The root tree ID.
     root: Rc<str>,
 }
 
-/// Names a [`Snapshot`] without keeping its repository open, so that it can pass between threads.
+/// A handle to a [`Snapshot`] that doesn't hold the repository open and can be sent between
+/// threads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SnapshotId {
-    /// The directory of the repository.
+    /// The repository's directory.
     directory: PathBuf,
     name: String,
     root: String,
 }
 
 impl SnapshotId {
-    /// Opens the snapshot again.
     pub fn open(&self, repositories: &Repositories) -> Result<Snapshot> {
         let repository = repositories.open(&self.directory)?;
         if self.root == INDEX_ID {
@@ -47,15 +47,14 @@ impl SnapshotId {
     }
 }
 
-/// What a path leads to after all symlinks were followed.
+/// The entry at a path after following symlinks.
 struct ResolvedEntry {
-    /// The path without symlinks.
     real_path: PathBuf,
     entry: TreeEntry,
 }
 
 impl Snapshot {
-    /// Creates the snapshot of the tree object with the id `tree`. Messages call it `name`.
+    /// Creates a snapshot from a tree ID. `name` appears in diagnostics.
     pub(super) fn of_tree(repository: &Rc<Repository>, name: &str, tree: &str) -> Self {
         Self {
             repository: Rc::clone(repository),
@@ -64,13 +63,13 @@ impl Snapshot {
         }
     }
 
-    /// Creates the snapshot of the staged files.
+    /// Creates a snapshot of the staged files.
     pub fn of_index(repository: &Rc<Repository>) -> Result<Self> {
         repository.load_index()?;
         Ok(Self::of_tree(repository, "the index", INDEX_ID))
     }
 
-    /// Returns what another thread needs to open this snapshot.
+    /// Returns a handle for reopening this snapshot on another thread.
     pub fn id(&self) -> SnapshotId {
         SnapshotId {
             directory: self.repository.directory().to_owned(),
@@ -83,7 +82,7 @@ impl Snapshot {
         *self.root == *INDEX_ID
     }
 
-    /// The id of the tree object, unless this is the index.
+    /// Returns `None` for the index.
     pub(super) fn tree_id(&self) -> Option<&str> {
         if self.is_index() {
             None
@@ -92,7 +91,6 @@ impl Snapshot {
         }
     }
 
-    /// A file of this snapshot as reports name it.
     pub fn origin(&self, path: &Path) -> Origin {
         let path = with_slashes(path);
         if self.is_index() {
@@ -104,22 +102,22 @@ impl Snapshot {
         }
     }
 
-    /// Whether a path leads to anything.
+    /// Whether `path` exists, following symlinks.
     pub fn exists(&self, path: &Path) -> Result<bool> {
         Ok(self.resolve(path)?.is_some())
     }
 
-    /// Like [`Self::exists`], for a path that the user named. Fails if it is in a submodule.
+    /// Like [`Self::exists`], but for user-supplied paths. Fails if `path` is in a submodule.
     pub fn contains(&self, path: &Path) -> Result<bool> {
         let Some(submodule) = self.enclosing_submodule(path)? else {
             return self.exists(path);
         };
 
         let message = format!(
-            "`{}` is a submodule, which is another repository",
+            "`{}` is a submodule, which is a separate repository",
             with_slashes(submodule)
         );
-        let help = "name a revision of that repository, and the path on disk: `git:REF:./PATH`";
+        let help = "use a submodule revision with the on-disk path: `git:REF:./PATH`";
         Err(InputError::new(ErrorKind::Usage, &self.origin(path), message).help(help))
     }
 
@@ -129,12 +127,12 @@ impl Snapshot {
         InputError::new(ErrorKind::NotFound, &self.origin(path), message)
     }
 
-    /// Whether a path leads to a directory.
+    /// Whether `path` is a directory, following symlinks.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
         Ok(self.kind(path)? == Some(EntryKind::Directory))
     }
 
-    /// Whether the last part of a path is a symlink. Fails if its directory does not exist.
+    /// Whether the last component of `path` is a symlink. Fails if the parent does not exist.
     pub fn is_symlink(&self, path: &Path) -> Result<bool> {
         let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
             return Ok(false);
@@ -145,7 +143,6 @@ impl Snapshot {
         Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Symlink))
     }
 
-    /// Returns what a directory contains.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
         let mut children = Vec::new();
         for entry in self.directory_at(directory)?.keys() {
@@ -157,7 +154,7 @@ impl Snapshot {
         Ok(children)
     }
 
-    /// Reads a file. Fails if the path does not lead to a regular file, or if that is too large.
+    /// Fails if `path` does not resolve to a regular file or exceeds `max_size`.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let Some(ResolvedEntry { entry, .. }) = self.resolve(path)? else {
             return Err(self.missing(path));
@@ -174,12 +171,12 @@ impl Snapshot {
         Err(InputError::new(ErrorKind::Unreadable, &origin(), problem))
     }
 
-    /// Returns the id of the object that a path leads to, if it exists.
+    /// Returns the ID of the object at `path`, following symlinks.
     pub fn object_id(&self, path: &Path) -> Result<Option<Rc<str>>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 
-    /// Returns the path of a file or directory without symlinks, if it exists.
+    /// Resolves the symlinks in `path`. Returns `None` if it does not exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.real_path))
     }
@@ -192,9 +189,9 @@ impl Snapshot {
         }
     }
 
-    /// Finds the submodule at a path or above it. Its files are in another repository.
+    /// Returns the submodule at or above `path`, if any.
     pub(super) fn enclosing_submodule<'p>(&self, path: &'p Path) -> Result<Option<&'p Path>> {
-        // Nothing exists below a submodule, so only the nearest ancestor that exists can be one.
+        // Submodules have no children in the tree, so only check the nearest existing ancestor.
         for ancestor in path.ancestors() {
             match self.kind(ancestor)? {
                 Some(EntryKind::Submodule) => return Ok(Some(ancestor)),
@@ -209,8 +206,7 @@ impl Snapshot {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.kind))
     }
 
-    /// Returns the entries of the directory that a path leads to. Fails if there is no such
-    /// directory.
+    /// Fails unless `path` resolves to a directory.
     fn directory_at(&self, path: &Path) -> Result<Rc<Directory>> {
         match self.resolve(path)? {
             Some(directory) if directory.entry.kind == EntryKind::Directory => {
@@ -225,9 +221,10 @@ impl Snapshot {
         self.repository.read_tree(&directory.id, origin)
     }
 
-    /// Walks down a path part by part, and follows the symlinks on the way.
+    /// Resolves `path` one component at a time, following symlinks.
     ///
-    /// Returns `None` if the path does not exist, leaves the repository, or has a broken symlink.
+    /// Returns `None` if the path does not exist, escapes the repository or contains a broken
+    /// symlink.
     fn resolve(&self, path: &Path) -> Result<Option<ResolvedEntry>> {
         let mut remaining_parts = parts_in_reverse(path);
         let mut position = TreePosition::at_top(&self.root);
@@ -262,14 +259,14 @@ impl Snapshot {
                         SymlinkTarget::Broken => return Ok(None),
                     };
 
-                    // Links can form a loop.
+                    // Guard against symlink loops.
                     symlinks_followed += 1;
                     if symlinks_followed > MAX_SYMLINKS {
                         return Ok(None);
                     }
                     remaining_parts.extend(parts_in_reverse(&target));
                 }
-                // The path goes on below something that is not a directory.
+                // An intermediate component is not a directory.
                 _ if !remaining_parts.is_empty() => return Ok(None),
                 _ => {
                     let real_path = position.path.join(part);
@@ -285,7 +282,7 @@ impl Snapshot {
         }))
     }
 
-    /// Reads where a symlink points. `path` is what an error names.
+    /// Reads a symlink's target. `path` is only used for error reporting.
     fn read_symlink(&self, symlink: &TreeEntry, path: &Path) -> Result<SymlinkTarget> {
         let origin = || self.origin(path);
         let content = self
@@ -306,22 +303,21 @@ impl Snapshot {
     }
 }
 
-/// Where a symlink points.
 enum SymlinkTarget {
-    /// A path from the directory that contains the symlink.
+    /// Relative to the symlink's parent directory.
     Relative(PathBuf),
-    /// An absolute path into the work tree, converted to a path from the top of the repository.
+    /// An absolute path into the working tree, made relative to the repository root.
     FromTop(PathBuf),
-    /// The target is too long, or is an absolute path outside of the work tree.
+    /// The target is too long, or is an absolute path outside the working tree.
     Broken,
 }
 
 /// The directory that [`Snapshot::resolve`] has reached.
 struct TreePosition {
     directory: TreeEntry,
-    /// The path of `directory`, without symlinks.
+    /// The path of `directory`, with symlinks resolved.
     path: PathBuf,
-    /// The directories above `directory`, starting with the top one.
+    /// The ancestors of `directory`, root first.
     ancestors: Vec<TreeEntry>,
 }
 
@@ -355,7 +351,7 @@ impl TreePosition {
     }
 }
 
-/// Returns the parts of a path without `.`, as a stack that has the first part on top.
+/// Returns the components of `path` as a stack, first component on top. Omits `.`.
 fn parts_in_reverse(path: &Path) -> Vec<String> {
     path.components()
         .rev()

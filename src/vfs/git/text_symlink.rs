@@ -15,8 +15,8 @@ use crate::vfs::paths::repository_top;
 const MAX_TARGET_BYTES: u64 = 1024;
 
 impl Repositories {
-    /// Returns the target of a path on disk that is a text symlink, or leads through one.
-    /// Returns `None` for any other path, and if the target is not in the index.
+    /// Resolves text symlinks in an on-disk path. Returns `None` if it contains none or the target
+    /// is not in the index.
     pub fn follow_text_symlinks(&self, path: &Path) -> Result<Option<PathBuf>> {
         let existing = path
             .components()

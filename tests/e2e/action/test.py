@@ -95,7 +95,7 @@ class Action(unittest.TestCase):
         self.assertEqual((check.returncode, summary), (0, ""))
 
     def test_an_audit_has_a_summary(self):
-        self.assertIn("Who can read whom", self.run_action(args="audit history")[2])
+        self.assertIn("Compatibility matrix", self.run_action(args="audit history")[2])
 
     def test_one_comment_is_kept_up_to_date(self):
         for args, text in [(BREAKS, "2 breaking changes"), (PASSES, "compatible"), ("check --typo", "no report")]:

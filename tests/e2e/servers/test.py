@@ -180,7 +180,7 @@ class Pulsar(Case):
 
     def test_a_consumer_is_refused_although_its_producer_is_not(self):
         client, same = self.connect(), order("int32 id = 1;")
-        for name, says in [("reused", "refused by the broker with PIP-246: ONEOF_CONFLICT"), ("forward", "until a producer")]:
+        for name, says in [("reused", "rejected by the broker with PIP-246: ONEOF_CONFLICT"), ("forward", "until a producer")]:
             topic = f"persistent://shop/prod/{name}"
             consume = lambda schema: client.subscribe(topic, "test", schema=schema)
             self.check(same, topic, 0, says)

@@ -1,7 +1,7 @@
-//! Follows each page as a reader would, from top to bottom, in a new clone that has `examples/`.
+//! Runs the commands on each documentation page, in order, in a fresh clone containing `examples/`.
 //!
-//! In a `console` block, a line that starts with `$ ` is run, and the lines after it are its output. A block with `file=NAME` is
-//! written to that file or, if it is a `diff`, applied to it.
+//! In a `console` block, lines starting with `$ ` are commands, followed by their expected output.
+//! A block tagged `file=NAME` is written to that file, or applied to it if it is a `diff`.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -10,7 +10,7 @@ use super::{Block, Page, files, pages, root};
 use crate::support::scratch::Scratch;
 use crate::support::snapshot::snapshot;
 
-/// A reader's shell.
+/// A simulated shell session.
 struct Shell {
     scratch: Scratch,
     directory: PathBuf,
@@ -35,7 +35,7 @@ impl Shell {
         }
     }
 
-    /// Runs a command, and returns both of its streams as a terminal shows them.
+    /// Runs a command and returns its interleaved stdout and stderr.
     fn run(&mut self, line: &str) -> String {
         if let Some(directory) = line.strip_prefix("cd ") {
             self.directory.push(directory);
@@ -55,7 +55,7 @@ impl Shell {
         shell
             .current_dir(&self.directory)
             .env("PATH", path.expect("a path"));
-        // The ids of commits depend on their dates.
+        // Pin the dates to get stable commit IDs.
         for who in ["AUTHOR", "COMMITTER"] {
             shell.env(format!("GIT_{who}_DATE"), "2026-01-01T00:00:00Z");
         }
@@ -63,7 +63,8 @@ impl Shell {
         let output = shell.args(["-c", &script]).output().expect("a shell");
         let text = String::from_utf8(output.stdout).expect("text");
         self.exit = output.status.code().expect("an exit code");
-        // A check may find something. Any other failure is a mistake, which an update must not write into the page.
+        // A check can exit with 1. Any other failure is a bug, and must not be written into the
+        // page by `UPDATE=1`.
         assert!(
             self.exit == 0 || (self.exit == 1 && line.starts_with("protoward ")),
             "{line}\n{text}"
@@ -102,7 +103,7 @@ fn patched(text: &str, diff: &str) -> String {
     text.replace(&old, &new)
 }
 
-/// The page with the output that its commands have now.
+/// Returns the page with up-to-date command output.
 fn followed(page: &Page) -> String {
     let mut shell = Shell::new();
     let (mut out, mut copied) = (String::new(), 0);

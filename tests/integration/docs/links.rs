@@ -19,7 +19,7 @@ fn links(page: &Page) -> Vec<String> {
         .collect()
 }
 
-/// The anchors that GitHub and mdBook make of the headings.
+/// The heading anchors that GitHub and mdBook generate.
 fn anchors(page: &Page) -> Vec<String> {
     let mut anchors = Vec::new();
     let mut text = String::new();
@@ -37,7 +37,7 @@ fn anchors(page: &Page) -> Vec<String> {
     anchors
 }
 
-/// The file that a link leads to, from the top of the repository.
+/// Resolves a link to a path relative to the repository root.
 fn target(page: &Page, file: &str) -> Option<PathBuf> {
     let path = if file.is_empty() {
         page.path.clone()

@@ -1,4 +1,4 @@
-//! The documentation says what the program does. `UPDATE=1 cargo test docs` rewrites what is generated.
+//! The documentation matches the program. `UPDATE=1 cargo test docs` updates the generated parts.
 
 mod commands;
 mod links;
@@ -32,22 +32,22 @@ fn files(directory: &Path) -> Vec<PathBuf> {
 
 /// A Markdown file.
 pub(crate) struct Page {
-    /// The path from the top of the repository.
+    /// Relative to the repository root.
     path: PathBuf,
     text: String,
 }
 
-/// A fenced block of code.
+/// A fenced code block.
 pub(crate) struct Block {
     pub(crate) language: String,
-    /// The file that the reader writes or edits, if the language is followed by `file=NAME`.
+    /// The file to write or patch, from a `file=NAME` tag.
     file: Option<String>,
     pub(crate) text: String,
-    /// Where it is in the page, with its fences.
+    /// Byte range in the page, including the fences.
     range: Range<usize>,
 }
 
-/// The pages at the top of the repository, in `docs/` and in `examples/`.
+/// The pages in the repository root, `docs/` and `examples/`.
 pub(crate) fn pages() -> Vec<Page> {
     let top = [
         "README.md",

@@ -1,4 +1,4 @@
-//! The picture in the README is the program's own output.
+//! Generates the README screenshot from real output.
 
 use textwrap::{Options, WordSplitter};
 

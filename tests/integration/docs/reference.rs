@@ -1,4 +1,5 @@
-//! The reference is complete. The pages about rules and JSON are generated, and the others must mention every option and setting.
+//! The reference is complete. The rule and JSON pages are generated, and the other pages must
+//! mention every option and setting.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::Write as _;
@@ -9,7 +10,7 @@ use super::{Page, pages};
 use crate::support::snapshot::snapshot;
 use crate::support::{self};
 
-/// What a page says above this line is written by hand.
+/// Everything above this marker is handwritten.
 const GENERATED: &str = "<!-- The rest is generated: UPDATE=1 cargo test docs -->\n";
 
 fn generate(path: &str, text: &str) {
@@ -54,7 +55,7 @@ fn the_page_of_rules_has_what_explain_says() {
             .lines()
             .filter_map(|line| line.strip_prefix("- ")?.split_once(": "))
         {
-            let (level, allow_entry) = with_allow_entry(level);
+            let (level, allow_entry) = with_exception(level);
             write!(
                 index,
                 " {level}{} |",
@@ -84,7 +85,7 @@ fn the_page_of_rules_has_what_explain_says() {
     );
 }
 
-/// Names each level once, with the profiles that have it.
+/// Lists the profiles, grouped by level.
 fn by_level(levels: &[(String, &str)]) -> String {
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
     for (level, profile) in levels {
@@ -99,13 +100,13 @@ fn by_level(levels: &[(String, &str)]) -> String {
 }
 
 /// Splits `error, but info if …`.
-fn with_allow_entry(level: &str) -> (&str, Option<&str>) {
+fn with_exception(level: &str) -> (&str, Option<&str>) {
     level
         .split_once(", but ")
         .map_or((level, None), |(level, but)| (level, Some(but)))
 }
 
-/// The mark of a footnote, which is added to the list if it is new.
+/// Returns a footnote marker, registering the footnote if it is new.
 fn footnote(text: Option<&str>, footnotes: &mut Vec<String>) -> String {
     let Some(text) = text else {
         return String::new();
@@ -120,7 +121,8 @@ fn footnote(text: Option<&str>, footnotes: &mut Vec<String>) -> String {
     format!("<sup>{}</sup>", index + 1)
 }
 
-/// The page of a rule without its title. Its headings become bold text, so that only rules are in the table of contents.
+/// Returns a rule page without its title. Headings become bold text to keep them out of the table
+/// of contents.
 fn section(page: &str) -> String {
     let mut out = String::new();
     for line in page.lines().skip(1) {
@@ -128,7 +130,7 @@ fn section(page: &str) -> String {
             Some(("##", title)) => format!("**{title}**"),
             Some(("```proto", role)) => format!("```proto\n// {}", caption(role)),
             Some(("```avro", role)) => format!("```json\n// {}", caption(role)),
-            // These sketches use files and brokers that the page does not provide.
+            // These examples need files and brokers that the page does not provide.
             None if line == "```console" => "```text".to_owned(),
             _ => line.to_owned(),
         };
@@ -171,7 +173,7 @@ fn the_page_about_json_has_what_its_schema_says() {
     generate("docs/reference/json.md", &out);
 }
 
-/// Describes the type of a value. Objects get a link, and wait for their own table.
+/// Describes a value's type. Objects are linked, and queued in `waiting` for their own table.
 fn kind<'s>(
     schema: &'s Value,
     name: &'s str,

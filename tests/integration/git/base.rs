@@ -1,4 +1,4 @@
-//! The commit that `protoward check` compares with if the user names none: in CI, in hooks and locally.
+//! Default baseline selection in CI, in hooks and locally.
 //!
 //! ```text
 //! m1 -- m2 -- m3 -- m4 -- m5    main; m5 also merges s1, an old side branch that starts at m1
@@ -9,8 +9,9 @@
 //! d1 is the branch develop. f1 was on main until a force push removed it. `merge` merges topic into m4, as CI does for a pull
 //! request; `swap` is the same merge with its parents swapped. x1 -- x2 is an unrelated history without schemas.
 //!
-//! A case names the right commit, and runs twice: once that commit is the only one that differs from the schema under test
-//! (exit code 1), once it is the only one that does not (0). So a comparison with any other commit has the wrong exit code.
+//! Each case names the expected baseline and runs twice. First, only that commit differs from the
+//! schema under test (exit code 1). Then, only that commit matches it (exit code 0). Choosing any
+//! other baseline produces the wrong exit code.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -85,9 +86,9 @@ worktree_hook() { export PRE_COMMIT=1 GIT_DIR="$(git rev-parse --absolute-git-di
 from_to() { export PRE_COMMIT=1 PRE_COMMIT_FROM_REF=$1 PRE_COMMIT_TO_REF=$2 $3; }
 "#;
 
-/// A name, the commit under test (`edit`: uncommitted changes), the commit to compare with, how the clone is created, and the
-/// variables of the check. Without a commit to compare with, the check passes, because nothing is new, or fails. Then the next
-/// line has a part of the error.
+/// Columns: name, commit under test (`edit` for uncommitted changes), expected baseline, clone
+/// setup, and environment. Without a baseline, the check either passes because nothing is new, or
+/// fails with the error quoted on the next line.
 const CASES: &str = r"
 GitHub: pull request                    | merge | m4   | all | pull
 GitHub: pull request, depth 1           | merge | fail | only pull/7/merge 1 | pull
@@ -197,8 +198,8 @@ local: no schemas                       | x2    | fail | main_at $x1; all |
   contains no schema files
 ";
 
-/// The commit under test, the one to compare with, whether the schema has changed since then, and the commands that create the
-/// clone.
+/// The commit under test, the baseline, whether the schema changed between them, and the clone
+/// setup commands.
 type Repository = (&'static str, &'static str, bool, &'static str);
 
 /// One run of a case.
@@ -207,7 +208,7 @@ struct Check {
     repository: Repository,
     variables: &'static str,
     exit: u8,
-    /// A part of the output.
+    /// An expected substring of the output.
     says: &'static str,
 }
 
@@ -235,7 +236,6 @@ fn the_right_commit_is_compared() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The runs that [`CASES`] asks for.
 fn checks() -> Vec<Check> {
     let mut checks = Vec::new();
     let mut lines = CASES
@@ -263,7 +263,7 @@ fn checks() -> Vec<Check> {
     checks
 }
 
-/// Runs a check in the clone with this index. Returns what is wrong with its result, if anything.
+/// Runs a check in clone `index`. Returns a failure message if the result is wrong.
 fn failure(scratch: &Scratch, index: usize, check: &Check) -> Option<String> {
     let Check {
         name,

@@ -1,4 +1,4 @@
-//! Avro IDL that is deep, or that grows when it is translated.
+//! Avro IDL that is deeply nested or expands during translation.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! Links, pipes, devices, unusual names, large directories, and files that change.
+//! Symlinks, pipes, devices, unusual names, large directories, and concurrently modified files.
 #![cfg(target_os = "linux")]
 
 use std::ffi::OsStr;
@@ -197,7 +197,7 @@ fn large_directories() {
     }
     scratch
         .inspect("tree:many")
-        .rejects("has more than 40000 files with its imports");
+        .rejects("has more than 40000 files, including imports");
 }
 
 #[test]

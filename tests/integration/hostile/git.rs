@@ -1,4 +1,4 @@
-//! Hostile repositories: unusual refs and file names, links out of the repository or in a cycle, large objects.
+//! Hostile repositories: unusual refs and file names, escaping or cyclic symlinks, large objects.
 #![cfg(target_os = "linux")]
 
 use std::io::Write;
@@ -151,14 +151,15 @@ fn imports_cannot_follow_links_out_of_the_repository() {
                 .lacks("password");
         }
     }
-    // Without any other source, the link is none, either.
+    // The symlink is not treated as a source even if there are no others.
     std::fs::create_dir(scratch.path.join("repo/only")).expect("a directory");
     symlink("../../secret.txt", scratch.path.join("repo/only/x.proto")).expect("a link");
     scratch
         .run_safely(&["inspect", "repo/only"])
         .rejects("repo/only")
         .lacks("password");
-    // Links that stay inside the `-I` directories and the repository are followed, also if the directory is a link.
+    // Symlinks within the `-I` directories and the repository are followed, even if the directory
+    // itself is a symlink.
     let user = |import: &str, name: &str| {
         format!("syntax = 'proto3'; import '{import}'; message User {{ {name} m = 1; }}")
     };
@@ -206,7 +207,7 @@ fn file_names_that_are_not_utf8() {
     scratch
         .check("repo", &["."])
         .exits_with(2, &[error, "rename it"]);
-    // It cannot be read, so it may use any changed file.
+    // An unreadable file could import any changed file.
     scratch.commit(&[]);
     scratch.write("repo/o.proto", &format!("{SMALL} message Other {{}}"));
     scratch.check("repo", &["."]).exits_with(2, &[error]);

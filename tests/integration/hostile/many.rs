@@ -75,7 +75,7 @@ fn too_many_pairs_of_messages() {
     assert!(String::from_utf8_lossy(&output.stdout).contains("COMPARISON_LIMIT_EXCEEDED"));
 }
 
-/// A registry's response for a subject that refers to another one.
+/// A registry response for a subject that references `other`.
 fn response(subject: &str, version: u32, other: &str) -> Value {
     let text = format!("syntax = \"proto3\"; import \"{other}.proto\"; message {subject} {{}}");
     let reference = json!({ "name": format!("{other}.proto"), "subject": other, "version": 1 });
@@ -215,7 +215,7 @@ fn chains_of_public_imports_are_limited() {
     scratch.write("old.proto", "");
     scratch
         .run_safely(&["check", "all", "--against", "old.proto"])
-        .exits_with(2, &["`import public` are too long"]);
+        .exits_with(2, &["`import public` chains are too long"]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Hostile inputs. Each has a correct result or one clear error, in a short time and with limited
+//! Hostile inputs. Each must produce a correct result or one clear error, in bounded time and
 //! memory.
 
 mod avro_idl;
@@ -14,27 +14,27 @@ use std::time::{Duration, Instant};
 
 use crate::support::scratch::{Output, Scratch};
 
-/// The longest time for one run, even on a busy machine.
+/// Time limit per run, allowing for a busy machine.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
-/// The highest exit code that the program uses. It means that the verdict is undecided.
+/// The highest valid exit code (undecided).
 const MAX_EXIT_CODE: i32 = 3;
 
-/// The size in bytes at which an error counts as too long to read.
+/// Size limit for error output, in bytes.
 const ERROR_SIZE_LIMIT: usize = 20_000;
 
 /// A small, valid source with the message `a.M`.
 const SMALL: &str = "syntax = \"proto3\";\npackage a;\nmessage M { int32 a = 1; }\n";
 
 impl Scratch {
-    /// Writes a file that need not be text, and creates its directories.
+    /// Writes a binary file, creating parent directories.
     fn write_bytes(&self, file: &str, bytes: impl AsRef<[u8]>) {
         let path = self.path.join(file);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
         fs::write(path, bytes).expect("a file");
     }
 
-    /// Runs the program, which must end in time, exit normally and print UTF-8.
+    /// Runs the program and asserts that it finishes in time, exits normally and prints UTF-8.
     #[track_caller]
     fn run_safely(&self, args: &[&str]) -> Output {
         let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), ".");
@@ -58,7 +58,6 @@ impl Scratch {
         Output { exit, text }
     }
 
-    /// Runs `protoward inspect` on one input, with the checks of [`Self::run_safely`].
     #[track_caller]
     fn inspect(&self, input: &str) -> Output {
         self.run_safely(&["inspect", input])
@@ -66,7 +65,7 @@ impl Scratch {
 }
 
 impl Output {
-    /// Asserts that the program refused its input, with a short error that contains `part`.
+    /// Asserts that the input was rejected with a short error containing `part`.
     #[track_caller]
     fn rejects(&self, part: &str) -> &Self {
         let size = self.text.len();
@@ -79,12 +78,12 @@ impl Output {
     }
 }
 
-/// Encodes a string, bytes or a message as a field, whose number must be below 16.
+/// Encodes a length-delimited field. `number` must be below 16.
 fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
     const LENGTH_DELIMITED: u8 = 2;
     let mut encoded = vec![number << 3 | LENGTH_DELIMITED];
 
-    // The length is a varint: seven bits in each byte, and the top bit if more bytes follow.
+    // Encode the length as a varint.
     let mut length = bytes.len();
     while length >= 0x80 {
         encoded.push(u8::try_from(length & 0x7f).expect("seven bits") | 0x80);

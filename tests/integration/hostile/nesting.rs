@@ -28,11 +28,11 @@ fn sources() {
         ),
         (
             format!("message M {{ int32 a = 1 {}; }}", "[".repeat(DEEP)),
-            "expected the name of an option",
+            "expected an option name",
         ),
         (
             format!("package a{};", ".a".repeat(DEEP)),
-            "package names have at most",
+            "package names cannot exceed",
         ),
         (
             format!(

@@ -1,4 +1,4 @@
-//! Large inputs, and small inputs that need much memory.
+//! Large inputs, and small inputs that use a lot of memory.
 
 use std::fs;
 

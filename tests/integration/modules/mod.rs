@@ -1,5 +1,4 @@
-//! The module structure: each module uses only the ones above it, and few modules read files or
-//! start processes.
+//! Enforces module layering, and restricts which modules can read files or spawn processes.
 
 mod order;
 mod tree;
@@ -31,7 +30,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("process::Command", &["vfs"]),
 ];
 
-/// What reads environment variables or writes files.
+/// APIs that read the environment or write files.
 const ONLY_IN_CLI: [&str; 12] = [
     "env::var",
     "env::args",
@@ -115,7 +114,7 @@ fn languages_and_registries_stay_behind_their_boundaries() {
     }
 }
 
-/// The text of all source files, by their paths in `src/`.
+/// The contents of all source files, keyed by path relative to `src/`.
 fn source_files() -> BTreeMap<String, String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
 
@@ -149,7 +148,7 @@ fn code_by_file() -> BTreeMap<String, String> {
     files
 }
 
-/// Whether a path such as `std::fs` occurs, also as `std::{fs, io}`.
+/// Whether `code` mentions a path such as `std::fs`, including as `std::{fs, io}`.
 fn names(code: &str, path: &str) -> bool {
     if contains_whole(code, path) {
         return true;
@@ -162,7 +161,7 @@ fn names(code: &str, path: &str) -> bool {
         .any(|rest| contains_whole(before(rest, ";"), leaf))
 }
 
-/// Whether a name occurs, and not just as a part of a longer one.
+/// Whether `name` occurs as a whole word.
 fn contains_whole(code: &str, name: &str) -> bool {
     code.match_indices(name).any(|(start, _)| {
         let end = start + name.len();

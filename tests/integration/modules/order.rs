@@ -1,7 +1,7 @@
-//! In `lib.rs` and in every folder, a module only uses those that are declared before it.
+//! At every level of the crate, a module only depends on siblings declared before it.
 //!
-//! A module may also use the items that its parents define, and a parent all of its children. Only
-//! paths count, so a method that a later module adds to a type goes unnoticed.
+//! A module can also use items defined by its ancestors, and a parent can use all its children.
+//! Only paths are checked, so methods that a later module adds to a type are not detected.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -67,7 +67,7 @@ fn earlier_modules_parents_and_tests_are_allowed() {
     }
 }
 
-/// A small crate with this code in `outer::middle::inner`.
+/// Builds a small crate with `code` in `outer::middle::inner`.
 fn crate_with(code: &str) -> ModuleTree {
     let outer = "
         mod early; mod middle; mod late;
@@ -93,7 +93,7 @@ fn crate_with(code: &str) -> ModuleTree {
     ModuleTree::parse(&BTreeMap::from(files))
 }
 
-/// One sentence for each module and each later one that it uses.
+/// Returns one message per dependency on a later module.
 fn violations(tree: &ModuleTree) -> Vec<String> {
     let mut sentences = Vec::new();
     for (user, module) in &tree.modules {
@@ -112,9 +112,9 @@ fn violations(tree: &ModuleTree) -> Vec<String> {
     sentences
 }
 
-/// Why one module must not use another, if so. The innermost module that contains both decides.
+/// Explains why `user` must not depend on `target`, based on the order in their common ancestor.
 fn wrong_order(tree: &ModuleTree, user: &[String], target: &[String]) -> Option<String> {
-    // If the paths do not part, one of the two modules contains the other.
+    // If the paths never diverge, one module contains the other.
     let depth = std::iter::zip(user, target).position(|(left, right)| left != right)?;
 
     let siblings = &tree.modules[&user[..depth]].children;

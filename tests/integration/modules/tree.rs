@@ -1,35 +1,35 @@
-//! The modules of a crate, the paths that they name, and where these lead.
+//! Parses a crate's module tree and resolves the paths used in each module.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use proc_macro2::{Spacing, TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
-/// The segments of a path. The path of a module starts at the root, and has no `crate`.
+/// Path segments. Module paths are relative to the crate root, without `crate`.
 pub(super) type Segments = Vec<String>;
 
-/// All modules of a crate, except those for tests.
+/// All non-test modules of a crate.
 pub(super) struct ModuleTree {
     pub(super) modules: BTreeMap<Segments, Module>,
 }
 
-/// What a module declares and names, without the contents of its children.
+/// A module's declarations and references, excluding its submodules' contents.
 #[derive(Default)]
 pub(super) struct Module {
-    /// In the order of their declarations.
+    /// In declaration order.
     pub(super) children: Vec<String>,
-    /// All paths in its imports, its code and the arguments of macros, as they are written.
+    /// Unresolved paths from imports, code and macro arguments.
     pub(super) paths: BTreeSet<Segments>,
     /// The names of its types, functions and other items.
     items: BTreeSet<String>,
-    /// The path that each imported name stands for.
+    /// Maps each imported name to its path.
     imports: BTreeMap<String, Segments>,
-    /// The paths that it imports with `*`.
+    /// Glob imports.
     globs: Vec<Segments>,
 }
 
 impl ModuleTree {
-    /// Parses a crate. `files` has the text of each file by its path in `src/`.
+    /// Parses a crate. `files` maps paths relative to `src/` to their contents.
     pub(super) fn parse(files: &BTreeMap<String, String>) -> Self {
         let mut collector = Collector {
             files,
@@ -42,8 +42,8 @@ impl ModuleTree {
         }
     }
 
-    /// The modules through which a path in the module `from` leads, up to the one that defines
-    /// the item. Imports and re-exports are followed.
+    /// Resolves `path` in module `from`, following imports and re-exports. Returns every module
+    /// visited, up to the defining module.
     pub(super) fn modules_behind(&self, from: &[String], path: &[String]) -> Vec<Segments> {
         let mut resolver = Resolver {
             tree: self,
@@ -55,20 +55,20 @@ impl ModuleTree {
     }
 }
 
-/// What a path or a name stands for.
+/// The result of resolving a path or name.
 enum Meaning {
     Module(Segments),
-    /// Any other item, or something that is imported from another crate.
+    /// A non-module item, or an import from another crate.
     Item,
     Unknown,
 }
 
-/// Follows one path.
+/// Resolves one path.
 struct Resolver<'a> {
     tree: &'a ModuleTree,
-    /// The modules that it has entered.
+    /// The modules visited so far.
     passed: Vec<Segments>,
-    /// The names that are being looked up, each behind its module. Globs can form a circle.
+    /// Lookups in progress, as module path plus name. Guards against glob import cycles.
     open_lookups: Vec<Segments>,
 }
 
@@ -122,7 +122,7 @@ impl Resolver<'_> {
         for glob in &module.globs {
             let passed_before = self.passed.len();
             match self.resolve(scope, &joined(glob, name)) {
-                // A module that lacks the name is not used.
+                // A module that does not provide the name is not a dependency.
                 Meaning::Unknown => self.passed.truncate(passed_before),
                 known => return known,
             }
@@ -131,10 +131,10 @@ impl Resolver<'_> {
     }
 }
 
-/// Walks through the syntax of a crate, and fills in its modules.
+/// Syntax visitor that builds the module tree.
 struct Collector<'a> {
     files: &'a BTreeMap<String, String>,
-    /// The module that it is in.
+    /// The module being visited.
     current: Segments,
     modules: BTreeMap<Segments, Module>,
 }
@@ -158,7 +158,7 @@ impl Collector<'_> {
         }
     }
 
-    /// Reads what follows `prefix` in a `use`. One in a function counts for the whole module.
+    /// Records a `use` tree under `prefix`. Function-local imports are treated as module-wide.
     fn read_import(&mut self, prefix: &[String], tree: &syn::UseTree) {
         match tree {
             syn::UseTree::Path(path) => {
@@ -259,7 +259,7 @@ fn is_for_tests(attribute: &syn::Attribute) -> bool {
     list.path.is_ident("cfg") && (condition == "test" || condition.contains("any(test,"))
 }
 
-/// The name of an item that a path can lead to, unless it is a module.
+/// The name of a nameable item other than a module.
 fn item_name(item: &syn::Item) -> Option<String> {
     let name = match item {
         syn::Item::Const(item) => &item.ident,

@@ -20,7 +20,7 @@ fn accept_covers_its_breaks_and_no_others() {
     repeat(sample(40), |random| {
         let schema = Schema::generate(&[*random.pick(Syntax::VARIANTS); 2], random);
 
-        // Edits of the same type are the most likely ones to hide each other.
+        // Edits within one type are the most likely to mask each other.
         let owner = random.below(schema.types.len());
         let mut edited = schema.clone();
         edited.edit(random);
@@ -92,7 +92,7 @@ fn breaks(report: &CheckReport) -> BTreeSet<String> {
     values
 }
 
-/// A directory in which versions are checked against an old one.
+/// A project directory with a fixed baseline.
 struct Team {
     scratch: Scratch,
     profile: String,
@@ -101,7 +101,7 @@ struct Team {
 impl Team {
     fn new(old: &Version, profile: Profile) -> Self {
         let scratch = Scratch::new();
-        // Otherwise, the files of `accept` would go to the top of the repository around it.
+        // Otherwise, `accept` would write to the root of the enclosing repository.
         scratch.write("protoward.toml", "");
         old.copy_sources(&scratch, "old");
         let profile = format!("--profile={profile}");

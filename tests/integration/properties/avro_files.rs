@@ -1,5 +1,5 @@
-//! In Avro, files are only containers. However the types are spread over them, a check in git, a
-//! check of two directories and an audit have the same findings.
+//! Avro findings do not depend on how types are split across files, whether checking in git,
+//! comparing directories or auditing.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,7 +13,7 @@ const RECORD_COUNT: usize = 6;
 
 const CASES: usize = 100;
 
-/// A record, which is known by its index: `shop.R3`.
+/// A record, named after its index: `shop.R3`.
 #[derive(Clone)]
 struct Record {
     scalar: &'static str,
@@ -43,7 +43,7 @@ impl Record {
     }
 }
 
-/// Replaces the files of a directory. `layout` has the path of the file for each record.
+/// Replaces the files in `directory`. `layout` gives each record's file path.
 fn write(scratch: &Scratch, directory: &str, records: &[Record], layout: &[String]) {
     let _ = fs::remove_dir_all(scratch.path.join(directory));
     for path in layout {

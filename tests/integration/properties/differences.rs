@@ -1,5 +1,4 @@
-//! If `protoc` gives different descriptors for two versions, there is a finding. If they differ
-//! only in what is no change, there is none.
+//! Two versions produce a finding if and only if their normalized `protoc` descriptors differ.
 
 use std::collections::BTreeSet;
 

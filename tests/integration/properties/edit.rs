@@ -1,6 +1,6 @@
-//! Random edits of a schema, one kind for each thing that a declaration has.
+//! Random schema edits, with one kind per declaration property.
 //!
-//! An edit may make the schema invalid, or change nothing. The tests ask `protoc` about both.
+//! An edit can be a no-op or make the schema invalid. The tests use `protoc` to detect both.
 
 use std::fmt;
 
@@ -11,7 +11,6 @@ use super::options::{self, change_one};
 use super::schema::{Schema, Scope, Shape, Syntax, TypeKind, indices};
 use crate::support::random::Random;
 
-/// How many kinds of edits there are.
 pub(super) const KIND_COUNT: usize = FileEdit::VARIANTS.len()
     + TypeEdit::VARIANTS.len()
     + FieldEdit::VARIANTS.len()
@@ -19,7 +18,7 @@ pub(super) const KIND_COUNT: usize = FileEdit::VARIANTS.len()
     + ServiceEdit::VARIANTS.len()
     + MethodEdit::VARIANTS.len();
 
-/// What was done to a schema.
+/// A description of an applied edit.
 pub(super) struct Edit {
     /// Such as `field: Rename`.
     pub kind: String,
@@ -109,7 +108,7 @@ enum MethodEdit {
     Option,
 }
 
-/// Picks a kind of edit. There are many options, so the edit of one gets a third of all cases.
+/// Picks an edit kind. There are many options, so a third of all cases are reserved for them.
 fn pick_kind<K: VariantArray + Copy>(option_edit: K, random: &mut Random) -> K {
     match random.below(3) {
         0 => option_edit,
@@ -118,7 +117,7 @@ fn pick_kind<K: VariantArray + Copy>(option_edit: K, random: &mut Random) -> K {
 }
 
 impl Schema {
-    /// Makes one edit to any declaration.
+    /// Applies one edit to a random declaration.
     pub fn edit(&mut self, random: &mut Random) -> Edit {
         match random.below(10) {
             0 | 1 => self.edit_file(random.below(self.files.len()), random),
@@ -136,7 +135,7 @@ impl Schema {
         }
     }
 
-    /// Makes one edit to a field of a message, or to a value of an enum.
+    /// Applies one edit to a field or enum value of `owner`.
     pub fn edit_member_of(&mut self, owner: usize, random: &mut Random) -> Edit {
         match self.types[owner].kind {
             TypeKind::Message => {
@@ -150,7 +149,7 @@ impl Schema {
         }
     }
 
-    /// Moves a type to the top level of a file, or into a message. That is never where it was.
+    /// Moves a type to a different file or message scope.
     pub fn move_type(&mut self, index: usize, random: &mut Random) {
         let files = (0..self.files.len()).map(Scope::File);
         let messages = self
@@ -221,7 +220,7 @@ impl Schema {
     fn edit_field(&mut self, index: usize, random: &mut Random) -> Edit {
         let mut field = self.fields.remove(index);
         let kind = match (field.shape, field.extension_file) {
-            // Few fields are in a oneof or an extension, so those edits need better odds.
+            // Oneof members and extensions are rare, so favor the edits specific to them.
             (Shape::InOneof(_), _) if random.below(3) == 0 => {
                 *random.pick(&[FieldEdit::RenameOneof, FieldEdit::OneofOption])
             }
@@ -265,7 +264,7 @@ impl Schema {
             }
         }
 
-        // Some options only fit the old type or shape.
+        // Drop options that are invalid for the new type or shape.
         let choices = options::for_field(self, &field);
         field
             .options

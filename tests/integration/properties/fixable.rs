@@ -1,4 +1,4 @@
-//! Applying `--fix` removes what was called fixable, and nothing takes its place.
+//! `--fix` removes every finding reported as fixable, and introduces no new findings.
 
 use std::collections::BTreeMap;
 
@@ -42,7 +42,7 @@ fn random_fixes_remove_what_was_called_fixable() {
         new.run_check(&old, profile, &["--fix"]);
         let after = new.check_against(&old, InputForm::Sources, profile);
 
-        // Others may go, too: the broker does not look at a schema that is as it was.
+        // Other findings can also disappear, since the broker skips unchanged schemas.
         let mut may_remain = problems(before.findings().filter(|finding| !is_fixable(finding)));
         for problem in problems(after.findings()) {
             let Some(index) = may_remain.iter().position(|known| *known == problem) else {
@@ -73,7 +73,7 @@ fn random_fixes_remove_what_was_called_fixable() {
     );
 }
 
-/// Returns a version of a schema that lacks some members or reservations, and may have other edits.
+/// Removes random members or reservations, possibly along with other edits.
 fn with_removals(schema: &Schema, random: &mut Random) -> Schema {
     let mut edited = schema.clone();
     for _ in 0..random.below(MAX_OTHER_EDITS + 1) {
@@ -102,7 +102,7 @@ fn is_fixable(finding: &Finding) -> bool {
     finding.fix.as_ref().is_some_and(|fix| fix.is_complete)
 }
 
-/// Returns how many findings the summary of a report calls fixable.
+/// Parses the number of fixable findings from a report's summary.
 fn promised_count(text: &str) -> usize {
     let Some((before, _)) = text.split_once(" fixable with `--fix`") else {
         return 0;
@@ -111,8 +111,8 @@ fn promised_count(text: &str) -> usize {
     number.parse().expect("a number")
 }
 
-/// Lists the levels and elements of the errors and warnings. Their rules may change: in `api`, a
-/// field that is not reserved becomes one that is only removed.
+/// Lists the level and element of each error and warning. Omits the rule, which can change: in
+/// `api`, reserving a field still leaves a finding for its removal.
 fn problems<'r>(findings: impl Iterator<Item = &'r Finding>) -> Vec<String> {
     findings
         .filter(|finding| finding.level >= Level::Warning)

@@ -15,10 +15,10 @@ const SCALARS: [&str; 9] = [
     "int32", "int64", "uint32", "sint32", "fixed32", "double", "bool", "string", "bytes",
 ];
 
-/// Fields have lower numbers than this.
+/// Exclusive upper bound for field numbers.
 const FIRST_EXTENSION_NUMBER: usize = 100;
 
-/// Extensions have lower numbers than this.
+/// Exclusive upper bound for extension numbers.
 const FIRST_RESERVED_NUMBER: usize = 1_000;
 
 impl Schema {
@@ -88,7 +88,7 @@ impl Schema {
         self.types.len() - 1
     }
 
-    /// Gives a type the visibility that is not implied, or takes it away.
+    /// Toggles a type between default visibility and the explicit opposite.
     pub fn toggle_visibility(&mut self, index: usize) {
         let file_options = &self.files[self.file_of(index)].options;
         let exports_all = file_options.contains_key("features.default_symbol_visibility");
@@ -103,7 +103,7 @@ impl Schema {
 
     pub fn add_reserved(&mut self, owner: usize, random: &mut Random) {
         let name = self.new_name("gone");
-        // Ranges never touch, because two that do mean the same as one.
+        // Keep ranges apart, since adjacent ranges are equivalent to a single range.
         let start = FIRST_RESERVED_NUMBER + self.name_count * 10;
         let reserved = match random.below(2) {
             0 => Reserved::Name(name),
@@ -231,7 +231,7 @@ impl Schema {
         }
     }
 
-    /// Picks a shape for a field of a message. That may add a oneof to it.
+    /// Picks a field shape, possibly adding a oneof to `owner`.
     pub fn random_shape(
         &mut self,
         owner: usize,
@@ -273,7 +273,7 @@ impl Schema {
         }
     }
 
-    /// The types of a file, and those of earlier files that any syntax can use.
+    /// The types in `file`, plus the types it can import from earlier files.
     fn usable_types(&self, file: usize) -> Vec<usize> {
         let mut usable = Vec::new();
         for (index, declared) in self.types.iter().enumerate() {

@@ -1,9 +1,9 @@
-//! Laws that hold for all schemas, tested with random ones through the public API.
+//! Property tests with random schemas, through the public API.
 //!
-//! A random `schema` is `generate`d with some `options`, and changed by an `edit`. `spell` writes
-//! it down, each time in another way. A `version` is the result on disk, and what `protoc` makes of
-//! it. `differences`, `moves`, `accepting` and `fixable` each test one property. So do `reading` and
-//! `avro_files`, with schemas of their own.
+//! `generate` builds a random `schema` with `options`, and `edit` mutates it. `spell` prints it
+//! with random formatting, and `version` writes it to disk and compiles it with `protoc`.
+//! `differences`, `moves`, `accepting` and `fixable` each test one property, as do `reading` and
+//! `avro_files`, which have their own generators.
 
 mod schema;
 mod options;

@@ -1,4 +1,4 @@
-//! Moving or renaming a type that a field uses keeps the findings about its members.
+//! Moving or renaming a field's type preserves the findings for its members.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +11,8 @@ use crate::support::random::{Random, repeat, sample};
 
 const FILE_COUNT: usize = 3;
 
-/// How many members the type has. A renamed type is only recognized if more than half of them keep
-/// their names, so there are more than twice as many as edits.
+/// Rename detection requires more than half of the members to keep their names, so this must be
+/// more than twice `MAX_EDITS`.
 const MEMBER_COUNT: usize = 5;
 const MAX_EDITS: usize = 2;
 
@@ -67,8 +67,8 @@ fn random_moves_keep_the_findings_about_members() {
     );
 }
 
-/// Generates a schema in which a type inherits the same features wherever it is. Otherwise a move
-/// would really change its members.
+/// Generates a schema with the same inherited features in every scope, so that moving a type does
+/// not change its members.
 fn schema_with_equal_files(random: &mut Random) -> Schema {
     let syntax = *random.pick(Syntax::VARIANTS);
     let mut schema = Schema::generate(&[syntax; FILE_COUNT], random);
@@ -88,7 +88,7 @@ fn add_used_type(schema: &mut Schema, random: &mut Random) -> usize {
     let mut users = schema.types_of(TypeKind::Message);
     users.retain(|message| schema.file_of(*message) == last_file);
 
-    // In the first file, its fields only get types that all files can use.
+    // Start in the first file, so that its fields only use types visible from all files.
     let index = schema.add_empty_type(*random.pick(TypeKind::VARIANTS), Scope::File(0));
     schema.types[index].visibility = Visibility::Export;
     for _ in 0..MEMBER_COUNT {
@@ -118,8 +118,8 @@ fn move_or_rename(schema: &mut Schema, index: usize, random: &mut Random) {
     }
 }
 
-/// Whether the type of a field of a message has the message in its name. A move changes that type,
-/// so such a field may have a finding of its own.
+/// Whether a field's type name includes the name of `message`. Moving the message changes that
+/// type, so the field can have its own finding.
 fn is_named_after(value_type: ValueType, message: usize) -> bool {
     matches!(value_type, ValueType::Group(_)) || value_type == ValueType::Named(message)
 }
@@ -129,7 +129,7 @@ fn has_member_named_after(schema: &Schema, message: usize) -> bool {
     fields.any(|field| is_named_after(field.value_type, message))
 }
 
-/// The names of the fields, oneofs or values of a type. No other declaration has one of them.
+/// The names of a type's fields, oneofs or values. They are unique across the schema.
 fn member_names(schema: &Schema, owner: usize) -> BTreeSet<&str> {
     let fields = schema.fields.iter().filter(|field| field.owner == owner);
     let oneofs = schema.oneofs.iter().filter(|oneof| oneof.owner == owner);
@@ -142,7 +142,7 @@ fn member_names(schema: &Schema, owner: usize) -> BTreeSet<&str> {
     names
 }
 
-/// The level, the rule and the simple name of each finding about one of some members.
+/// The level, rule and simple name of each finding for `members`.
 fn findings_about(members: &BTreeSet<&str>, report: &CheckReport) -> Vec<String> {
     let mut findings = Vec::new();
     for finding in report.findings() {

@@ -1,7 +1,7 @@
-//! The options that each kind of declaration can have, and random values for them.
+//! The valid options for each kind of declaration, and random values for them.
 //!
-//! No value here only spells out what is implied, such as `deprecated = false`. That would change
-//! a descriptor without being a change.
+//! Explicit defaults such as `deprecated = false` are omitted, since they change the descriptor but
+//! not its meaning.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ const TEXTS: [&str; 3] = ["first", "second", "third"];
 
 /// Sets or removes one of the options that a declaration can have.
 pub(super) fn change_one(options: &mut Options, choices: &[OptionChoice], random: &mut Random) {
-    // Most options are not set, so an even choice would nearly always add one.
+    // Most options are unset, so a uniform choice would almost always add one.
     let mut candidates: Vec<_> = choices.iter().collect();
     if random.below(2) == 0 {
         candidates.retain(|choice| options.contains_key(&choice.name));
@@ -187,7 +187,7 @@ pub(super) fn for_type(schema: &Schema, index: usize) -> Vec<OptionChoice> {
     choices.not_inherited(schema, declared.scope)
 }
 
-/// The field must not be in the schema, because it is about to be added or put back.
+/// Returns the valid options for `field`, which must not currently be in the schema.
 pub(super) fn for_field(schema: &Schema, field: &Field) -> Vec<OptionChoice> {
     let file = schema.file_of_field(field);
     let syntax = schema.files[file].syntax;
@@ -195,10 +195,10 @@ pub(super) fn for_field(schema: &Schema, field: &Field) -> Vec<OptionChoice> {
     let mut choices = Choices::custom("field");
     choices.add("deprecated", TRUE);
     choices.add("debug_redact", TRUE);
-    // `OPTIONAL` is left out, because it only spells out what is implied.
+    // `OPTIONAL` is omitted because it is the default.
     let behaviors = &["IMMUTABLE", "REQUIRED", "UNORDERED_LIST"];
     choices.add("(google.api.field_behavior)", ListOfWords(behaviors));
-    // Two fields with a JSON name would often have the same one.
+    // Allow only one `json_name` per message, to avoid collisions.
     let mut siblings = schema
         .fields
         .iter()

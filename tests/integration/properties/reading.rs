@@ -1,6 +1,6 @@
-//! Git, two directories and reading every file give the same findings.
+//! Checking in git, comparing directories and reading every file all give the same findings.
 //!
-//! The schemas here have many small files, because this property is about how files depend on each other.
+//! The schemas consist of many small files, to exercise the dependencies between them.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -10,24 +10,24 @@ use serde_json::{Value, json};
 use crate::support::random::{Random, repeat, sample};
 use crate::support::scratch::Scratch;
 
-/// How many files can depend on each other. There are three such groups.
+/// The size of each of the three groups of interdependent files.
 const GROUP_SIZE: usize = 6;
 
 const CASES: usize = 150;
 
-/// A file, which is known by its index. Its messages are named after that: `M3`.
+/// A file, identified by its index. Its message is named after the index: `M3`.
 #[derive(Clone)]
 struct File {
     directory: &'static str,
     package: String,
     imports: Vec<Import>,
-    /// The indices of the messages that it declares. At first, that is only its own.
+    /// Indices of the declared messages. Initially just the file's own index.
     messages: Vec<usize>,
-    /// The type of the field of its message `Shared`, which hides those of outer packages.
+    /// The field type of its `Shared` message, which shadows `Shared` in outer packages.
     shared: Option<&'static str>,
     /// The index of the message that it extends.
     extends: Option<usize>,
-    /// The index of the request of its method, which has an HTTP route.
+    /// The index of the request message for its HTTP-routed method.
     request: Option<usize>,
     is_deleted: bool,
 }
@@ -38,7 +38,7 @@ struct Import {
     is_public: bool,
 }
 
-/// A message with a closed enum. It is known by its index, whichever file declares it.
+/// A message with a closed enum, identified by its index regardless of the declaring file.
 #[derive(Clone)]
 struct Message {
     scalar: &'static str,
@@ -68,7 +68,7 @@ impl Tree {
         tree
     }
 
-    /// Adds a file that only uses what it can see.
+    /// Adds a file that only references visible types.
     fn add_file(&mut self, index: usize, random: &mut Random) {
         let first = index - index % GROUP_SIZE;
         let is_first = index == first;
@@ -124,7 +124,7 @@ impl Tree {
         visible
     }
 
-    /// Makes one edit. A few of them leave a file that does not compile.
+    /// Applies one edit. Some edits make a file invalid.
     fn edit(&mut self, random: &mut Random) {
         let index = random.below(self.files.len());
         let file = &mut self.files[index];
@@ -234,7 +234,7 @@ impl Tree {
         format!("message M{index} {{ {body} enum E {{ A = 0; {more} }} extensions 100 to 200; }}\n")
     }
 
-    /// Replaces the sources of a repository, which may be a new one.
+    /// Writes the sources to `repository`, replacing any existing sources.
     fn write(&self, scratch: &Scratch, repository: &str) {
         for directory in ["api", "common", "moved"] {
             let _ = fs::remove_dir_all(scratch.path.join(repository).join(directory));
@@ -261,7 +261,7 @@ fn reading_fewer_files_keeps_the_findings() {
         let mut tree = Tree::new(random);
         tree.write(&scratch, "before");
         tree.write(&scratch, "repo");
-        // With only one commit, git remembers nothing.
+        // Keep a single commit, so that the history search finds nothing.
         scratch.git(
             "repo",
             &["commit", "-q", "--amend", "--allow-empty", "-m", "old"],
@@ -283,8 +283,7 @@ fn reading_fewer_files_keeps_the_findings() {
     );
 }
 
-/// Checks the same change in three ways. Returns whether there is a finding, and some files were not
-/// read.
+/// Checks the same change in three ways. Returns true if there were both findings and unread files.
 fn compare_ways_of_reading(scratch: &Scratch, random: &mut Random) -> bool {
     let directory = *random.pick(&[".", ".", "api"]);
     let option = *random.pick(&[
@@ -319,7 +318,7 @@ fn compare_ways_of_reading(scratch: &Scratch, random: &mut Random) -> bool {
     in_git["unread"] != 0 && in_git["findings"] != json!([])
 }
 
-/// Returns what a report says, apart from where the old version is.
+/// Extracts the parts of a report that do not depend on the old version's location.
 fn result(subject: &Value) -> Value {
     let select = |list: &str, keys: &[&str]| -> Vec<Vec<Value>> {
         let items = subject[list].as_array().expect(list).iter();

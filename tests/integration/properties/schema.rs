@@ -1,16 +1,15 @@
-//! A schema that is easy to edit: flat lists of declarations, which refer to each other by index.
+//! An easily edited schema model: flat lists of declarations that refer to each other by index.
 //!
-//! So a type can be renamed or moved without touching its users. Nothing here keeps a schema valid.
-//! `protoc` decides that.
+//! Types can be renamed or moved without updating references. Validation is left to `protoc`.
 
 use std::ops::RangeInclusive;
 
 use super::options::Options;
 
-/// Some files, and all that they declare.
+/// A set of files and their declarations.
 #[derive(Clone, Default)]
 pub(super) struct Schema {
-    /// A file can use the types of those before it.
+    /// Each file can use types from earlier files.
     pub files: Vec<File>,
     pub types: Vec<Type>,
     pub fields: Vec<Field>,
@@ -18,18 +17,17 @@ pub(super) struct Schema {
     pub values: Vec<EnumValue>,
     pub services: Vec<Service>,
     pub methods: Vec<Method>,
-    /// How many names were given out.
+    /// Counter for unique names.
     pub name_count: usize,
 }
 
 impl Schema {
-    /// Returns a name that no other declaration has, such as `field12`.
+    /// Returns a unique name, such as `field12`.
     pub fn new_name(&mut self, prefix: &str) -> String {
         self.name_count += 1;
         format!("{prefix}{}", self.name_count)
     }
 
-    /// The file that declares a type.
     pub fn file_of(&self, type_index: usize) -> usize {
         match self.types[type_index].scope {
             Scope::File(file) => file,
@@ -37,12 +35,10 @@ impl Schema {
         }
     }
 
-    /// The file that declares a field.
     pub fn file_of_field(&self, field: &Field) -> usize {
         field.extension_file.unwrap_or(self.file_of(field.owner))
     }
 
-    /// The name of a type with its package and the messages around it.
     pub fn full_name(&self, type_index: usize) -> String {
         let declared = &self.types[type_index];
         match declared.scope {
@@ -51,14 +47,13 @@ impl Schema {
         }
     }
 
-    /// The indices of all types of one kind.
     pub fn types_of(&self, kind: TypeKind) -> Vec<usize> {
         indices(&self.types, |declared| {
             declared.kind == kind && !declared.is_removed
         })
     }
 
-    /// Whether a scope is a certain message, or inside of it.
+    /// Whether `scope` is `message` or nested inside it.
     pub fn is_inside(&self, scope: Scope, message: usize) -> bool {
         match scope {
             Scope::File(_) => false,
@@ -69,7 +64,6 @@ impl Schema {
     }
 }
 
-/// Returns the indices of the items that meet a condition.
 pub(super) fn indices<T>(items: &[T], is_wanted: impl Fn(&T) -> bool) -> Vec<usize> {
     (0..items.len())
         .filter(|index| is_wanted(&items[*index]))
@@ -81,7 +75,7 @@ pub(super) struct File {
     pub name: String,
     pub syntax: Syntax,
     pub package: String,
-    /// Whether it imports the file before it with `import public`.
+    /// Whether it publicly imports the preceding file.
     pub has_public_import: bool,
     pub options: Options,
 }
@@ -106,7 +100,7 @@ pub(super) struct Type {
     pub name: String,
     pub kind: TypeKind,
     pub scope: Scope,
-    /// Only edition 2024 shows it.
+    /// Only emitted in edition 2024.
     pub visibility: Visibility,
     pub reserved: Vec<Reserved>,
     pub extension_range: Option<ExtensionRange>,
@@ -152,25 +146,25 @@ pub(super) struct ExtensionRange {
 #[derive(Clone)]
 pub(super) struct Field {
     pub name: String,
-    /// The message that it is a part of.
+    /// The containing or extended message.
     pub owner: usize,
     /// The file that declares it, if it is an extension.
     pub extension_file: Option<usize>,
     pub number: usize,
     pub shape: Shape,
     pub value_type: ValueType,
-    /// They include `default` and `json_name`.
+    /// Includes `default` and `json_name`.
     pub options: Options,
 }
 
-/// How many values a field has.
+/// A field's cardinality.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Shape {
-    /// One value, in the usual way of its syntax.
+    /// A singular field, in the default form for its syntax.
     Plain,
-    /// `optional`, where the syntax has it.
+    /// `optional`, if the syntax supports it.
     Optional,
-    /// `required`, where the syntax has it.
+    /// `required`, if the syntax supports it.
     Required,
     Repeated,
     /// A map with keys of this type.
@@ -188,7 +182,7 @@ pub(super) enum ValueType {
     Group(&'static str),
 }
 
-/// A oneof. It is only written down if it has members.
+/// Only emitted if it has members.
 #[derive(Clone)]
 pub(super) struct Oneof {
     pub name: String,
@@ -221,7 +215,7 @@ pub(super) struct Method {
     pub options: Options,
 }
 
-/// What a method takes or returns.
+/// A method's request or response.
 #[derive(Clone, Copy)]
 pub(super) struct Payload {
     pub message: usize,

@@ -1,5 +1,5 @@
-//! Writes a schema down. Wherever the language has several ways to say the same, chance decides:
-//! order, comments, quotes, the base of numbers, unused imports and the form of options.
+//! Prints a schema as source, choosing randomly among equivalent spellings: order, comments,
+//! quotes, number bases, unused imports and option syntax.
 
 use itertools::Itertools;
 
@@ -10,7 +10,6 @@ use super::schema::{
 };
 use crate::support::random::Random;
 
-/// Returns the text of one file of a schema.
 pub(super) fn spell_file(schema: &Schema, file: usize, random: &mut Random) -> String {
     let mut speller = Speller {
         schema,
@@ -197,7 +196,7 @@ impl Speller<'_> {
         let mut values: Vec<&EnumValue> = self.schema.values.iter().collect();
         values.retain(|value| value.owner == enumeration);
 
-        // The first value is the default, and the first of some aliases is the name in JSON.
+        // Order matters: the first value is the default, and the first alias is the JSON name.
         let mut lines = Vec::new();
         if !values.iter().map(|value| value.number).all_unique() {
             lines.push("option allow_alias = true;".to_owned());
@@ -286,8 +285,8 @@ impl Speller<'_> {
         format!(" [{}]", self.assignments("", options).join(", "))
     }
 
-    /// Spells options as `name = value`. A message is either one value, or one assignment for each
-    /// of its fields, whose names then have a prefix.
+    /// Prints options as `name = value`. A message value is either one literal or one prefixed
+    /// assignment per field.
     fn assignments(&mut self, prefix: &str, options: &Options) -> Vec<String> {
         let mut groups = Vec::new();
         for (name, value) in options {
@@ -321,7 +320,7 @@ impl Speller<'_> {
         }
     }
 
-    /// Spells a message in text format.
+    /// Prints a message in text format.
     fn message_value(&mut self, fields: &Options) -> String {
         let separator = *self.random.pick(&[" ", ", ", "; "]);
         let mut parts = Vec::new();
@@ -368,7 +367,7 @@ impl Speller<'_> {
         }
     }
 
-    /// Spells a text of ASCII letters, which may be in two pieces or have an escape.
+    /// Prints ASCII letters as a string literal, randomly split or escaped.
     fn text(&mut self, text: &str) -> String {
         let (first, rest) = text.split_at(1);
         match self.random.below(6) {
@@ -389,7 +388,6 @@ impl Speller<'_> {
         }
     }
 
-    /// Tosses a coin.
     fn is_heads(&mut self) -> bool {
         self.random.below(2) == 0
     }

@@ -1,4 +1,4 @@
-//! A version of a schema on disk, what `protoc` makes of it, and the findings between two of them.
+//! Writes schema versions to disk, compiles them with `protoc`, and compares them.
 
 use std::fmt::{self, Write as _};
 use std::fs;
@@ -15,7 +15,7 @@ use super::spell::spell_file;
 use crate::support::random::Random;
 use crate::support::scratch::Scratch;
 
-/// The profiles that report every difference. `pulsar` only asks what the broker rejects.
+/// The profiles that report every difference. `pulsar` only reports broker rejections.
 pub(super) const PROFILES: [Profile; 4] = [
     Profile::Wire,
     Profile::Standard,
@@ -23,7 +23,7 @@ pub(super) const PROFILES: [Profile; 4] = [
     Profile::Api,
 ];
 
-/// The files that define options. All versions have them.
+/// Option definitions included in every version.
 const DEFINITIONS: [(&str, &str); 2] = [
     (
         "custom.proto",
@@ -35,7 +35,7 @@ const DEFINITIONS: [(&str, &str); 2] = [
     ),
 ];
 
-/// The lists in descriptors whose order is only that of declarations.
+/// Descriptor lists whose order is not significant.
 const UNORDERED_LISTS: [&str; 11] = [
     "file",
     "message_type",
@@ -50,7 +50,7 @@ const UNORDERED_LISTS: [&str; 11] = [
     "reserved_name",
 ];
 
-/// `descriptor.proto` as `protoc` has it, and all options that schemas use.
+/// `protoc`'s `descriptor.proto`, plus all options that the schemas use.
 static DESCRIPTOR_TYPES: LazyLock<DescriptorPool> = LazyLock::new(|| {
     let files = [
         "google/protobuf/cpp_features.proto",
@@ -63,13 +63,13 @@ static DESCRIPTOR_TYPES: LazyLock<DescriptorPool> = LazyLock::new(|| {
 /// A schema that `protoc` accepts.
 pub(super) struct Version {
     directory: Scratch,
-    /// The names and texts of its files.
+    /// File names and contents.
     listing: String,
-    /// Its descriptor set, without what is no change.
+    /// The normalized descriptor set.
     pub meaning: DynamicMessage,
 }
 
-/// What the program gets to read.
+/// The input format passed to the check.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum InputForm {
     Sources,
@@ -77,8 +77,7 @@ pub(super) enum InputForm {
 }
 
 impl Version {
-    /// Writes a schema down in some way, and compiles it. Returns `protoc`'s errors if it is
-    /// invalid.
+    /// Writes and compiles a schema. Returns `protoc`'s errors if it is invalid.
     pub fn new(schema: &Schema, random: &mut Random) -> Result<Self, String> {
         let directory = Scratch::new();
         let mut names = Vec::new();
@@ -105,7 +104,6 @@ impl Version {
         })
     }
 
-    /// Checks it against an old version.
     pub fn check_against(&self, old: &Self, form: InputForm, profile: Profile) -> CheckReport {
         let mut subject = Subject::new(self.source(form), [old.source(form)]);
         subject.profile = Some(profile);
@@ -115,7 +113,7 @@ impl Version {
         report
     }
 
-    /// Runs the program on its sources, which `--fix` edits, and returns what it prints.
+    /// Runs `check` on this version's sources and returns the output. `--fix` edits them in place.
     pub fn run_check(&self, old: &Self, profile: Profile, options: &[&str]) -> String {
         let against = old.directory.path.join("sources");
         let against = against.to_string_lossy();
@@ -131,7 +129,7 @@ impl Version {
         self.directory.check(".", &[&args, options].concat()).text
     }
 
-    /// Replaces a directory with its sources.
+    /// Replaces the contents of `directory` with this version's sources.
     pub fn copy_sources(&self, target: &Scratch, directory: &str) {
         let _ = fs::remove_dir_all(target.path.join(directory));
         for entry in fs::read_dir(self.directory.path.join("sources")).expect("a folder") {
@@ -159,7 +157,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// Shows the findings of a report, one on each line.
+/// Formats a report's findings, one per line.
 pub(super) fn list_findings(report: &CheckReport) -> String {
     let describe = |finding: &Finding| {
         let Finding {
@@ -174,7 +172,7 @@ pub(super) fn list_findings(report: &CheckReport) -> String {
     report.findings().map(describe).join("\n")
 }
 
-/// Compiles some files in `sources`, and the definitions of options, to `set.binpb`.
+/// Compiles `files` in `sources`, along with the option definitions, to `set.binpb`.
 fn compile(directory: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
     for (name, text) in DEFINITIONS {
@@ -196,8 +194,8 @@ fn compile(directory: &Scratch, files: &[&str]) -> Result<Vec<u8>, String> {
     Ok(fs::read(directory.path.join("set.binpb")).expect("a descriptor set"))
 }
 
-/// Removes from a descriptor what is no change: plain imports, and the order of declarations.
-/// Decoding has already made all spellings of an option the same.
+/// Removes insignificant differences: plain imports and declaration order. Decoding has already
+/// normalized the options.
 fn normalize(descriptor: &mut DynamicMessage) {
     match descriptor.descriptor().name() {
         "FileDescriptorSet" => list(descriptor, "file").retain(|file| !is_well_known(file)),
@@ -205,7 +203,7 @@ fn normalize(descriptor: &mut DynamicMessage) {
         "DescriptorProto" => rank_oneofs_by_name(descriptor),
         // The first value is the default.
         "EnumDescriptorProto" => list(descriptor, "value")[1..].sort_by_cached_key(sort_key),
-        // Braces after a method are options, even if they are empty.
+        // Empty braces after a method still create an options message.
         "MethodDescriptorProto" => drop(descriptor.get_field_by_name_mut("options")),
         _ => {}
     }
@@ -222,7 +220,7 @@ fn normalize(descriptor: &mut DynamicMessage) {
     }
 }
 
-/// Whether a file comes with `protoc`. It is only in a set because of a plain import.
+/// Whether a file ships with `protoc`. These only appear in a set through plain imports.
 fn is_well_known(file: &Value) -> bool {
     let file = file.as_message().expect("a file");
     let package = file.get_field_by_name("package").expect("a field");
@@ -265,7 +263,7 @@ fn as_index(value: &Value) -> usize {
     number.try_into().expect("an index")
 }
 
-/// The bytes of a descriptor, which start with its name, or those of a name.
+/// Returns the bytes of a name, or of an encoded descriptor, which starts with its name.
 fn sort_key(value: &Value) -> Vec<u8> {
     match value.as_message() {
         Some(descriptor) => descriptor.encode_to_vec(),

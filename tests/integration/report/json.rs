@@ -1,4 +1,4 @@
-//! JSON output fits its published schemas.
+//! JSON output conforms to its published schemas.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -22,7 +22,7 @@ const SCHEMAS: [(&str, &str); 3] = [
     ),
 ];
 
-/// The schema of a command's output. Some refer to the schema of `check`, which becomes one of their definitions.
+/// Returns a command's output schema, embedding the `check` schema to resolve references to it.
 fn schema(command: &str) -> Value {
     let (_, text) = SCHEMAS
         .iter()
@@ -61,7 +61,7 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             .args(["--format", "json"])
             .output()
             .expect("the program starts");
-        // A usage error has no JSON. It must be the one that the snapshot has.
+        // Usage errors produce no JSON. The error must match the snapshot.
         if ended.stdout.is_empty() {
             assert_eq!(ended.status.code(), Some(2), "{words:?}");
             let mut documented = support::protoward();

@@ -19,7 +19,6 @@ use serde_json::Value;
 
 use crate::support::scratch::Scratch;
 
-/// The names of all formats.
 pub(crate) const FORMATS: [&str; 9] = [
     "text", "short", "json", "markdown", "github", "gitlab", "sarif", "junit", "broker",
 ];
@@ -36,12 +35,12 @@ const EXAMPLE_FILES: [&str; 5] = [
 /// The results of one run in all formats but `broker`, which would change the profile.
 struct Reports {
     exit: i32,
-    /// Each report, by the name of its format.
+    /// Reports by format name.
     texts: BTreeMap<&'static str, String>,
 }
 
 impl Reports {
-    /// Runs `protoward check` in a folder. The arguments are separated by spaces.
+    /// Runs `protoward check` in `directory` with space-separated `args`.
     fn from_check(directory: &Scratch, args: &str) -> Self {
         let formats: Vec<&str> = FORMATS
             .into_iter()
@@ -60,7 +59,7 @@ impl Reports {
         for format in formats {
             let path = directory.path.join(format!("{format}.out"));
             texts.insert(format, fs::read_to_string(&path).expect(&output.text));
-            // A later run in this folder must not pass with the reports of this one.
+            // Prevent a later run from passing on stale reports.
             fs::remove_file(path).expect("a file");
         }
 
@@ -74,13 +73,12 @@ impl Reports {
         &self.texts[format]
     }
 
-    /// Parses the report in a format that is based on JSON.
+    /// Parses a JSON-based report.
     fn json(&self, format: &str) -> Value {
         serde_json::from_str(self.text(format)).expect("JSON")
     }
 
-    /// All `findings`, `errors` or `notices` in the JSON report: first those of each subject, and
-    /// then those that belong to none.
+    /// All `findings`, `errors` or `notices` in the JSON report: per subject first, then run-level.
     fn all(&self, key: &str) -> Vec<Value> {
         let report = self.json("json");
 
@@ -93,15 +91,15 @@ impl Reports {
     }
 }
 
-/// The items of a JSON array. Any other value has none.
+/// The items of a JSON array, or an empty slice for other values.
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
 /// Creates a repository with a copy of `tests/data/report/`.
 ///
-/// Its subjects have breaking changes, an accepted one, an undecided comparison, a warning, a
-/// notice, an unreadable input, and texts with markup.
+/// Its subjects cover breaking changes, an accepted break, an undecided comparison, a warning, a
+/// note, an unreadable input, and text containing markup.
 fn example_directory() -> Scratch {
     let directory = Scratch::new();
     directory.git(".", &["init", "-q"]);
@@ -114,13 +112,12 @@ fn example_directory() -> Scratch {
     directory
 }
 
-/// The reports on all subjects of the example.
+/// The reports for all example subjects.
 fn example() -> Reports {
     Reports::from_check(&example_directory(), "")
 }
 
-/// The reports on the example, and on runs with denied warnings, refusals, no findings, and no
-/// subject.
+/// The example reports, plus runs with denied warnings, rejections, no findings, and no subject.
 fn cases() -> [Reports; 6] {
     let command_lines = [
         "",

@@ -132,8 +132,7 @@ fn all_formats_agree_with_the_exit_code() {
             );
         }
 
-        // `broker` says what the broker does, which the settings do not change. They still decide
-        // the exit code.
+        // Settings affect the exit code, but not the `broker` output.
         if args.contains("--root") && exit != 2 {
             let text = directory.transcript(&format!("{args} --format broker"));
             assert!(
@@ -159,7 +158,7 @@ fn all_formats_agree_with_the_exit_code() {
     );
 }
 
-/// The exit code that follows from the findings and errors in the JSON report.
+/// Derives the expected exit code from the JSON report.
 fn exit_code_from_json(reports: &Reports) -> i32 {
     let mut failing = reports.all("findings");
     failing.retain(|finding| finding["level"] == "error" && finding["allowed"].is_null());
@@ -175,7 +174,7 @@ fn exit_code_from_json(reports: &Reports) -> i32 {
     }
 }
 
-/// Asserts that the formats that state a verdict state that of the exit code.
+/// Asserts that every reported verdict matches the exit code.
 fn assert_verdicts_agree(reports: &Reports, about: &str) {
     let verdict = match reports.exit {
         0 => "compatible",
@@ -193,7 +192,7 @@ fn assert_verdicts_agree(reports: &Reports, about: &str) {
     );
 }
 
-/// The names of formats, each with whether its report shows that the check failed.
+/// For each format, whether its report indicates failure.
 fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
     let lines = |format| reports.text(format).lines();
     let text = !lines("text")
@@ -223,7 +222,7 @@ fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
     ]
 }
 
-/// Whether a count at the root of the JUnit report is not zero.
+/// Whether the `count` attribute of the JUnit root element is nonzero.
 fn junit_has_any(reports: &Reports, count: &str) -> bool {
     let junit = roxmltree::Document::parse(reports.text("junit")).expect("XML");
     junit.root_element().attribute(count) != Some("0")

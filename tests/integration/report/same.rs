@@ -1,4 +1,4 @@
-//! Every format has an entry for each finding and unreadable input that JSON has.
+//! Every format reports the same findings and unreadable inputs as JSON.
 
 use serde_json::Value;
 
@@ -17,7 +17,7 @@ fn texts(values: &[Value], pointer: &str) -> Vec<String> {
         .collect()
 }
 
-/// The rules and the kinds of errors in a format, sorted.
+/// The sorted rule IDs and error kinds in a report.
 fn ids(reports: &Reports, format: &str) -> Vec<String> {
     let between = |start: &str, end: &str| {
         let id = |line: &str| Some(line.split_once(start)?.1.split_once(end)?.0.to_owned());

@@ -1,6 +1,6 @@
-//! SARIF output fits the schema of the OASIS standard, and its fingerprints are stable.
+//! SARIF output conforms to the OASIS schema, and its fingerprints are stable.
 //!
-//! `sarif-2.1.0.schema.json` is published by Microsoft. Its license is next to it.
+//! `sarif-2.1.0.schema.json` is published by Microsoft. Its license is in the same directory.
 
 use std::collections::BTreeSet;
 

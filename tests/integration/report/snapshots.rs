@@ -11,7 +11,7 @@ fn formats_match_their_snapshots() {
             "broker" => example_directory().transcript("topic --format broker --quiet"),
             _ => reports.text(format).to_owned(),
         };
-        // The list of rules changes for other reasons, and has a test of its own.
+        // The rule list changes independently and is tested separately.
         if format == "sarif" {
             let mut log = reports.json(format);
             log["runs"][0]["tool"]["driver"]["rules"] = "[RULES]".into();

@@ -1,4 +1,4 @@
-//! `protoc` 36.2 and our parser accept the same sources and read the same facts from them.
+//! `protoc` 36.2 and our parser accept the same sources and produce equivalent descriptors.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,7 +20,7 @@ pub(crate) fn protoc(directory: &Path, name: &str) -> Result<Vec<u8>, String> {
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let include = protoc_bin_vendored::include_path().expect("includes");
     let temporary = crate::tests::temporary_directory();
-    // Next to the source if that is a scratch directory.
+    // Write next to the source if it is in a scratch directory.
     let out = if directory.starts_with(&temporary) {
         directory.join(format!("{name}.binpb"))
     } else {
@@ -49,7 +49,7 @@ pub(crate) fn protoc(directory: &Path, name: &str) -> Result<Vec<u8>, String> {
     }
 }
 
-/// The first difference between our descriptors and those of `protoc`.
+/// The first difference between our descriptors and `protoc`'s.
 fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<String> {
     let mut theirs = decode_set(theirs).expect("a descriptor set");
     let mut files: Vec<FileDescriptor<'_>> =
@@ -57,7 +57,7 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
     let mut our_options = known_options(&mut files);
     for (name, wanted) in known_options(&mut theirs) {
         let options = our_options.remove(&name).unwrap_or_default();
-        // Our copies of these files lack most options.
+        // Our bundled copies omit most options.
         if options != wanted && bundled(&name).is_none() {
             return Some(format!(
                 "{name}: our options {options:?}, theirs {wanted:?}"
@@ -88,8 +88,8 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
     }
 }
 
-/// Removes the options and the format from all files. Returns the values of the options that we
-/// know and that `protoc` keeps, for each declaration of each file.
+/// Strips the options and format from all files. Returns the values of the known options that
+/// `protoc` retains, per file and declaration.
 fn known_options(files: &mut [FileDescriptor<'_>]) -> BTreeMap<String, Vec<Vec<String>>> {
     let mut by_file = BTreeMap::new();
     for file in files {
@@ -111,7 +111,7 @@ fn known_options(files: &mut [FileDescriptor<'_>]) -> BTreeMap<String, Vec<Vec<S
     by_file
 }
 
-/// Resets the visibility of all types, because `protoc` leaves its default out of descriptors.
+/// Resets the visibility of all types, because `protoc` omits the default from descriptors.
 fn without_visibility(mut pool: Pool) -> Pool {
     for message in &mut pool.messages {
         message.visibility = Visibility::Exported;
@@ -122,7 +122,7 @@ fn without_visibility(mut pool: Pool) -> Pool {
     pool
 }
 
-/// Describes the first line in which two texts differ, up to the end of the shorter one.
+/// Describes the first differing line, ignoring extra trailing lines.
 fn first_different_line(ours: &str, theirs: &str) -> Option<String> {
     for (index, (ours, theirs)) in ours.lines().zip(theirs.lines()).enumerate() {
         if ours != theirs {
@@ -132,7 +132,7 @@ fn first_different_line(ours: &str, theirs: &str) -> Option<String> {
     None
 }
 
-/// Removes differences that are expected between the descriptor of a source and a linked one.
+/// Removes the expected differences between unlinked and linked descriptors.
 fn normalize(file: &mut FileDescriptor<'_>, wanted: &FileDescriptor<'_>) {
     for (ours, theirs) in file.messages.iter_mut().zip(&wanted.messages) {
         normalize_message(ours, theirs);
@@ -171,7 +171,7 @@ fn normalize_field(ours: &mut FieldDescriptor<'_>, theirs: &FieldDescriptor<'_>)
     if let (Some(name), Some(wanted)) = (&mut ours.extendee, &theirs.extendee) {
         absolute(name, wanted);
     }
-    // The linker compares the values. Their texts may differ.
+    // Defaults can be spelled differently. Their values are compared after linking.
     if let (Some(text), Some(wanted)) = (&mut ours.default, &theirs.default) {
         **text = wanted.to_string().into();
     }
@@ -221,7 +221,8 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
     message.messages.iter_mut().for_each(sort_message);
 }
 
-/// Keeps only features that affect how data is read: those of `FeatureSet`, two of Java, and whether other languages have any.
+/// Keeps only the features that affect decoding: the core `FeatureSet`, two Java features, and the
+/// presence of other languages' features.
 fn merge(features: &mut EncodedFeatures) {
     let mut fields = records(features.as_bytes());
     fields.retain(|field| field.number != u64::from(feature_set::DEFAULT_SYMBOL_VISIBILITY));
@@ -307,7 +308,8 @@ fn records(mut bytes: &[u8]) -> Vec<Record> {
     out
 }
 
-/// The difference between our result for a file and that of `protoc`. `None` if there is none, or if `protoc` rejects the file.
+/// Compares our result for a file with `protoc`'s. Returns `None` if they agree or `protoc` rejects
+/// the file.
 pub(crate) fn disagreement(directory: &Path, name: &str) -> Option<String> {
     let set = protoc(directory, name).ok()?;
     let sources = Sources::load(directory, name);
@@ -468,7 +470,7 @@ fn single_constructs() {
     );
 }
 
-/// All sources in `examples/`, or in the import directory that the environment variable `PROTO_CORPUS` names.
+/// Tests all sources in `examples/`, or in the import directory given by `PROTO_CORPUS`.
 #[test]
 fn examples_or_another_corpus() {
     let named = std::env::var("PROTO_CORPUS");

@@ -1,9 +1,9 @@
-//! Each common mistake leads to one error, at the right place.
+//! Each common syntax error is reported once, at the right location.
 
 use crate::lang::protobuf::syntax::parse;
 use crate::model::position;
 
-/// Replaces `$` in the examples. A mistake must not lead to errors in this message.
+/// Substituted for `$` in the examples. Errors must not cascade into this message.
 const MESSAGE: &str = "message M {\n  int32 a = 1;\n  int32 b = 2;\n  string c = 3;\n}\n";
 
 /// The errors of a source with their positions.
@@ -27,10 +27,10 @@ fn check(start: &str, examples: &[(&str, &str)]) {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The error for a text that does not start like a Protobuf source.
+/// The error for input that does not start like a Protobuf source.
 const UNKNOWN: &str = "1:1: expected a top-level statement";
 
-/// Sources that go wrong at their start, each with its error.
+/// Sources with an invalid first statement, and their expected errors.
 const IN_THE_FIRST_STATEMENT: &[(&str, &str)] = &[
     ("$", "2:3: proto2 fields need a label"),
     (
@@ -53,10 +53,7 @@ const IN_THE_FIRST_STATEMENT: &[(&str, &str)] = &[
         "syntax = proto3;\n$",
         "1:10: expected a string, found `proto3`",
     ),
-    (
-        "syntax = \"proto3;\n$",
-        "1:10: the string has no closing quote",
-    ),
+    ("syntax = \"proto3;\n$", "1:10: unterminated string"),
     (
         "syntax = “proto3”;\n$",
         "1:10: non-ASCII characters are only allowed in strings and comments",
@@ -76,7 +73,7 @@ const IN_THE_FIRST_STATEMENT: &[(&str, &str)] = &[
     ("Syntax = \"proto3\";\n$", UNKNOWN),
     (
         "package a;\nsyntax = \"proto3\";\n$",
-        "2:1: `syntax` has to be the first statement",
+        "2:1: `syntax` must be the first statement",
     ),
     (
         "# Orders: don't rename them\nsyntax = \"proto3\";\n$",
@@ -109,7 +106,7 @@ fn in_the_first_statement() {
     check("", IN_THE_FIRST_STATEMENT);
 }
 
-/// Texts that follow a line with `syntax = "proto3";`, each with its error.
+/// Snippets appended to `syntax = "proto3";`, and their expected errors.
 const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
     (
         "message A {\n  int32 a = 1;\n",
@@ -169,10 +166,10 @@ const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
         "message A {\n  int32 a\x08= 1;\n}\n$",
         "3:10: control characters are only allowed in strings and comments",
     ),
-    ("/* Orders\n$", "2:1: the comment is not closed"),
+    ("/* Orders\n$", "2:1: unterminated block comment"),
     (
         "message A {\n  int32 a = 1; /* old\n}\n$",
-        "3:16: the comment is not closed",
+        "3:16: unterminated block comment",
     ),
     (
         "/* Orders\n$/* Items */\n$",
@@ -180,7 +177,7 @@ const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
     ),
     (
         "import \"a.proto;\nimport \"b.proto\";\n$",
-        "2:8: the string has no closing quote",
+        "2:8: unterminated string",
     ),
     (
         "option java_package = \"C:\\dir\\path\";\n$",
@@ -190,13 +187,10 @@ const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
         "import “a.proto”;\n$",
         "2:8: non-ASCII characters are only allowed in strings and comments",
     ),
-    (
-        "option java_package = \"a;\n$",
-        "2:23: the string has no closing quote",
-    ),
+    ("option java_package = \"a;\n$", "2:23: unterminated string"),
     (
         "message A {\n  int32 a = 1 [json_name = \"b];\n}\n$",
-        "3:28: the string has no closing quote",
+        "3:28: unterminated string",
     ),
     (
         "message A {\n  reserved \"a, \"b\";\n}\n$",
@@ -204,7 +198,7 @@ const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
     ),
     (
         "message A {\n  option allow_alias = true;\n}\n$",
-        "3:10: `allow_alias` is an option of enums",
+        "3:10: `allow_alias` only applies to enums",
     ),
     (
         "message A {\n  M m = 1;\n  option map_entry = true;\n}\n$",
@@ -250,7 +244,7 @@ fn in_features() {
                 "option features.presence = IMPLICIT;\n$",
                 "2:8: unknown feature `presence`",
             ),
-            (&many, "2:8: cannot read these features"),
+            (&many, "2:8: invalid `features` option"),
         ],
     );
 }

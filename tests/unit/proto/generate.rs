@@ -1,11 +1,10 @@
-//! Generates realistic schemas of several files in all syntaxes and editions, the same ones in every run.
+//! Deterministically generates realistic multi-file schemas in all syntaxes and editions.
 //!
-//! Almost all are valid. Both parsers must reject the others.
+//! Almost all are valid. Both parsers must reject the rest.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
-/// An empty directory.
 pub(crate) fn scratch(name: &str) -> PathBuf {
     let directory = crate::tests::temporary_directory().join("proto").join(name);
     let _ = std::fs::remove_dir_all(&directory);
@@ -31,7 +30,7 @@ struct Known {
     kind: TypeKind,
 }
 
-/// What a type is, as far as that limits its uses.
+/// The properties that restrict where a type can be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TypeKind {
     Message { extensible: bool },
@@ -275,7 +274,7 @@ impl Writer {
         self.type_name(|kind| matches!(kind, TypeKind::Message { .. }))
     }
 
-    /// The name of a random enum that a field in this file can have as its type.
+    /// The name of a random enum that is a valid field type in this file.
     fn enum_name(&mut self) -> Option<String> {
         let must_be_open = self.dialect == Proto3 || (self.editions() && self.implicit);
         self.type_name(|kind| match kind {
@@ -284,7 +283,7 @@ impl Writer {
         })
     }
 
-    /// A relative or absolute name of a random type that fits. `None` if no such type is visible.
+    /// The relative or absolute name of a random visible type that satisfies `fits`, if any.
     fn type_name(&mut self, fits: impl Fn(TypeKind) -> bool) -> Option<String> {
         let fitting: Vec<Known> = self
             .known
@@ -561,7 +560,7 @@ impl Writer {
     }
 }
 
-/// A number in lower-case letters.
+/// Encodes a number as lowercase letters.
 fn letters(mut number: usize) -> String {
     let mut out = String::new();
     loop {

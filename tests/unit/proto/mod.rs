@@ -12,12 +12,12 @@ use std::path::{Path, PathBuf};
 use crate::lang::protobuf::syntax::{ParsedProto, bundled, parse};
 use crate::model::position;
 
-/// The folder with small sources of one construct each, and with the verdicts of `protoc` on them.
+/// The directory of single-construct sources and `protoc`'s verdicts on them.
 fn micro_directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/proto/micro")
 }
 
-/// A source and all that it imports, directly or not.
+/// A source and its transitive imports.
 #[derive(Default)]
 struct Sources {
     /// Imports come before the files that import them.
@@ -29,13 +29,13 @@ struct Sources {
 }
 
 struct SourceFile {
-    /// The name by which other files import this one.
+    /// The import path.
     name: String,
     text: Vec<u8>,
 }
 
 impl Sources {
-    /// Loads a file and its imports from a folder or from the well-known files.
+    /// Loads a file and its imports from `directory` or the well-known files.
     fn load(directory: &Path, name: &str) -> Self {
         let mut sources = Self::default();
         sources.add_with_imports(directory, name);
@@ -69,7 +69,7 @@ impl Sources {
             .collect()
     }
 
-    /// All errors in the files, in the format of a compiler: `a.proto:3:14: message`.
+    /// All errors, formatted as `a.proto:3:14: message`.
     fn errors(&self) -> Vec<String> {
         let mut errors = Vec::new();
         for SourceFile { name, text } in &self.files {
@@ -85,7 +85,7 @@ impl Sources {
     }
 }
 
-/// The text of a file in the folder, or else that of the well-known file with this name.
+/// Reads `name` from `directory`, falling back to the well-known files.
 fn read_source(directory: &Path, name: &str) -> Option<Vec<u8>> {
     match std::fs::read(directory.join(name)) {
         Ok(text) => Some(text),

@@ -21,7 +21,7 @@ message Item { extensions 100; }
 service Desk { rpc Sell(Order) returns (stream Order); }
 "#;
 
-/// A path in the descriptor of [`SOURCE`], and the text that it leads to, if any.
+/// A descriptor path in [`SOURCE`], and the expected text of its span, if any.
 type Part = (&'static [i32], Option<&'static str>);
 
 const PARTS: [Part; 30] = [

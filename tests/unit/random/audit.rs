@@ -36,7 +36,7 @@ fn random_history(random: &mut Random) -> Subject {
     subject
 }
 
-/// The check of one version against others, with the settings of a history.
+/// Builds a check of one version against others, using the settings of `history`.
 fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> Subject {
     let versions = &history.inputs.against;
     let Subject { inputs, .. } =
@@ -47,7 +47,7 @@ fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> 
     }
 }
 
-/// The name and the broker's line for each version of a topic that a check refuses as a consumer.
+/// The name and broker log line of each topic version that `check` rejects as a consumer.
 fn rejected_consumers(history: &Subject) -> Vec<(String, String)> {
     let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
     let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
@@ -92,7 +92,7 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             )),
             of_steps
         );
-        // A consumer can be refused although every step is compatible.
+        // A consumer can be rejected even if every step is compatible.
         let rejected = result
             .rejected_clients
             .iter()
@@ -123,7 +123,7 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
     assert!(verdicts.len() >= 3, "{verdicts:?}");
 }
 
-/// Asserts that the audit of a history agrees with the check of its version with this index.
+/// Asserts that the audit agrees with the check of version `index`.
 fn assert_same_findings(
     history: &Subject,
     audited: &AuditReport,
@@ -136,7 +136,7 @@ fn assert_same_findings(
         let proposed = finding.newest().proposed.as_ref();
         proposed.is_some_and(|version| version.name() == name)
     };
-    // A file in Editions is refused in each version, but an audit only says so for the first one.
+    // An Editions file is rejected in every version, but an audit only reports the first.
     let is_about_edit = |finding: &&Finding| finding.registry_reasons != ["INVALID_SCHEMA"];
     let of_version = audited.findings().filter(is_of_version);
     let ours: BTreeSet<_> = of_version.filter(is_about_edit).map(key).collect();
@@ -171,7 +171,7 @@ fn broken_elements<'a>(findings: impl Iterator<Item = &'a Finding>) -> BTreeSet<
 #[test]
 fn each_cell_of_an_audit_is_the_check_of_two_versions() {
     repeat(sample(150), |random| {
-        // In this profile, an edit can fail a check although every reader understands every writer.
+        // Skip `api`, where an edit can fail even if every reader can read every writer.
         let mut history = random_history(random);
         history.profile = history.profile.filter(|profile| *profile != Profile::Api);
         let report = audit(&history);

@@ -1,4 +1,4 @@
-//! Random edits of a file, both common and odd ones.
+//! Random file edits, both common and unusual.
 
 use std::borrow::Cow;
 
@@ -43,7 +43,7 @@ pub(crate) fn versions(edits: usize, random: &mut Random) -> [FileDescriptor<'st
     [old, new]
 }
 
-/// A file after random edits. The reference runtime may refuse to build it.
+/// Applies random edits. The reference runtime may reject the result.
 pub(crate) fn edited(
     file: &FileDescriptor<'static>,
     edits: usize,
@@ -90,7 +90,7 @@ fn types(file: &FileDescriptor<'_>) -> Vec<(String, bool)> {
         .collect()
 }
 
-/// Sets one feature, mostly one that the contract covers.
+/// Sets a random feature, usually one covered by the contract.
 fn set_feature(features: &mut EncodedFeatures, random: &mut Random) {
     let end = if random.below(12) == 0 {
         FEATURES.len()
@@ -202,7 +202,7 @@ fn plain() -> FieldDescriptor<'static> {
     }
 }
 
-/// Adds a oneof or edits one, or makes a field explicitly optional, for which compilers generate a oneof.
+/// Adds or edits a oneof, or makes a field explicitly optional, which creates a synthetic oneof.
 fn edit_oneofs(message: &mut MessageDescriptor<'static>, random: &mut Random) {
     let oneofs = message.oneofs.len();
     match random.below(3) {

@@ -37,7 +37,7 @@ pub(crate) fn random_file(random: &mut Random) -> FileDescriptor<'static> {
     }
 }
 
-/// The message `M{index}`. Its fields use messages and enums below these counts.
+/// Generates `M{index}`, whose fields can use the first `messages` messages and `enums` enums.
 fn message(
     index: usize,
     syntax: &str,

@@ -1,4 +1,5 @@
-//! Every format stays well-formed, whatever names and texts contain, and none of them can control a terminal or a CI runner.
+//! Every format stays well-formed for arbitrary names and text, and cannot be used to inject
+//! terminal or CI runner commands.
 
 use std::sync::Arc;
 
@@ -15,7 +16,7 @@ fn written(format: Format, report: &CheckReport) -> String {
     crate::tests::render(format, ReportView::Check(report)).stdout
 }
 
-/// What ends lines, commands, elements or attributes, or controls a terminal.
+/// Delimiters of lines, commands, elements and attributes, and terminal control sequences.
 const SPECIAL: [&str; 29] = [
     "|",
     "`",
@@ -63,7 +64,7 @@ fn number(random: &mut Random) -> u32 {
     u32::try_from(random.next() % (1 << 32)).expect("32 bits")
 }
 
-/// A position that may be impossible, in a line that may not have it.
+/// A random location, possibly invalid or out of range for its line.
 fn location(random: &mut Random) -> Option<Location> {
     let mut place = || {
         if random.below(5) == 0 {
@@ -85,7 +86,7 @@ fn location(random: &mut Random) -> Option<Location> {
     })
 }
 
-/// Two findings, an error and a notice.
+/// Two findings, an error and a note.
 fn report(random: &mut Random) -> CheckReport {
     let schema = |kind| format!("syntax = 'proto3'; message M {{ {kind} a = 1; {kind} b = 2; }}");
     let mut report = check(&subject(
@@ -175,7 +176,8 @@ fn every_format_stays_well_formed() {
     });
 }
 
-/// An independent parser finds only our own markup, and two rows for the errors and one for the accepted break.
+/// Asserts that an independent parser sees only our own markup, with two error rows and one row for
+/// the accepted break.
 fn check_markdown(markdown: &str) {
     let (mut rows, mut headings) = (0, 0);
     for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {

@@ -1,4 +1,4 @@
-//! Properties of all schemas, checked on random ones.
+//! Property tests on random schemas.
 
 use std::collections::BTreeSet;
 
@@ -87,7 +87,7 @@ fn an_added_field_breaks_nothing() {
 #[test]
 fn files_have_the_findings_of_all_topics() {
     let mut count = 0;
-    // Rare cases, such as maps whose keys become required, need more than the usual number.
+    // Rare cases, such as map keys becoming required, need extra iterations.
     repeat(CASES.max(500), |random| {
         let files = versions(1 + random.below(7), random);
         if files.iter().any(|file| schema_of(file).is_none()) {
@@ -110,8 +110,8 @@ fn files_have_the_findings_of_all_topics() {
             "{topics:?}, but {together:?}"
         );
         for (rule, element) in together.difference(&topics) {
-            // The broker does not compare the enum of a field that has another problem. And it
-            // pairs fields by number, so it misses the key and value of a renumbered map.
+            // The broker skips a field's enum if the field has another violation. It also pairs
+            // fields by number, so it misses the key and value of a renumbered map.
             let is_renumbered = topics.contains(&("FIELD_NUMBER_CHANGED", element.clone()));
             assert!(
                 *rule == "ENUM_VALUE_NOT_READABLE" || is_renumbered,
@@ -157,7 +157,7 @@ fn findings(subject: &Subject) -> BTreeSet<(&'static str, String)> {
         .collect()
 }
 
-/// The same declarations in another order. The first value of an enum is its default and stays.
+/// Reorders the declarations, except for each enum's first value, which is its default.
 fn reordered(mut file: FileDescriptor<'static>, by: usize) -> FileDescriptor<'static> {
     fn turn<T>(list: &mut [T], by: usize) {
         list.rotate_left(by % list.len().max(1));
@@ -173,7 +173,7 @@ fn reordered(mut file: FileDescriptor<'static>, by: usize) -> FileDescriptor<'st
     file
 }
 
-/// The same schema with other names for everything except the root message and the values of enums.
+/// Renames everything except the root message and enum values.
 fn renamed(mut file: FileDescriptor<'static>) -> FileDescriptor<'static> {
     fn rename_fields(message: &mut MessageDescriptor<'static>) {
         for field in &mut message.fields {

@@ -114,7 +114,8 @@ fn on_the_order_of_decisions() {
         let Some(history) = history else { return };
         let name = *random.pick(&STRATEGIES);
         let proposed = &history[1 + random.below(2)];
-        // The checker looks at whatever it is given, but a strategy without `_TRANSITIVE` selects only the latest version.
+        // The checker compares every version it receives, but a non-transitive strategy selects
+        // only the latest.
         let existing = if name.ends_with("_TRANSITIVE") {
             &history[..]
         } else {
@@ -127,7 +128,7 @@ fn on_the_order_of_decisions() {
             .filter(|it| it.level == Level::Error)
             .collect();
         let decisions = decide(name, existing, Some(proposed)).decisions;
-        // A finding contains all occurrences of a change. Its position is that of the first one.
+        // A finding contains all occurrences of a change, and is ordered by the first.
         let first = errors.first().map(|finding| {
             let occurrence = &finding.occurrences[0];
             let version = occurrence.existing.as_ref().map(|it| it.name());

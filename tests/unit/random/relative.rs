@@ -1,4 +1,4 @@
-//! Replaces absolute type names by relative ones, adds types that hide others, and distributes types over several files.
+//! Makes type names relative, adds shadowing types, and spreads types across files.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,8 @@ use crate::lang::protobuf::descriptor::{
     EnumDescriptor, FileDescriptor, Kind, MessageDescriptor, ServiceDescriptor,
 };
 
-/// Returns the file after its imports. Some type names may then be unresolved, or refer to another type.
+/// Returns the imports followed by the file. Some type names may no longer resolve, or resolve to a
+/// different type.
 pub(crate) fn spread(
     mut file: FileDescriptor<'static>,
     random: &mut Random,
@@ -44,7 +45,7 @@ fn imports(
         ..FileDescriptor::default()
     };
     let mut enums = empty("enums.proto", "law");
-    // A package can hide types, too. It cannot have the name of a service.
+    // A package can also shadow types, but cannot share a name with a service.
     let packages = if file.services.is_empty() {
         &["law", "law.law", "other"][..]
     } else {
@@ -74,7 +75,7 @@ fn imports(
     }
 }
 
-/// Declares types and services that hide other types or the package.
+/// Declares types and services that shadow other types or the package.
 fn hide(file: &mut FileDescriptor<'static>, types: &[String], random: &mut Random) {
     for message in &mut file.messages {
         if random.below(3) > 0 {
@@ -112,7 +113,7 @@ fn hide(file: &mut FileDescriptor<'static>, types: &[String], random: &mut Rando
     }
 }
 
-/// Removes the first parts of type names.
+/// Strips leading components from type names.
 fn shorten(message: &mut MessageDescriptor<'static>, random: &mut Random) {
     for field in &mut message.fields {
         let Some(name) = &field.type_name else {

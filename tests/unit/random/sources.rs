@@ -1,4 +1,4 @@
-//! Our parser and `protoc` read the same facts from random sources.
+//! Our parser and `protoc` produce equivalent descriptors for random sources.
 
 use super::{repeat, sample};
 use crate::tests::proto::differential::{disagreement, protoc};

@@ -10,7 +10,7 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    /// The limit of both support scans.
+    /// Starts with the limit for the two support scans.
     pub(super) fn new() -> Self {
         Self {
             work: 0,
@@ -35,7 +35,7 @@ impl Budget {
         }
     }
 
-    /// Sets the limit of the rest of the comparison.
+    /// Sets the limit for the rest of the comparison.
     pub(super) fn set_limit(&mut self) {
         self.graph = self.work;
         self.limit = 100_000.min(16 * self.graph);

@@ -27,7 +27,7 @@ pub(crate) fn both(
 pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Reading {
     let mut wanted = super::can_read(&writer.1, &reader.1);
     for finding in &mut wanted.findings {
-        // Our facts are already as short as in the broker's line.
+        // Our paths are already truncated as in the broker's log line.
         finding.path = super::cut(&finding.path, 768);
     }
     let reading = can_read(&writer.0, &reader.0);
@@ -43,7 +43,7 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
     wanted
 }
 
-/// A claim that the broker rejects, in the format of the reference.
+/// Converts a violation that the broker rejects to the reference format.
 pub(crate) fn finding(violation: &ProtobufViolation) -> Finding {
     let facts = violation.broker_rejection.as_deref().expect("a rejection");
     let rest = match facts {

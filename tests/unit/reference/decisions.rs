@@ -8,9 +8,9 @@ pub(crate) struct Stored {
     pub(crate) side: Side,
 }
 
-/// A finding. If it is about an existing schema, also the index of that schema and the direction.
+/// A finding, with the existing schema's index and the direction if applicable.
 #[derive(Debug, PartialEq)]
-pub(crate) struct AcceptFile {
+pub(crate) struct Decision {
     pub(crate) of: Option<(usize, &'static str)>,
     pub(crate) finding: Finding,
 }
@@ -19,12 +19,12 @@ pub(crate) struct AcceptFile {
 #[derive(Default)]
 pub(crate) struct Outcome {
     /// All findings, in order.
-    pub(crate) decisions: Vec<AcceptFile>,
+    pub(crate) decisions: Vec<Decision>,
     /// The direction and the result of each comparison.
     pub(crate) readings: Vec<(&'static str, Reading)>,
 }
 
-/// Checks a proposed schema against the existing ones, as the strategy with this name demands.
+/// Checks a proposed schema against the existing schemas under `strategy`.
 pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stored>) -> Outcome {
     let reject = |rule, rest: String| {
         let finding = Finding {
@@ -34,7 +34,7 @@ pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stor
             rest,
         };
         Outcome {
-            decisions: vec![AcceptFile { of: None, finding }],
+            decisions: vec![Decision { of: None, finding }],
             readings: Vec::new(),
         }
     };
@@ -66,7 +66,7 @@ pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stor
     }
     for (index, direction, reading) in &readings {
         let all = reading.findings.iter().cloned();
-        decisions.extend(all.map(|finding| AcceptFile {
+        decisions.extend(all.map(|finding| Decision {
             of: Some((*index, *direction)),
             finding,
         }));

@@ -84,7 +84,7 @@ fn integer(text: &str) -> Option<i128> {
         .map(|value| sign * value)
 }
 
-/// A floating-point number in a spelling that Rust and Java read alike.
+/// Accepts only float spellings that Rust and Java parse identically.
 fn decimal(text: &str) -> Option<&str> {
     match text {
         "inf" | "-inf" | "nan" => Some(text),
@@ -98,7 +98,8 @@ fn decimal(text: &str) -> Option<&str> {
     }
 }
 
-/// How Java prints a floating-point number: with at least two digits, so `two` replaces `shortest` if that has only one.
+/// Formats a float like Java, which prints at least two digits. Uses `two` if `shortest` has only
+/// one.
 fn java(shortest: &str, two: &str) -> String {
     match shortest {
         "inf" => return "Infinity".to_owned(),
@@ -137,7 +138,7 @@ fn java(shortest: &str, two: &str) -> String {
     }
 }
 
-/// The contents of a string with C escapes.
+/// Decodes C escapes.
 fn bytes(text: &str) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     let mut rest: Vec<u8> = text.bytes().rev().collect();

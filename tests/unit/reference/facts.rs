@@ -27,12 +27,11 @@ pub(crate) struct File {
 pub(crate) struct Message {
     pub(crate) name: String,
     pub(crate) file: File,
-    /// The message and the ones that contain it, from the inside out, each with its unsupported features.
+    /// The message and its enclosing messages, innermost first, with their unsupported features.
     pub(crate) scopes: Vec<(String, Option<String>)>,
     pub(crate) extensible: bool,
-    /// Whether it is the entry of a map.
     pub(crate) map_entry: bool,
-    /// In ascending order of their numbers.
+    /// Sorted by number.
     pub(crate) fields: Vec<Field>,
     /// In declaration order.
     pub(crate) oneofs: Vec<Oneof>,
@@ -145,7 +144,7 @@ pub(super) fn side(files: &[FileDescriptor<'_>], root_file: &str, root: &str) ->
     })
 }
 
-/// A file and its imports. If several files have the same name, the last one counts.
+/// Collects a file and its imports. If names are duplicated, the last file wins.
 fn reach<'f, 'a>(
     files: &'f [FileDescriptor<'a>],
     name: &str,
@@ -238,7 +237,7 @@ impl<'f, 'a> Types<'f, 'a> {
         message.or_else(|| self.enumeration(name).map(|found| found.around.file))
     }
 
-    /// The type of a field, if it is a message or an enum as the field says.
+    /// Resolves a field's type name, if the target matches the declared `kind`.
     fn named(
         &self,
         name: &str,

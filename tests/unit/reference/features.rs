@@ -1,4 +1,4 @@
-//! Sections 4 and 6: feature sets, and the features of an element after merging all sets around it.
+//! Sections 4 and 6: feature sets and feature inheritance.
 
 use crate::lang::protobuf::descriptor::FileDescriptor;
 
@@ -223,7 +223,7 @@ impl Features {
         defaults.inside(file.features.as_bytes())
     }
 
-    /// The features inside an element that has a feature set.
+    /// Applies an element's feature set on top of the inherited features.
     pub(super) fn inside(self, set: &[u8]) -> Self {
         Self {
             required: explicit(set, 1).map_or(self.required, |value| value == 3),

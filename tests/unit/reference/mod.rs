@@ -57,7 +57,7 @@ pub(crate) struct Reading {
     pub(crate) work: Option<[u64; 3]>,
 }
 
-/// A schema: the root file of a set with all that it imports, and the full name of the root message.
+/// Builds a schema from a root file, its imports, and the root message's full name.
 pub(crate) fn side(files: &[FileDescriptor<'_>], root_file: &str, root: &str) -> Option<Side> {
     facts::side(files, root_file, root)
 }
@@ -87,7 +87,7 @@ pub(crate) fn can_read(writer: &Side, reader: &Side) -> Reading {
     }
 }
 
-/// Section 3: a text that is too long ends with three dots.
+/// Section 3: truncates long text with `...`.
 fn cut(text: &str, most: usize) -> String {
     let units: Vec<u16> = text.encode_utf16().collect();
     if units.len() <= most {

@@ -3,7 +3,7 @@
 use super::facts::Types;
 use crate::lang::protobuf::descriptor::FileDescriptor;
 
-/// The full name of the type of a field in `message`, if the file can use such a type.
+/// Resolves a type name used in `message` to its full name, if the type is visible from `file`.
 pub(super) fn full(
     name: &str,
     message: &str,
@@ -31,7 +31,7 @@ pub(super) fn full(
             })
     };
     let first = name.split('.').next()?;
-    // From the innermost scope outwards. The first scope that contains the first part of the name decides.
+    // Search outwards. The first scope that contains the name's first component wins.
     let mut scope = message;
     loop {
         if is_hit(&format!("{scope}.{first}")) {
@@ -84,7 +84,7 @@ fn is_service(file: &FileDescriptor<'_>, name: &str) -> bool {
         .any(|service| inside == Some(&*service.name))
 }
 
-/// Whether a name is that of a file's package or of a parent package.
+/// Whether `name` is the file's package or a parent package.
 fn is_package(file: &FileDescriptor<'_>, name: &str) -> bool {
     file.package
         .strip_prefix(name)

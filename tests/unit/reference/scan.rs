@@ -4,7 +4,7 @@ use super::budget::Budget;
 use super::facts::{File, Side};
 use super::{Finding, cut};
 
-/// What a scan has visited.
+/// The state of a scan.
 struct Scan<'s> {
     side: &'s str,
     files: Vec<String>,
@@ -37,7 +37,7 @@ pub(super) fn scan(schema: &Side, side: &str, budget: &mut Budget, findings: &mu
 }
 
 impl Scan<'_> {
-    /// The types of its message fields, in ascending order of the field numbers.
+    /// Scans a message and returns the types of its message fields, in field number order.
     fn message(&mut self, schema: &Side, name: &str) -> Vec<String> {
         let message = schema.message(name);
         self.charge(1, name);
@@ -106,7 +106,7 @@ impl Scan<'_> {
         }
     }
 
-    /// From the inside out, until a scope that was already visited.
+    /// Scans scopes outwards, stopping at the first one already visited.
     fn scopes(&mut self, scopes: &[(String, Option<String>)], path: &str) {
         for (scope, features) in scopes {
             if self.scopes.contains(scope) {

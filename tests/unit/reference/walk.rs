@@ -167,7 +167,8 @@ impl Walk<'_> {
         } else {
             self.values(written, read, path);
         }
-        // The broker stops at the first finding. The others are those that would be left without it.
+        // The broker stops at the first finding. Continue with the findings that would remain once
+        // it is fixed.
         let (Some(old), Some(new)) = (&written.target, &read.target) else {
             return;
         };
@@ -303,7 +304,7 @@ fn enum_conflicts(writer: &Enum, reader: &Enum) -> Vec<(String, String)> {
     out
 }
 
-/// The terms of section 3.
+/// The type names from section 3.
 fn kind(kind: Kind) -> &'static str {
     match kind {
         Kind::Double => "DOUBLE",

@@ -1,4 +1,4 @@
-//! The target for live registries: a local server gives the answers that the input lists.
+//! Fuzz target for live registries. A local server replays the responses in the input.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -8,14 +8,15 @@ use super::{write_all, write_audits};
 use crate::source::{self, Inputs};
 use crate::{AuditReport, Source, Subject, Verdict, audit, check};
 
-/// The statuses that an answer can have. Those of a busy server are missing, because the client would wait.
+/// Possible response statuses. Omits "server busy" statuses, which would make the client wait.
 const STATUSES: [&str; 7] = ["200", "401", "403", "404", "405", "422", "500"];
 
-/// What the server answers, and what it was asked.
+/// The server's scripted responses and request log.
 struct Exchange {
-    /// Lines with the end of a path, a status and a body. The order of parallel requests does not change what they get.
+    /// One response per line: path suffix, status and body. Matching is independent of request
+    /// order.
     answers: String,
-    /// The method and the path of each request, and the status of its answer.
+    /// The method, path and response status of each request.
     requests: Vec<(String, String, &'static str)>,
 }
 
@@ -36,8 +37,8 @@ static ADDRESS: LazyLock<String> = LazyLock::new(|| {
     address
 });
 
-/// A line with a topic, a subject or a pattern, a line with a proposed schema (empty for an audit), and the answers. Returns whether
-/// there is a finding.
+/// Input lines: a topic, subject or pattern; a proposed schema (empty for an audit); then the
+/// responses. Returns whether there is a finding.
 pub(crate) fn live_registry(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(bytes);
     let [name, proposed, answers] = text.splitn(3, '\n').collect::<Vec<_>>()[..] else {
@@ -112,7 +113,7 @@ fn exchange() -> MutexGuard<'static, Exchange> {
     EXCHANGE.lock().expect("no panic with the lock")
 }
 
-/// Answers one request with the first line that fits its path, or else with 404.
+/// Responds with the first line that matches the request path, or 404.
 fn answer(mut stream: &TcpStream) -> io::Result<()> {
     let (method, path) = read_request(stream)?;
     let mut exchange = exchange();

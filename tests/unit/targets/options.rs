@@ -1,5 +1,5 @@
-//! The targets for options. Their inputs are only the interesting parts of two sources, one in each line, so that most mutations
-//! reach the rules instead of ending as syntax errors.
+//! Fuzz targets for options. Each input line is a fragment inserted into a source template, so that
+//! most mutations reach the rules instead of causing syntax errors.
 
 use super::check_texts;
 use crate::output::{Format, ReportView};
@@ -18,7 +18,7 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
     };
     let is_route = |finding: &Finding| finding.rule.id == "HTTP_ROUTE_CHANGED";
     let [old, new] = lines(bytes);
-    // It could end the option.
+    // A semicolon could end the option early.
     if old.contains(';') {
         return false;
     }
@@ -60,7 +60,7 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
 /// validation is tighter.
 pub(crate) fn validation(bytes: &[u8]) -> bool {
     let [field_type, old, new, old_rest, new_rest] = lines(bytes);
-    // They could end the field, or hide a part of it.
+    // These could end the field early or comment out part of it.
     if [&field_type, &old, &new]
         .iter()
         .any(|line| line.contains(';') || line.contains("/*"))
@@ -85,7 +85,7 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
 
     let report = check_texts(&before, &after);
     render(Format::Text, ReportView::Check(&report));
-    // An example inside `f` shows that the old options skipped its message, and refused less.
+    // An example inside `f` means that the old options skipped its message, and so rejected less.
     let is_about_value = |finding: &Finding| {
         let consequence = finding.description.consequence.as_ref();
         finding.element == "M.f" && consequence.is_some_and(|text| !text.contains("`f."))
@@ -106,7 +106,7 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
     report.findings().any(is_tighter)
 }
 
-/// The first lines. Missing ones are empty.
+/// The first `N` lines, padded with empty strings.
 fn lines<const N: usize>(bytes: &[u8]) -> [String; N] {
     let mut lines = bytes.split(|byte| *byte == b'\n');
     std::array::from_fn(|_| String::from_utf8_lossy(lines.next().unwrap_or_default()).into_owned())

@@ -1,49 +1,47 @@
-//! Why a reader does not fit a writer, in terms of the declarations that people wrote.
+//! Describes reader/writer incompatibilities in terms of source declarations.
 
 use crate::lang::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::{shorten, shorten_value};
 
-/// Why a reader does not fit a writer.
+/// A reason why a reader is incompatible with a writer.
 #[derive(Debug)]
 pub struct Incompatibility {
-    /// What is wrong.
     pub kind: IncompatibilityKind,
-    /// The full name of the declaration, as in the new version if that has it.
+    /// The full name of the declaration, preferring its name in the new version.
     pub element: String,
-    /// What each version has there.
     pub change: Change,
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
-    /// Whether it is inside the member of a union that would fit otherwise.
+    /// Whether the incompatibility is inside a union member that would otherwise match.
     pub(super) is_in_union: bool,
 }
 
-/// The kinds of [`Incompatibility`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum IncompatibilityKind {
-    /// The types are of different kinds, and the writer's cannot be promoted.
+    /// The types are of different kinds, and the writer's type cannot be promoted.
     Type,
-    /// No member of the reader's union is like the type of the writer.
+    /// No member of the reader's union matches the writer's type.
     UnionMember,
-    /// Two named types have different short names, and the reader has no alias for the writer's.
+    /// Two named types have different short names, and the reader has no matching alias.
     Name,
     /// Two fixed types have different sizes.
     Size,
-    /// The writer lacks a field, and the reader has no default for it.
+    /// A reader field is missing from the writer and has no default.
     MissingDefault,
-    /// The reader's enum lacks a symbol, and has no default.
+    /// The reader's enum is missing a symbol and has no default.
     MissingSymbol,
-    /// The name and the aliases of a field of the reader match several fields of the writer.
+    /// A reader field matches several writer fields through its name and aliases.
     AmbiguousAlias,
 }
 
 impl Incompatibility {
-    /// Returns Avro's name for it. An ambiguous alias has none, because it ends Avro's check.
+    /// Returns Avro's name for this incompatibility, or `None` for an ambiguous alias, which aborts
+    /// Avro's check.
     pub fn name(&self) -> Option<&'static str> {
         Some(match self.kind {
             IncompatibilityKind::AmbiguousAlias => return None,
-            // Avro does not say why a member does not fit.
+            // Avro does not report why a union member failed to match.
             _ if self.is_in_union => "MISSING_UNION_BRANCH",
             IncompatibilityKind::UnionMember => "MISSING_UNION_BRANCH",
             IncompatibilityKind::Type => "TYPE_MISMATCH",
@@ -55,29 +53,28 @@ impl Incompatibility {
     }
 }
 
-/// Where people have to look if the types that are being compared do not fit.
+/// The declaration to blame if the types being compared are incompatible.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct IncompatiblePlace {
-    /// The named types around them, or else the types at the top level.
+    /// The enclosing named types, or the root types if there are none.
     pub(super) types: WriterReader<TypeId>,
     pub(super) part: IncompatiblePart,
 }
 
-/// The part of two types that does not fit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum IncompatiblePart {
-    /// They are at the top level, and do not fit as a whole.
+    /// The root types as a whole.
     Root,
     Name,
     Size,
-    /// The symbol of the writer with this index.
+    /// The writer's symbol at this index.
     Symbol(usize),
-    /// The field with this index, in each record that has it.
+    /// A field, identified by its index in each record that contains it.
     Field(WriterReader<Option<usize>>),
 }
 
 impl IncompatiblePlace {
-    /// Returns the full name of its declaration, as in the new version if that has it.
+    /// Returns the full name of the declaration, preferring its name in the new version.
     pub(super) fn element(self, schemas: OldNew<&AvroSchema>, direction: Direction) -> String {
         let ids = self.types.versions(direction);
         let type_name = schemas.new.describe(ids.new);
@@ -99,8 +96,8 @@ impl IncompatiblePlace {
         })
     }
 
-    /// Returns the change that a finding shows for this place: the old and the new type, name or
-    /// size. A version has no value if it lacks the field or the symbol.
+    /// Returns the old and new type, name or size to show in a finding. The value is absent for a
+    /// version without the field or symbol.
     pub(super) fn change(self, schemas: OldNew<&AvroSchema>, direction: Direction) -> Change {
         let ids = self.types.versions(direction);
         let types = schemas.types(ids);
@@ -115,7 +112,7 @@ impl IncompatiblePlace {
                 let sizes = types.map(|fixed| Some(fixed.kind.describe_size()));
                 (Property::option("size"), sizes)
             }
-            // The symbol is part of the element's name, so the values only say who has it.
+            // The element name already includes the symbol, so only record its presence.
             IncompatiblePart::Symbol(_) => {
                 let presence = WriterReader {
                     writer: Some("present".to_owned()),
@@ -133,7 +130,7 @@ impl IncompatiblePlace {
         Change::optional(property, values.map(|value| value.map(shorten_value)))
     }
 
-    /// Returns the byte offset of its declaration in each version that has it.
+    /// Returns the byte offset of the declaration in each version that contains it.
     pub(super) fn offsets(
         self,
         schemas: OldNew<&AvroSchema>,

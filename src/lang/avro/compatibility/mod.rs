@@ -1,10 +1,10 @@
-//! Avro's check of a reader and a writer, which Confluent's registry uses.
+//! Avro's reader/writer compatibility check, as used by Confluent's registry.
 //!
-//! Avro for Java has two checks. The one in `resolve` prepares to read data, and is Pulsar's. This
-//! one follows the specification instead: it cares about the names of records and the symbols of
-//! enums, takes any member of a union that fits, and never looks at the value of a default.
+//! Avro for Java has two checks. Pulsar uses schema resolution (see `resolve`), which prepares to
+//! read data. The check in this module follows the specification instead: it compares record names
+//! and enum symbols, accepts any compatible union member, and never inspects default values.
 //!
-//! `walk` finds what does not fit, and `incompatibility` says where people have to look for it.
+//! `walk` finds incompatibilities, and `incompatibility` maps them to declarations.
 
 mod incompatibility;
 mod walk;
@@ -15,8 +15,8 @@ use super::schema::AvroSchema;
 use super::stack::on_large_stack;
 use crate::model::{Direction, OldNew};
 
-/// Returns all reasons why the reader of a direction does not fit the writer, or `None` if the
-/// schemas are too complex to tell.
+/// Returns every incompatibility in the given direction, or `None` if the schemas are too complex
+/// to check.
 pub fn incompatibilities(
     versions: OldNew<&AvroSchema>,
     direction: Direction,

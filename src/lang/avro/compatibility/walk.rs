@@ -1,8 +1,8 @@
-//! Walks through two schemas side by side.
+//! Walks two schemas side by side.
 //!
-//! A reader's union tries its members in turn, so the walk also compares types that turn out not to
-//! matter. That is why each pair of named types keeps its own flaws, and only those that the top
-//! level leads to are collected in the end.
+//! Each member of a reader's union is tried in turn, so the walk also compares types that turn out
+//! to be irrelevant. Flaws are therefore stored per pair of named types, and only those reachable
+//! from the root are collected at the end.
 
 use std::cell::OnceCell;
 
@@ -18,13 +18,13 @@ use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeI
 use crate::lang::avro::stack::MAX_DEPTH;
 use crate::model::{Direction, OldNew, WriterReader};
 
-/// Limits the time and the memory for unions of thousands of types, where all pairs are compared.
+/// Bounds time and memory for unions of thousands of types, where every pair is compared.
 const MAX_STEPS: usize = 4_000_000;
 
-/// Limits the memory for the results. One is enough for the verdict.
+/// Bounds the size of the result. A single incompatibility is enough for the verdict.
 const MAX_INCOMPATIBILITIES: usize = 10_000;
 
-/// Returns all incompatibilities, or `None` if a limit was reached. This needs a large stack.
+/// Returns all incompatibilities, or `None` if a limit was reached. Requires a large stack.
 pub(super) fn incompatibilities(
     versions: OldNew<&AvroSchema>,
     direction: Direction,
@@ -47,11 +47,11 @@ pub(super) fn incompatibilities(
     Some(walk.trace_to_causes(flaws))
 }
 
-/// A lead to an [`Incompatibility`]. It only consists of ids, because most leads are dropped.
+/// A potential [`Incompatibility`]. Holds only IDs, because most flaws are discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Flaw {
     cause: FlawCause,
-    /// Whether it is in a member of the reader's union.
+    /// Whether the flaw is inside a member of the reader's union.
     is_in_union: bool,
 }
 
@@ -71,22 +71,22 @@ impl IncompatiblePlace {
     }
 }
 
-/// The state of a walk. Its methods return the flaws of two types, or `None` at a limit.
+/// The state of a walk. Methods return the flaws in a pair of types, or `None` if they hit a limit.
 struct CompatibilityWalk<'a> {
     schemas: WriterReader<&'a AvroSchema>,
     direction: Direction,
-    /// Only needed to explain a missing member of a union.
+    /// Computed lazily, since it is only needed to explain a missing union member.
     renamed_records: OnceCell<HashSet<OldNew<TypeId>>>,
-    /// The flaws of the named types that were compared. Those that are being compared have none,
-    /// so that a record can contain itself.
+    /// Cached flaws for each pair of named types. A pair still in progress has an empty entry, so
+    /// that the walk terminates on recursive records.
     flaws_by_types: HashMap<WriterReader<TypeId>, Vec<Flaw>>,
     steps: usize,
     depth: usize,
 }
 
 impl CompatibilityWalk<'_> {
-    /// Compares a type of the writer with one of the reader. `place` is the field that has them, or
-    /// the top level, and is blamed if they do not fit.
+    /// Compares a writer type with a reader type. A mismatch is attributed to `place`, which is the
+    /// enclosing field or the root.
     fn compare(
         &mut self,
         ids: WriterReader<TypeId>,
@@ -103,7 +103,7 @@ impl CompatibilityWalk<'_> {
         flaws
     }
 
-    /// Applies the rule for the kinds of the two types. An empty list means that they fit.
+    /// Dispatches on the kinds of the two types. Returns an empty list if they are compatible.
     fn compare_by_kind(
         &mut self,
         ids: WriterReader<TypeId>,
@@ -111,7 +111,7 @@ impl CompatibilityWalk<'_> {
     ) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         match (&types.writer.kind, &types.reader.kind) {
-            // Any member of the writer's union can be in the data.
+            // The data can contain any member of the writer's union.
             (AvroKind::Union(members), _) => {
                 let mut flaws = Vec::new();
                 for &writer in members {
@@ -130,8 +130,8 @@ impl CompatibilityWalk<'_> {
         }
     }
 
-    /// Looks for a member of the reader's union that fits. If there is none, the flaws are those of
-    /// the first one that is like the writer's type, because that is where the edit was made.
+    /// Looks for a compatible member in the reader's union. If there is none, returns the flaws of
+    /// the first member with a matching kind and name, since that is the member that was edited.
     fn compare_with_members(
         &mut self,
         writer: TypeId,
@@ -162,7 +162,7 @@ impl CompatibilityWalk<'_> {
         Some(flaws)
     }
 
-    /// Blames a record's new name if it was renamed, and otherwise the union that lacks it.
+    /// Blames the record's new name if it was renamed, and the union otherwise.
     fn missing_member(&self, writer: TypeId, members: &[TypeId], place: IncompatiblePlace) -> Flaw {
         let versions = self.schemas.versions(self.direction);
         let renamed = self.renamed_records.get_or_init(|| {
@@ -182,7 +182,7 @@ impl CompatibilityWalk<'_> {
         place.flaw(IncompatibilityKind::UnionMember)
     }
 
-    /// Compares two records, enums or fixed types, unless that is or was done already.
+    /// Compares two records, enums or fixed types, visiting each pair only once.
     fn compare_named_types(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         if !self.flaws_by_types.contains_key(&ids) {
             self.flaws_by_types.insert(ids, Vec::new());
@@ -199,8 +199,8 @@ impl CompatibilityWalk<'_> {
         }])
     }
 
-    /// Compares two named types of the same kind: their names, and their sizes, symbols or fields.
-    /// A check that is for another kind finds nothing.
+    /// Compares the names, sizes, symbols and fields of two named types of the same kind. Checks
+    /// that do not apply to that kind are no-ops.
     fn compare_definitions(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let types = self.schemas.types(ids);
         let kinds = types.map(|avro_type| &avro_type.kind);
@@ -222,9 +222,8 @@ impl CompatibilityWalk<'_> {
         Some(flaws)
     }
 
-    /// Checks that each field of the reader's record gets a value: from exactly one field of the
-    /// writer, whose type has to fit, or else from its default. Other fields of the writer are
-    /// skipped.
+    /// Checks that each reader field gets a value, either from exactly one writer field of a
+    /// compatible type or from its default. Extra writer fields are ignored.
     fn compare_fields(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Flaw>> {
         let fields = self.schemas.types(ids).map(|record| record.kind.fields());
         let names = fields.writer.iter().map(|field| &*field.name);
@@ -258,8 +257,8 @@ impl CompatibilityWalk<'_> {
         Some(flaws)
     }
 
-    /// Follows the flaws at the top level into the named types that they point at, and describes
-    /// each place where something does not fit. Stops at [`MAX_INCOMPATIBILITIES`].
+    /// Follows the top-level flaws through named types and describes each root cause. Stops at
+    /// [`MAX_INCOMPATIBILITIES`].
     fn trace_to_causes(&self, top_level: Vec<Flaw>) -> Vec<Incompatibility> {
         let direction = self.direction;
         let versions = self.schemas.versions(direction);
@@ -283,7 +282,7 @@ impl CompatibilityWalk<'_> {
                     is_in_union: flaw.is_in_union,
                 }),
                 FlawCause::Inside(ids) => {
-                    // The last one that is pushed is the first to be taken.
+                    // Push in reverse so that flaws are popped in order.
                     for inner in self.flaws_by_types[&ids].iter().rev() {
                         pending.push(Flaw {
                             cause: inner.cause,
@@ -297,8 +296,8 @@ impl CompatibilityWalk<'_> {
     }
 }
 
-/// Returns the indices of the writer's symbols that the reader's enum cannot read. If it has a
-/// default, it can read all.
+/// Returns the indices of the writer's symbols that the reader cannot read. An enum with a default
+/// can read any symbol.
 fn unreadable_symbols(kinds: WriterReader<&AvroKind>) -> Vec<usize> {
     if kinds.reader.default_symbol().is_some() {
         return Vec::new();
@@ -310,13 +309,14 @@ fn unreadable_symbols(kinds: WriterReader<&AvroKind>) -> Vec<usize> {
         .collect()
 }
 
-/// Whether two types are of the same kind, or are primitives of which the writer's can be promoted.
+/// Whether both types are of the same kind, or the writer's primitive is promotable to the
+/// reader's.
 fn have_matching_kinds(types: WriterReader<&AvroType>) -> bool {
     types.writer.kind.keyword() == types.reader.kind.keyword()
         || types.writer.promotes_to(types.reader)
 }
 
-/// Whether two types have the same short name or none, or the reader has an alias for the writer.
+/// Whether the types are unnamed, share a short name, or are linked by a reader alias.
 fn have_matching_names(types: WriterReader<&AvroType>) -> bool {
     let Some(names) = types.map(AvroType::full_name).both() else {
         return true;
@@ -328,7 +328,7 @@ fn have_matching_names(types: WriterReader<&AvroType>) -> bool {
     writer.short_name() == reader.short_name() || (can_be_alias && reader.has_alias(names.writer))
 }
 
-/// Returns the indices of the writer's fields that have the name or an alias of a reader's field.
+/// Returns the indices of the writer fields that match a reader field by name or alias.
 fn matching_fields(field: &AvroField, writer_indices: &HashMap<&str, usize>) -> Vec<usize> {
     let aliases = field.aliases.iter().map(|alias| &**alias).unique();
     let names = std::iter::once(&*field.name).chain(aliases);

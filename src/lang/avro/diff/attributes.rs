@@ -1,8 +1,8 @@
-//! Compares the attributes that Avro does not use to read data, such as `doc`, `logicalType` and
+//! Compares attributes that do not affect decoding, such as `doc`, `logicalType` and
 //! `connect.name`.
 //!
-//! A field can have the same attribute in several places: on itself, and on each unnamed type in
-//! its type. Those are one property, so that an attribute that moves is one change.
+//! The same attribute can appear on a field and on each unnamed type within its type. All
+//! occurrences are treated as one property, so moving an attribute is a single change.
 
 use std::collections::BTreeMap;
 
@@ -11,15 +11,15 @@ use itertools::{EitherOrBoth, Itertools};
 use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue, member_index};
 use crate::model::{Change, OldNew, Property};
 
-/// Words that stand for something other than a string, if they have no quotes.
+/// Strings that would look like non-string values if printed without quotes.
 const RESERVED_WORDS: [&str; 6] = ["absent", "false", "inf", "NaN", "null", "true"];
 
-/// What has an attribute.
+/// Where an attribute is attached.
 #[derive(Clone, Copy)]
 pub(super) enum AttributePlace {
     /// The named type or the field itself.
     Declaration,
-    /// An unnamed type in the type of a field or a schema, with its keyword in each version.
+    /// An unnamed type within a field's type or the root type. Holds its keyword in each version.
     Part(OldNew<&'static str>),
 }
 
@@ -29,20 +29,20 @@ struct ChangedAttribute<'a> {
     values: OldNew<Option<&'a JsonNode>>,
 }
 
-/// The attributes that differ in a declaration.
+/// The changed attributes of one declaration.
 #[derive(Default)]
 pub(super) struct AttributeChanges<'a> {
     by_key: BTreeMap<&'a str, Vec<ChangedAttribute<'a>>>,
 }
 
 impl<'a> AttributeChanges<'a> {
-    /// Compares the attributes of a named type or a field itself.
+    /// Compares the attributes set directly on a named type or field.
     pub(super) fn compare_declared(&mut self, old: &'a [JsonMember], new: &'a [JsonMember]) {
         self.compare(AttributePlace::Declaration, OldNew { old, new });
     }
 
-    /// Records the attributes that were added, removed or changed in one place. Both lists of
-    /// `members` have to be sorted by key.
+    /// Records the attributes added, removed or changed at `place`. Both `members` lists must be
+    /// sorted by key.
     pub(super) fn compare(&mut self, place: AttributePlace, members: OldNew<&'a [JsonMember]>) {
         let key_order = |old: &&JsonMember, new: &&JsonMember| old.key.cmp(&new.key);
         for merged in members.old.iter().merge_join_by(members.new, key_order) {
@@ -76,7 +76,7 @@ impl<'a> AttributeChanges<'a> {
     }
 }
 
-/// Returns whether an attribute only spells out what the others imply: the scale 0 of a decimal.
+/// Returns whether an attribute is redundant. The only such case is a decimal's scale of 0.
 fn is_implied(member: &JsonMember, all: &[JsonMember]) -> bool {
     let is_zero = matches!(&member.node.value, JsonValue::Integer(digits) if &**digits == "0");
     if &*member.key != "scale" || !is_zero {
@@ -110,7 +110,7 @@ fn texts_with_places(places: &[ChangedAttribute<'_>]) -> OldNew<Option<String>> 
     })
 }
 
-/// Writes a value as JSON. A string has no quotes if it cannot be mistaken for anything else.
+/// Formats a value as JSON, omitting the quotes around a string when that is unambiguous.
 pub(super) fn value_text(node: &JsonNode) -> String {
     if let Some(text) = node.value.as_str()
         && text.starts_with(char::is_alphabetic)

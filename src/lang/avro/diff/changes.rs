@@ -1,7 +1,7 @@
 //! Compares two versions of one declaration.
 //!
-//! The structs and enums of a schema are taken apart without `..` here. So an attribute that is
-//! added to one of them does not compile until it is compared.
+//! Schema structs and enums are deliberately destructured without `..` here, so adding an attribute
+//! is a compile error until this module compares it.
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -14,7 +14,7 @@ use crate::lang::avro::schema::{
 use crate::model::{Change, OldNew, Property};
 use crate::wording::{shorten_value, simple_name};
 
-/// Returns the changes of the type at the top level, apart from those inside named types.
+/// Returns the changes to the root type, excluding changes inside named types.
 pub(super) fn of_schema(matching: &AvroMatching<'_>) -> Vec<Change> {
     let roots = matching.schemas.map(|schema| schema.root);
     let mut changes = Vec::from_iter(type_change(matching, roots));
@@ -25,7 +25,7 @@ pub(super) fn of_schema(matching: &AvroMatching<'_>) -> Vec<Change> {
     changes
 }
 
-/// Returns the changes of a named type, apart from its fields and the symbols that come or go.
+/// Returns the changes to a named type, excluding its fields and added or removed symbols.
 pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<Change> {
     let OldNew { old, new } = matching.schemas.types(ids);
     let AvroType {
@@ -61,7 +61,7 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     changes
 }
 
-/// Returns a change if the fields that both versions of a record have are in another order.
+/// Returns a change if the fields common to both versions were reordered.
 pub(super) fn of_field_order(records: OldNew<&AvroType>, pair: &AvroTypePair) -> Option<Change> {
     if pair.fields.is_sorted_by_key(|field| field.indices.new) {
         return None;
@@ -77,7 +77,7 @@ pub(super) fn of_field_order(records: OldNew<&AvroType>, pair: &AvroTypePair) ->
     Some(Change::new(Property::FieldOrder, names))
 }
 
-/// Returns the changes in the full name and the aliases of the types with these `ids`.
+/// Returns the changes to a type's full name and aliases.
 fn declared_name_changes(
     matching: &AvroMatching<'_>,
     ids: OldNew<TypeId>,
@@ -86,7 +86,8 @@ fn declared_name_changes(
     let DeclaredName { full, aliases } = names.old;
     let mut changes = Vec::new();
 
-    // Two names can differ without a rename. A field then has another type, which is its change.
+    // Different names do not imply a rename. A field may have switched to a different type, which
+    // is reported on the field.
     if matching.is_rename(ids) {
         changes.push(name_change(OldNew {
             old: full,
@@ -100,10 +101,10 @@ fn declared_name_changes(
     changes
 }
 
-/// Returns the changes of a field.
+/// Returns the changes to a field.
 ///
-/// `parts` are the unnamed types in the field's type, such as the `long` in `null | long`. Their
-/// attributes count as those of the field.
+/// `parts` are the unnamed types within the field's type, such as the `long` in `null | long`.
+/// Their attributes are treated as the field's own.
 pub(super) fn of_field(
     matching: &AvroMatching<'_>,
     fields: OldNew<&AvroField>,
@@ -152,7 +153,7 @@ pub(super) fn of_field(
     changes
 }
 
-/// Compares the attributes of unnamed types. The rest of them is up to [`type_change`].
+/// Compares the attributes of unnamed types. [`type_change`] covers their structure.
 fn compare_parts<'a>(
     matching: &AvroMatching<'a>,
     parts: &[OldNew<TypeId>],
@@ -166,8 +167,8 @@ fn compare_parts<'a>(
     }
 }
 
-/// Returns the changes that only one kind of named type can have: the size of a fixed type, or the
-/// order of the symbols and the default of an enum. Both versions are of the same kind.
+/// Returns kind-specific changes: a fixed type's size, or an enum's symbol order and default. Both
+/// versions must be of the same kind.
 fn kind_changes(kinds: OldNew<&AvroKind>) -> Vec<Change> {
     let mut changes = Vec::new();
     match kinds.old {
@@ -187,7 +188,7 @@ fn kind_changes(kinds: OldNew<&AvroKind>) -> Vec<Change> {
                 changes.push(Change::optional(Property::Default, defaults));
             }
         }
-        // Fields are declarations of their own, and the other kinds have no name.
+        // Fields are diffed separately, and the other kinds are not declarations.
         AvroKind::Record(_)
         | AvroKind::Primitive(_)
         | AvroKind::Array(_)
@@ -198,7 +199,6 @@ fn kind_changes(kinds: OldNew<&AvroKind>) -> Vec<Change> {
     changes
 }
 
-/// Returns the change of the type of a field or a schema, if there is one.
 fn type_change(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Option<Change> {
     if is_same_type(matching, ids) {
         return None;
@@ -211,7 +211,7 @@ fn type_change(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Option<Chang
 }
 
 /// Returns whether two types have the same shape and refer to the same named types, even if those
-/// were edited or renamed. Attributes do not count.
+/// were edited or renamed. Attributes are ignored.
 fn is_same_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> bool {
     let OldNew { old, new } = matching.schemas.types(ids);
     if old.kind.keyword() != new.kind.keyword() {
@@ -235,7 +235,7 @@ fn is_same_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> bool {
     }
 }
 
-/// Returns the change between two different full names, which may only be one of the namespace.
+/// Classifies a changed full name as either a rename or a namespace change.
 fn name_change(full_names: OldNew<&str>) -> Change {
     if simple_name(full_names.old) == simple_name(full_names.new) {
         return Change::new(Property::Package, full_names.map(namespace_of));
@@ -243,7 +243,7 @@ fn name_change(full_names: OldNew<&str>) -> Change {
     Change::new(Property::Name, full_names)
 }
 
-/// Returns the change of the aliases of a type or a field, whose order means nothing.
+/// Compares the aliases of a type or field, ignoring order.
 fn aliases_change(aliases: OldNew<&[Box<str>]>) -> Option<Change> {
     if aliases.old == aliases.new {
         return None;
@@ -260,7 +260,7 @@ fn aliases_change(aliases: OldNew<&[Box<str>]>) -> Option<Change> {
     Some(Change::optional(Property::option("aliases"), texts))
 }
 
-/// Returns a change if the symbols that both versions of an enum have are in another order.
+/// Returns a change if the symbols common to both versions were reordered.
 fn order_change(symbols: OldNew<&[Box<str>]>) -> Option<Change> {
     if symbols.old == symbols.new {
         return None;

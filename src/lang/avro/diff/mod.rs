@@ -1,12 +1,12 @@
-//! Lists everything that differs between two versions of a schema, whether a rule understands it
-//! or not.
+//! Lists every difference between two versions of a schema, whether or not a rule covers it.
 //!
-//! The declarations are the named types, their fields and symbols, and the schema itself. Unnamed
-//! types belong to the field that has them. These are no changes: the layout, the order of keys,
-//! how a name or a primitive is spelled, and where a named type is defined.
+//! A declaration is a named type, a field, a symbol or the schema itself. Unnamed types belong to
+//! their enclosing field. The diff ignores formatting, key order, alternative spellings of names
+//! and primitives, and where a named type is defined.
 //!
-//! This file goes through the declarations. `changes` compares two versions of one, `attributes`
-//! the keys that Avro leaves to others, and `renames` guesses which field replaces which.
+//! This module iterates over the declarations. `changes` compares two versions of a declaration,
+//! `attributes` compares the keys that Avro does not interpret, and `renames` detects likely field
+//! renames.
 
 mod attributes;
 mod changes;
@@ -21,49 +21,47 @@ use super::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten;
 
-/// Roughly the memory for a change and its violation, without their texts.
+/// Approximate memory used by a change and its violation, excluding their strings.
 const BYTES_PER_CHANGE: usize = 500;
 
-/// All that differs between two versions of a schema.
 #[derive(Default)]
 pub(super) struct AvroDiff {
     pub(super) edits: Vec<AvroEdit>,
-    /// The fields that have, or seem to have, a new name.
+    /// Confirmed and suspected field renames.
     pub(super) renamed_fields: Vec<AvroFieldRename>,
 }
 
-/// One declaration in two versions.
+/// The changes to one declaration.
 pub(super) struct AvroEdit {
-    /// The declaration in each version that has it.
     pub(super) declarations: OldNew<Option<AvroDeclaration>>,
-    /// Its full name, as in the new version if it is still there.
+    /// The declaration's full name, preferring its name in the new version.
     pub(super) element: String,
-    /// Its byte offsets. Where a field or a symbol is missing, this is the offset of its type.
+    /// Byte offsets of the declaration. A missing field or symbol uses the offset of its parent
+    /// type.
     pub(super) offsets: OldNew<Option<usize>>,
-    /// What differs, which is never empty. An added or removed declaration only has its `name`.
+    /// Never empty. An added or removed declaration has a single `name` change.
     pub(super) changes: Vec<Change>,
 }
 
-/// A field under two names.
 pub(super) struct AvroFieldRename {
-    /// The indices of the edits. If an alias connects the two names, they are the same. Otherwise,
-    /// this is a guess: one edit removes a field, and the other adds one.
+    /// Indices into the edit list. They are equal if an alias links the two names. Otherwise the
+    /// rename is a guess that pairs a removal with an addition.
     pub(super) edits: OldNew<usize>,
     pub(super) fields: OldNew<AvroDeclaration>,
     pub(super) names: OldNew<String>,
-    /// The old type, if the type changed too.
+    /// The old type, if the type also changed.
     pub(super) old_type: Option<String>,
 }
 
 impl AvroFieldRename {
-    /// Whether an alias proves the rename.
+    /// Whether an alias confirms the rename.
     pub(super) fn has_alias(&self) -> bool {
         self.edits.old == self.edits.new
     }
 }
 
 impl AvroDiff {
-    /// Lists the edits, as far as the budget allows.
+    /// Computes the diff, stopping early if the budget runs out.
     pub(super) fn new(matching: &AvroMatching<'_>, budget: &mut AvroBudget) -> Self {
         let mut differ = AvroDiffer {
             matching,
@@ -83,7 +81,7 @@ impl AvroDiff {
     }
 }
 
-/// Goes through a matching, and collects the edits.
+/// Walks a matching and collects edits.
 struct AvroDiffer<'a> {
     matching: &'a AvroMatching<'a>,
     rename_guesser: AvroRenameGuesser<'a>,
@@ -92,7 +90,7 @@ struct AvroDiffer<'a> {
 }
 
 impl AvroDiffer<'_> {
-    /// Compares what is outside of all named types.
+    /// Compares the part of the schema outside any named type.
     fn compare_schemas(&mut self) {
         let changes = changes::of_schema(self.matching);
         if changes.is_empty() {
@@ -107,7 +105,7 @@ impl AvroDiffer<'_> {
         });
     }
 
-    /// Compares two versions of a named type, and their members.
+    /// Compares two versions of a named type, including its members.
     fn compare_types(&mut self, pair: &AvroTypePair) {
         let types = self.matching.schemas.types(pair.ids);
 
@@ -127,7 +125,7 @@ impl AvroDiffer<'_> {
         self.list_unpaired_symbols(types);
     }
 
-    /// Adds an edit for each field that both versions of a record have, and that differs.
+    /// Adds an edit for each changed field that exists in both versions.
     fn compare_fields(&mut self, pair: &AvroTypePair) {
         let records = self.matching.schemas.types(pair.ids);
         for field_pair in &pair.fields {
@@ -145,7 +143,7 @@ impl AvroDiffer<'_> {
                 changes,
             });
 
-            // An alias has paired two names. So the rename is no guess, and has a single edit.
+            // The fields were matched by alias, so this is a confirmed rename with a single edit.
             if fields.old.name != fields.new.name {
                 let edits = OldNew {
                     old: edit,
@@ -156,8 +154,7 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Lists the fields that only one version of a record has, and guesses which of the added ones
-    /// are removed ones with a new name.
+    /// Lists added and removed fields, and guesses which of them are renames.
     fn list_unpaired_fields(&mut self, pair: &AvroTypePair) {
         let records = self.matching.schemas.types(pair.ids);
         let fields = records.map(|record| record.kind.fields());
@@ -184,8 +181,8 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Adds an edit for each field that was removed from a record. Returns the indices of these
-    /// edits, or `None` if the budget runs out.
+    /// Adds an edit for each removed field. Returns the edit indices, or `None` if the budget runs
+    /// out.
     fn list_removed_fields(
         &mut self,
         record_ids: OldNew<TypeId>,
@@ -196,8 +193,8 @@ impl AvroDiffer<'_> {
 
         let mut edits = Vec::with_capacity(removed.len());
         for &UnpairedField { index, .. } in removed {
-            // Each edit repeats the new name of the record. The parser's limit on names does not
-            // count that, because the new record lacks these fields.
+            // Each edit repeats the record's new name. The parser's name limit does not account for
+            // these copies, because the fields are not in the new record.
             if self.budget.is_exhausted() {
                 return None;
             }
@@ -209,7 +206,7 @@ impl AvroDiffer<'_> {
         Some(edits)
     }
 
-    /// Adds an edit for each field that was added to a record. Returns the indices of these edits.
+    /// Adds an edit for each added field and returns the edit indices.
     fn list_added_fields(
         &mut self,
         record_ids: OldNew<TypeId>,
@@ -228,7 +225,7 @@ impl AvroDiffer<'_> {
         edits
     }
 
-    /// Lists the symbols that only one version of an enum has.
+    /// Lists added and removed symbols.
     fn list_unpaired_symbols(&mut self, enums: OldNew<&AvroType>) {
         let symbols = enums.map(|avro_type| avro_type.kind.symbols());
         self.budget
@@ -254,7 +251,7 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Lists the named types that only one version has. Their members get no edits of their own.
+    /// Lists added and removed named types. Their members are not listed separately.
     fn list_unpaired_types(&mut self) {
         let matching = self.matching;
         let is_kept = kept_types(matching);
@@ -271,7 +268,6 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Returns the edit of a named type that only one version has.
     fn added_or_removed_type(&self, ids: OldNew<Option<TypeId>>) -> AvroEdit {
         let types = self
             .matching
@@ -287,7 +283,7 @@ impl AvroDiffer<'_> {
         }
     }
 
-    /// Adds an edit, and returns its index.
+    /// Adds an edit and returns its index.
     fn add(&mut self, edit: AvroEdit) -> usize {
         for change in &edit.changes {
             let texts = change.texts();
@@ -298,7 +294,7 @@ impl AvroDiffer<'_> {
         self.diff.edits.len() - 1
     }
 
-    /// Notes that the fields at `indices` in the records `ids` are one field under two names.
+    /// Records a rename between the fields at `indices` in the records `ids`.
     fn add_rename(&mut self, ids: OldNew<TypeId>, indices: OldNew<usize>, edits: OldNew<usize>) {
         let fields = fields_at(self.matching.schemas.types(ids), indices);
         let types = self
@@ -317,7 +313,7 @@ impl AvroDiffer<'_> {
 }
 
 impl AvroEdit {
-    /// Returns the edit for a field or symbol that only the new one of the `owners` has.
+    /// Creates the edit for an added field or symbol.
     fn added_member(
         owners: OldNew<&AvroType>,
         declaration: AvroDeclaration,
@@ -335,7 +331,7 @@ impl AvroEdit {
         }
     }
 
-    /// Returns the edit for a field or symbol that only the old one of the `owners` has.
+    /// Creates the edit for a removed field or symbol.
     fn removed_member(
         owners: OldNew<&AvroType>,
         declaration: AvroDeclaration,
@@ -354,8 +350,8 @@ impl AvroEdit {
     }
 }
 
-/// Returns for each type of each version whether the other version has it, too: under the same
-/// name, or renamed. It is not enough that a type has the place of another one in a field.
+/// Flags each type that also exists in the other version, possibly renamed. Merely replacing
+/// another type in a field does not qualify.
 fn kept_types(matching: &AvroMatching<'_>) -> OldNew<Vec<bool>> {
     let mut is_kept = matching
         .schemas

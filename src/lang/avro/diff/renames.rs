@@ -1,9 +1,9 @@
-//! Guesses which new field replaces which removed one, if no alias says so.
+//! Detects likely field renames when there is no alias.
 //!
-//! To a reader, a renamed field is one that was removed and another that was added, so its values
-//! are lost. The evidence is a similar field in the same place: if `id, amount: int` becomes
-//! `id, total: long`, then `amount` goes with `total`. A field that also moved needs other
-//! evidence: a similar name, the same `doc`, or the same named type.
+//! A reader sees a rename as one removed field and one added field, so the values are lost. The
+//! usual evidence is a similar field in the same position: if `id, amount: int` becomes `id, total:
+//! long`, then `amount` is paired with `total`. A field that also moved needs a similar name, the
+//! same `doc` or the same named type.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -15,21 +15,22 @@ use crate::lang::avro::matching::{AvroMatching, AvroTypePair};
 use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId};
 use crate::model::OldNew;
 
-/// How many added fields are tried for one removed field and one kind of evidence.
+/// The maximum number of added fields to try per removed field and kind of evidence.
 const MAX_CANDIDATES: usize = 32;
 
-/// Shorter names, such as `id`, are part of too many unrelated names.
+/// Shorter names, such as `id`, occur in too many unrelated names.
 const MIN_CONTAINED_NAME: usize = 4;
 
-/// A field that only one version of a record has.
+/// A field that exists in only one version of a record.
 pub(super) struct UnpairedField {
-    /// Its index in the record.
+    /// The field's index in its record.
     pub(super) index: usize,
-    /// The last field before it that both versions have, as an index into the pairs of fields.
+    /// The nearest preceding field common to both versions, as an index into the field pairs.
     previous_pair: Option<usize>,
 }
 
-/// Returns the fields that only one version of a record has. `counts` includes all fields.
+/// Returns the fields that exist in only one version. `counts` is the total number of fields in
+/// each version.
 pub(super) fn unpaired_fields(
     pair: &AvroTypePair,
     counts: OldNew<usize>,
@@ -103,11 +104,12 @@ impl Candidate<'_> {
     }
 }
 
-/// Guesses the renames of fields. It knows which types were renamed, so that a field and its type
-/// can be renamed together.
+/// Guesses field renames. Takes type renames into account, since a field and its type can be
+/// renamed together.
 pub(super) struct AvroRenameGuesser<'a> {
     matching: &'a AvroMatching<'a>,
-    /// From both full names of a renamed type to its old id. Only one version uses each name.
+    /// Maps the old and new full names of each renamed type to its old ID. Each name occurs in only
+    /// one version.
     renamed: HashMap<&'a str, TypeId>,
 }
 
@@ -124,8 +126,8 @@ impl<'a> AvroRenameGuesser<'a> {
         Self { matching, renamed }
     }
 
-    /// Pairs the removed and added fields of a record, by the strongest evidence first. If several
-    /// qualify, they are paired in order. Returns positions in `unpaired`.
+    /// Pairs removed fields with added fields, trying the strongest evidence first. Ties are broken
+    /// by declaration order. Returns positions in `unpaired`.
     pub(super) fn guess(
         &self,
         fields: OldNew<&[AvroField]>,
@@ -160,7 +162,7 @@ impl<'a> AvroRenameGuesser<'a> {
         guesses
     }
 
-    /// Returns the candidates by their positions in `unpaired`.
+    /// Returns the candidates, keyed by position in `unpaired`.
     fn candidates<'f>(
         &self,
         schema: &'f AvroSchema,
@@ -223,7 +225,7 @@ impl<'a> AvroRenameGuesser<'a> {
         pairs
     }
 
-    /// Whether the named types of two fields in one type family may be versions of each other.
+    /// Whether two fields in the same type family could refer to versions of the same named types.
     fn have_related_types(
         &self,
         removed: &Candidate<'_>,
@@ -243,8 +245,8 @@ impl<'a> AvroRenameGuesser<'a> {
         used.old.find(name).is_some() && used.new.find(name).is_some()
     }
 
-    /// Describes a type in such a way that the text stays the same if a field is widened, as from
-    /// `int` to `long`, or becomes optional.
+    /// Returns a key for a type that is stable when a field is widened (`int` to `long`) or made
+    /// optional.
     fn type_family(&self, schema: &AvroSchema, id: TypeId) -> String {
         use Primitive::{Double, Float, Int, Long, Null};
 
@@ -260,8 +262,8 @@ impl<'a> AvroRenameGuesser<'a> {
         }
     }
 
-    /// Describes a type exactly, but with a number for each renamed type in it, and only the keyword
-    /// of a type that one version lacks.
+    /// Describes a type exactly, except that renamed types appear as IDs, and added or removed
+    /// types as keywords.
     fn describe(&self, schema: &AvroSchema, id: TypeId) -> String {
         let avro_type = &schema.types[id];
         if let Some(name) = avro_type.full_name() {
@@ -279,7 +281,7 @@ impl<'a> AvroRenameGuesser<'a> {
     }
 }
 
-/// Whether most fields or symbols remain. A fixed type has to keep its size.
+/// Whether most fields or symbols remain. A fixed type must keep its size.
 fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -> bool {
     if budget.is_exhausted() {
         return false;

@@ -1,4 +1,4 @@
-//! One text of a schema, and the positions in it.
+//! Schema source text and offset-to-location mapping.
 
 use std::ops::Range;
 use std::path::Path;
@@ -13,28 +13,27 @@ const JSON_TOKEN_ENDS: &[u8] = b",:]}\n";
 /// The bytes that end a name or a simple value in IDL.
 const IDL_TOKEN_ENDS: &[u8] = b",;=?(){}<> \t\r\n";
 
-/// One text of a schema: a file, or what a registry has for a subject.
+/// Source text from a file or a registry subject.
 #[derive(Debug)]
 pub struct AvroFile {
-    /// Where it was read.
     pub(super) origin: Origin,
     pub(in crate::lang::avro) form: AvroForm,
     pub(super) text: Arc<[u8]>,
-    /// Whether locations must omit the source line, because the file may be a secret.
+    /// Whether locations must omit the source line because the file may contain secrets.
     pub is_confidential: bool,
-    /// The lines of the text, once a position was needed.
+    /// The line index, built lazily.
     lines: OnceLock<Lines>,
     /// Caches [`Self::as_str`], because a file can have thousands of fixes.
     decoded: OnceLock<Option<Box<str>>>,
 }
 
 impl AvroFile {
-    /// Wraps the JSON of a schema, without parsing it.
+    /// Wraps a JSON schema without parsing it.
     pub fn new(origin: Origin, text: Vec<u8>) -> Self {
         Self::in_form(AvroForm::Schema, origin, text)
     }
 
-    /// Wraps a text in any form, without parsing it.
+    /// Wraps source text in the given form without parsing it.
     pub fn in_form(form: AvroForm, origin: Origin, text: impl Into<Arc<[u8]>>) -> Self {
         Self {
             origin,
@@ -51,7 +50,7 @@ impl AvroFile {
         self.text.len() as u64
     }
 
-    /// Returns the range from a byte offset in the text to the end of the token there.
+    /// Returns the location of the token that begins at byte offset `start`.
     pub fn locate_token(&self, start: usize) -> Location {
         let token_ends = match self.form {
             AvroForm::Schema | AvroForm::Protocol => JSON_TOKEN_ENDS,
@@ -62,7 +61,8 @@ impl AvroFile {
         self.locate(start..start + length)
     }
 
-    /// Returns the text, if it is a whole source file. Another file may only embed the schema.
+    /// Returns the text if it is an entire source file, as opposed to a schema embedded in another
+    /// format.
     pub fn editable_text(&self) -> Option<Arc<[u8]>> {
         let is_source = AvroForm::of_name(Path::new(self.origin.path())) == Some(self.form);
         (is_source && !self.is_confidential).then(|| Arc::clone(&self.text))
@@ -74,7 +74,6 @@ impl AvroFile {
         self.decoded.get_or_init(decode).as_deref()
     }
 
-    /// Returns the location of a range of bytes.
     pub fn locate(&self, range: Range<usize>) -> Location {
         let lines = self.lines.get_or_init(|| Lines::new(&self.text));
         let mut location = lines.locate(&self.origin, &self.text, range);

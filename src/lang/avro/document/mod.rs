@@ -1,9 +1,9 @@
-//! The texts of one Avro schema, and where they come from.
+//! The source files of an Avro schema.
 //!
-//! An [`AvroSchema`] only knows offsets. Findings and errors need files and lines, so an
-//! [`AvroDocument`] keeps the texts next to their parsed form.
+//! An [`AvroSchema`] stores only offsets. Findings and errors need files and lines, so an
+//! [`AvroDocument`] keeps the sources alongside the parsed schema.
 //!
-//! `file` is one of the texts, and `root` chooses one type if they have many.
+//! `file` represents a single source, and `root` selects one type when the sources declare several.
 
 mod file;
 mod root;
@@ -20,14 +20,14 @@ use super::schema::AvroSchema;
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
-/// The text of an Avro schema, and the texts that define the types it uses. It may be invalid.
+/// The source of a possibly invalid Avro schema, plus the files that define the types it uses.
 #[derive(Clone, Debug)]
 pub struct AvroDocument {
-    /// The main text, and then the others.
+    /// The main file, followed by its imports.
     files: Arc<[AvroFile]>,
-    /// The result of [`Self::schema`].
+    /// Caches [`Self::schema`].
     schema: OnceLock<Result<Arc<AvroSchema>, ParseError>>,
-    /// Whether the schema is one type that was chosen from the texts.
+    /// Whether the schema is a single type extracted from the sources.
     is_extracted: bool,
     linking: Linking,
     missing_imports: Arc<[MissingImport]>,
@@ -47,12 +47,12 @@ pub(super) struct AvroImports {
 #[derive(Debug)]
 pub(super) struct MissingImport {
     pub path: String,
-    /// Reported unless the previous version lacks the file too.
+    /// Reported unless the file was also missing from the previous version.
     pub error: InputError,
 }
 
 impl AvroDocument {
-    /// Wraps the schema in `main`, which may use the types in `imports`, without parsing it.
+    /// Creates a document without parsing it. The schema in `main` can use types from `imports`.
     pub fn new(main: AvroFile, imports: Vec<AvroFile>) -> Self {
         Self {
             files: std::iter::once(main).chain(imports).collect(),
@@ -64,11 +64,12 @@ impl AvroDocument {
         }
     }
 
-    /// Like [`Self::new`], but types that no text defines stay unresolved.
+    /// Like [`Self::new`], but leaves undefined types unresolved.
     pub(super) fn partial(main: AvroFile, imports: AvroImports) -> Self {
         let complete = Self::new(main, imports.files);
 
-        // Only the loader can conceal an error about a confidential file, so it must fail there.
+        // Only the loader can redact errors in confidential files, so they must surface during
+        // loading.
         let is_confidential = complete.files.iter().any(|file| file.is_confidential);
         Self {
             linking: if is_confidential {
@@ -118,8 +119,7 @@ impl AvroDocument {
             .map_err(|error| self.input_error(&error, version))
     }
 
-    /// Parses the schema, without checking the default values of its fields. The result is kept
-    /// for the next call.
+    /// Parses the schema and caches the result. Field defaults are not validated.
     pub fn schema(&self) -> Result<&Arc<AvroSchema>, &ParseError> {
         let parse = || {
             let texts = self.files.iter().map(AvroFile::as_text).collect_vec();
@@ -128,7 +128,7 @@ impl AvroDocument {
         self.schema.get_or_init(parse).as_ref()
     }
 
-    /// Fails if the schema cannot be parsed. `version` is the one that the document stands for.
+    /// Fails if the schema cannot be parsed. The error is attributed to `version`.
     pub fn validate(&self, version: &Version) -> Result<(), InputError> {
         match self.schema() {
             Ok(_) => Ok(()),
@@ -136,46 +136,46 @@ impl AvroDocument {
         }
     }
 
-    /// Says which default value does not fit its field, if the schema is valid apart from that.
+    /// Describes the first invalid field default, if the schema is otherwise valid.
     pub fn invalid_default(&self) -> Option<String> {
         let error = self.schema().ok()?.check_defaults().err()?;
         Some(wording::shorten(self.explain(&error)))
     }
 
-    /// Returns the full name of the schema. `None` if it has none, or cannot be parsed.
+    /// Returns the schema's full name, or `None` if it is unnamed or cannot be parsed.
     pub fn name(&self) -> Option<&str> {
         self.schema().ok()?.name()
     }
 
-    /// Returns all texts, starting with the main one. They may be in any form.
+    /// Returns the contents of all files, main file first. They can be in any form.
     pub fn texts(&self) -> Vec<&[u8]> {
         self.files.iter().map(|file| &*file.text).collect()
     }
 
-    /// Returns where the texts were read, starting with the main one.
+    /// Returns the origins of all files, main file first.
     pub fn origins(&self) -> impl Iterator<Item = &Origin> {
         self.files.iter().map(|file| &file.origin)
     }
 
-    /// Finds the file and the line of an offset in the parsed schema.
+    /// Maps an offset in the parsed schema to a file and line.
     pub fn locate(&self, offset: usize) -> Option<Location> {
         let (file, offset) = self.file_at(offset)?;
         Some(file.locate_token(offset))
     }
 
-    /// Converts an offset in the parsed schema to a file and an offset in it.
+    /// Maps an offset in the parsed schema to a file and a file-relative offset.
     pub(super) fn file_at(&self, mut offset: usize) -> Option<(&AvroFile, usize)> {
         for file in self.files.iter() {
             if offset <= file.text.len() {
                 return Some((file, offset));
             }
-            // Offsets count as if all texts were joined by line feeds.
+            // Offsets are assigned as if all files were joined by newlines.
             offset -= file.text.len() + 1;
         }
         None
     }
 
-    /// Puts an error in these texts into words, for a message that cannot point at it.
+    /// Formats a parse error with its position inline, for messages that have no location.
     pub fn explain(&self, error: &ParseError) -> String {
         match self.locate(error.offset) {
             Some(location) => error.with_position(&location),
@@ -183,21 +183,20 @@ impl AvroDocument {
         }
     }
 
-    /// Turns an error in these texts into one for the user, which points at the error.
+    /// Converts a parse error to a user-facing error with a source location.
     pub fn input_error(&self, error: &ParseError, version: &Version) -> InputError {
         let origin = &version.origin;
         let mut input_error = InputError::new(ErrorKind::InvalidSchema, origin, &error.message);
         input_error.location = self.locate(error.offset);
 
-        // A version with a number is registered, so no other file can complete it.
+        // A numbered version is already registered, so adding a file would not help.
         if error.lacks_type && version.number.is_none() {
             let help = match self.main().form {
                 AvroForm::Schema => {
-                    "add the `.avsc` file that defines it to the repository, or name its \
-                     directory: `-I DIR`"
+                    "add the `.avsc` file that defines it, or pass its directory with `-I DIR`"
                 }
-                AvroForm::Protocol => "add it to the `types` of the protocol",
-                AvroForm::Idl => "declare it, or import the file that does",
+                AvroForm::Protocol => "add it to the protocol's `types`",
+                AvroForm::Idl => "declare it, or import the file that declares it",
             };
             input_error.help = Some(help.to_owned());
         }

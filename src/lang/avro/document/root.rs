@@ -1,5 +1,5 @@
-//! Chooses one type of an IDL file or a protocol, where only one schema can be compared: with a
-//! topic, a subject or an `.avsc` file, or because the user names a root.
+//! Selects a single type from an IDL file or protocol. This is needed when comparing with a topic,
+//! a subject or an `.avsc` file, or when the user specifies a root.
 
 use std::sync::{Arc, OnceLock};
 
@@ -10,19 +10,19 @@ use crate::lang::avro::schema::AvroType;
 use crate::model::{ErrorKind, InputError, Origin};
 use crate::wording::{self, simple_name};
 
-/// Which type of a collection is compared.
+/// Selects which type in a collection to compare.
 #[derive(Clone, Copy)]
 pub enum AvroRoot<'a> {
-    /// The one that the user has named. Its namespace can be left out if that is not ambiguous.
+    /// The type specified by the user. The namespace can be omitted if the name is unambiguous.
     Named(&'a str),
-    /// The one that has the full name of the other version, or has it as an alias. Without such a
-    /// name or type, it is the schema that the collection stands for.
+    /// The type whose full name or alias matches the other version's name. Falls back to the
+    /// collection's main schema.
     Like(Option<&'a str>),
 }
 
 impl AvroDocument {
-    /// Returns a document with the same texts, whose schema is the named type `name` in them.
-    /// `None` if they are invalid, or have no such type.
+    /// Returns a copy of this document rooted at the type `name`, or `None` if the document is
+    /// invalid or has no such type.
     pub fn with_root(&self, name: &str) -> Option<Self> {
         let schema = self.schema().ok()?.extract(name)?;
         Some(Self {
@@ -32,13 +32,13 @@ impl AvroDocument {
         })
     }
 
-    /// Whether it is IDL or a protocol, and none of its types has been chosen.
+    /// Whether this is an IDL file or protocol with no root type selected.
     pub fn is_collection(&self) -> bool {
         !self.is_extracted && self.main().form.is_collection()
     }
 
-    /// Returns the one schema of a collection that is compared. Fails if that is not clear, with an
-    /// error about `origin`.
+    /// Selects the schema to compare. If the root is unknown or ambiguous, returns an error
+    /// attributed to `origin`.
     pub fn choose_root(&self, root: AvroRoot<'_>, origin: &Origin) -> Result<Self, InputError> {
         match root {
             AvroRoot::Named(name) => self.with_named_root(name, origin),
@@ -46,8 +46,7 @@ impl AvroDocument {
         }
     }
 
-    /// Chooses the type that the user calls `root`: by its full name, or else by a short name that
-    /// only one type has.
+    /// Looks up `root` as a full name, then as a unique short name.
     fn with_named_root(&self, root: &str, origin: &Origin) -> Result<Self, InputError> {
         let full_name = root.strip_prefix('.').unwrap_or(root);
         if let Some(chosen) = self.with_root(full_name) {
@@ -63,16 +62,15 @@ impl AvroDocument {
         }
 
         let message = format!("`{origin}` has no type `{}`", wording::cut(root));
-        let help = format!("its types are {}", wording::list(&names));
+        let help = format!("available types: {}", wording::list(&names));
         Err(InputError::new(ErrorKind::UnknownRoot, origin, message).help(help))
     }
 
-    /// Chooses the type that goes with the other version, whose full name is `other`. In order of
-    /// preference, that is:
+    /// Selects the counterpart of the type named `other`. In order of preference:
     ///
-    /// 1. the type with that name, or with that alias;
-    /// 2. the named type that the texts stand for;
-    /// 3. the type without a name in a `schema` statement, such as a union.
+    /// 1. the type with that name or alias;
+    /// 2. the document's main named type;
+    /// 3. the unnamed type in a `schema` statement, such as a union.
     fn with_root_like(&self, other: Option<&str>, origin: &Origin) -> Result<Self, InputError> {
         if let Some(other) = other
             && let Some(chosen) = self.with_root(other).or_else(|| self.with_alias(other))
@@ -91,21 +89,21 @@ impl AvroDocument {
         Err(self.unclear_root_error(other, origin))
     }
 
-    /// Says why [`Self::with_root_like`] has found no type.
+    /// Explains why [`Self::with_root_like`] found no type.
     fn unclear_root_error(&self, other: Option<&str>, origin: &Origin) -> InputError {
         let names = self.type_names();
         if names.is_empty() {
-            let message = format!("`{origin}` declares no type");
+            let message = format!("`{origin}` declares no types");
             return InputError::new(ErrorKind::NoSchema, origin, message);
         }
         let message = match other {
             Some(other) => format!(
-                "`{origin}` has several types, and none is `{}`",
+                "`{origin}` has several types, but none is named `{}`",
                 wording::cut(other)
             ),
             None => format!("`{origin}` has several types, but only one can be compared"),
         };
-        let help = format!("name one with `--root`: {}", wording::list(&names));
+        let help = format!("select one with `--root`: {}", wording::list(&names));
         InputError::new(ErrorKind::UnknownRoot, origin, message).help(help)
     }
 
@@ -115,7 +113,6 @@ impl AvroDocument {
         self.with_root(renamed.full_name()?)
     }
 
-    /// Returns the full names of all types in the texts.
     fn type_names(&self) -> Vec<&str> {
         let Ok(schema) = self.schema() else {
             return Vec::new();

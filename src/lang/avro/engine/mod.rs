@@ -32,7 +32,7 @@ mod plan;
 
 mod history_search;
 
-/// Returns the schema of a version as a registry stores it, if that is valid Avro.
+/// Returns a version's schema as stored by a registry, if it is valid Avro.
 pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + Sync>;
 
 /// Returns the values that a broker logs for a violation, if it rejects the change.
@@ -47,7 +47,7 @@ enum Versions {
 pub struct AvroEngine {
     options: Arc<EngineOptions>,
     versions: Versions,
-    /// The plans for consecutive versions, which several stages need, by the later index.
+    /// Cached plans for consecutive versions, keyed by the later index. Several stages use them.
     plans: Mutex<HashMap<usize, Arc<AvroPlan>>>,
 }
 
@@ -68,7 +68,8 @@ impl AvroEngine {
         }
     }
 
-    /// Returns the schemas that differ from an `existing` version. Without one, all are new.
+    /// Returns the schemas that differ from the `existing` version. If it is `None`, every schema
+    /// is new.
     pub fn plan(&self, existing: Option<usize>, proposed: usize) -> Arc<AvroPlan> {
         if let Versions::Stored(stored) = &self.versions {
             let pair = stored(proposed).map(|new| {
@@ -107,7 +108,7 @@ impl AvroEngine {
         plan
     }
 
-    /// Compares two versions, and lets a broker's checker mark the changes that it rejects.
+    /// Compares two versions, using `checker` to mark the changes that a broker rejects.
     pub fn compare_with(&self, job: &ComparisonJob<'_>, checker: RejectionChecker) -> Pair {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
@@ -190,7 +191,7 @@ impl Engine for AvroEngine {
             );
             validation
                 .diagnostics
-                .push(error.help("name the file that has the older version"));
+                .push(error.help("pass the file that contains the older version"));
         }
 
         // Without a comparison, nothing else reports an invalid schema or an invalid default.
@@ -223,7 +224,7 @@ impl Engine for AvroEngine {
     }
 
     fn declaration_count(&self, index: usize) -> usize {
-        /// Counting them exactly would require parsing every file.
+        /// An estimate, since an exact count would require parsing every file.
         const DECLARATIONS_PER_FILE: usize = 20;
         let files = self.set(index).and_then(AvroSet::files);
         files.map_or(0, |files| files.index().files.len() * DECLARATIONS_PER_FILE)
@@ -266,7 +267,7 @@ fn compare_schemas(job: &ComparisonJob<'_>, pair: &SchemaPair) -> Vec<Violation<
     compare(schemas, &request)
 }
 
-/// Drops the violations that the job does not ask for, and ties the others to their schemas.
+/// Drops violations that the job did not request and attaches the rest to their schemas.
 fn attach_wanted(
     job: &ComparisonJob<'_>,
     pair: &Arc<SchemaPair>,
@@ -278,7 +279,7 @@ fn attach_wanted(
 
     let mut violations = Vec::new();
     for mut violation in found {
-        // Across several versions, too much has changed for a guess.
+        // Guesses are unreliable across several versions, because too much has changed.
         let is_plausible = job.is_latest() || !violation.node.is_guess();
         if violation.levels.is_about_reading()
             || (is_avro_data && is_plausible && job.is_wanted(violation.rule))
@@ -292,12 +293,12 @@ fn attach_wanted(
     violations
 }
 
-/// Returns a note if a new schema has a default that does not fit its type.
+/// Returns a note if a new schema has a default that does not match its type.
 fn invalid_default_note(pair: &SchemaPair) -> Option<Diagnostic> {
     let document = pair.new.document.as_ref().filter(|_| pair.old.is_none())?;
     let why = document.invalid_default()?;
     let file = document.origins().next()?;
     Some(Diagnostic::Note(format!(
-        "because of {file}, a registry may refuse to register schemas: {why}"
+        "a registry may reject schemas because of {file}: {why}"
     )))
 }

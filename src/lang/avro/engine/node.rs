@@ -23,8 +23,8 @@ use crate::model::{
 pub struct TopLevelSchema {
     pub schema: Arc<AvroSchema>,
     pub encoding: AvroEncoding,
-    /// Whether the values are really in another format, as on a legacy PROTOBUF topic. Then only
-    /// the rules about reading apply.
+    /// Whether the data is actually in a different format, as on a legacy PROTOBUF topic. If so,
+    /// only read compatibility rules apply.
     pub describes_other_format: bool,
     /// `None` for stored data, which has no source lines.
     pub document: Option<Arc<AvroDocument>>,
@@ -44,7 +44,7 @@ impl TopLevelSchema {
         })
     }
 
-    /// Drops the definitions that the `other` version lacks, so that both are compared by name.
+    /// Drops definitions that are unresolved in `other`, so that those types are compared by name.
     pub(super) fn unresolved_like(mut self, other: Option<&Self>) -> Self {
         if let Some(schema) = other.and_then(|other| self.schema.unresolved_like(&other.schema)) {
             self.schema = Arc::new(schema);
@@ -78,7 +78,7 @@ pub struct SchemaPair {
 }
 
 impl SchemaPair {
-    /// Returns both schemas, unless the proposed one is new.
+    /// Returns both schemas, or `None` if there is no earlier version.
     pub fn schemas(&self) -> Option<OldNew<&AvroSchema>> {
         Some(OldNew {
             old: &self.old.as_ref()?.schema,
@@ -86,12 +86,12 @@ impl SchemaPair {
         })
     }
 
-    /// Ties a violation to these schemas.
     pub fn attach(self: &Arc<Self>, violation: Violation<AvroNode>) -> AnyViolation {
         self.attach_with_examples(violation, None)
     }
 
-    /// Returns `None` unless the data is in Avro's binary encoding. Other readers follow other rules.
+    /// Returns `None` unless the data uses Avro's binary encoding, since other encodings are read
+    /// differently.
     pub(super) fn example_source(
         &self,
         violations: &[Violation<AvroNode>],
@@ -161,7 +161,7 @@ impl Fixable for EngineNode {
 
     fn also_fixes(&self, other: &dyn Node) -> bool {
         let other = (other as &dyn Any).downcast_ref::<Self>();
-        // A registry repeats the violation in its own words, without a problem.
+        // A registry reports the same violation in its own words, with no `Problem` attached.
         other.is_some_and(|other| {
             other.element == self.element
                 && (other.fixable().is_some() || other.node.problem().is_none())
@@ -255,7 +255,8 @@ impl Node for EngineNode {
         self.pair.new.locate(self.node.offsets.new?)
     }
 
-    /// Each schema that uses a test type reports the violation again, so only this one is listed.
+    /// Lists only this schema's files, because every schema that uses a test type reports the
+    /// violation separately.
     fn affected_files(&self) -> Vec<SourceFile> {
         let files: Option<_> = self
             .pair

@@ -38,11 +38,10 @@ pub struct AvroPlan {
     pub(super) errors: Vec<InputError>,
     /// How many checked files were edited, added or deleted.
     pub(super) changed_files: usize,
-    /// Whether the user has named one schema, and the old version has no matching type.
+    /// Whether the user specified a single schema that has no matching type in the old version.
     pub(super) lacks_counterpart: bool,
 }
 
-/// One of the two versions of a plan.
 #[derive(Clone, Copy)]
 pub(super) struct IndexedSet<'a> {
     pub(super) index: usize,
@@ -51,13 +50,13 @@ pub(super) struct IndexedSet<'a> {
 }
 
 impl AvroPlan {
-    /// Whether all schemas that are not in [`Self::pairs`] are known to be unchanged.
+    /// Whether every schema outside [`Self::pairs`] is known to be unchanged.
     pub fn is_complete(&self) -> bool {
         self.errors.is_empty() && self.invalid_files.is_empty()
     }
 
-    /// Plans the comparison of two versions. For a first version, both have the same index, and the
-    /// old one has no set. `previous` is the version right before the new one.
+    /// Plans the comparison of two versions. For the first version in a history, both sides have
+    /// the same index and the old side has no set. `previous` immediately precedes the new version.
     pub(super) fn new(
         options: &EngineOptions,
         versions: OldNew<IndexedSet<'_>>,
@@ -95,9 +94,9 @@ struct Planner<'a> {
     options: &'a EngineOptions,
     versions: OldNew<IndexedSet<'a>>,
     previous: Option<&'a AvroSet>,
-    /// The externals of the previous version.
+    /// The previous version's external types and imports.
     externals: OnceCell<Externals<'a>>,
-    /// One error can affect many types, but is reported once.
+    /// Deduplicates errors, since one error can affect many types.
     reported: HashSet<ErrorKey>,
     users: Option<Arc<TypeUsers>>,
     plan: AvroPlan,
@@ -127,8 +126,8 @@ impl Planner<'_> {
             files.new.extend(moved);
         }
 
-        // A union in a directory is one schema for a registry, and beside a file that the user
-        // named.
+        // Treat a union file as a single schema when checking for a registry, or when comparing it
+        // with an explicitly specified file.
         let has_one_schema = [sets.old, sets.new]
             .iter()
             .any(|set| matches!(set, Some(AvroSet::Schema(_))));
@@ -161,7 +160,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Scans all files, and counts those that changed.
+    /// Scans all files and counts the changed ones.
     fn scan(&mut self, files: &OldNew<Vec<PairedFile<'_>>>) {
         let by_path = files
             .old
@@ -186,8 +185,8 @@ impl Planner<'_> {
         ScannedText::scan_all(texts);
     }
 
-    /// Whether the user has named one schema. The other types of the old version then do not
-    /// matter.
+    /// Whether the user specified a single schema. If so, other types in the old version are
+    /// ignored.
     fn proposes_one_schema(&self) -> bool {
         matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
     }
@@ -270,11 +269,11 @@ impl Planner<'_> {
         }
     }
 
-    /// Reports the changes to an IDL file or a protocol, apart from its types.
+    /// Reports changes to an IDL file or protocol, excluding changes to its types.
     fn add_collection(&mut self, pair: &CollectionPair<'_>) -> Result<()> {
         let violations = header_violations(pair)?;
 
-        // Such a change can make the file invalid, although none of its types has changed.
+        // These changes can invalidate the file even if none of its types changed.
         if (!violations.is_empty() || has_other_statements(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
@@ -314,7 +313,7 @@ impl Planner<'_> {
         self.plan.violations.push(violation);
     }
 
-    /// Parses a type as a schema of its own. If it is invalid, records that and returns `None`.
+    /// Parses a type as a standalone schema. On failure, records the error and returns `None`.
     fn parse(
         &mut self,
         version: IndexedSet<'_>,
@@ -351,7 +350,7 @@ impl Planner<'_> {
         files.parse(file, name)
     }
 
-    /// Fails if the new version introduces a type or an import that resolves nowhere.
+    /// Fails if the new version introduces an unresolved type or import.
     fn check_unresolved(
         &self,
         version: IndexedSet<'_>,
@@ -373,8 +372,8 @@ impl Planner<'_> {
         externals.check(document, file, set, &self.options.versions[version.index])
     }
 
-    /// An invalid schema in a registry cannot be corrected, so it is a finding that can be
-    /// accepted.
+    /// An invalid schema in a registry cannot be fixed, so it is reported as a finding that the
+    /// user can accept.
     fn whole_version(
         &mut self,
         index: usize,
@@ -439,16 +438,16 @@ fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
         .any(|old| !old.is_unresolved() && unresolved.contains(&old.full_name()))
 }
 
-/// Reports a schema that uses a type whose definition only the baseline resolves.
+/// Reports a schema that uses a type that resolves only in the baseline.
 fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
     let name = user.element();
-    let message = format!("`{name}` uses a type that no longer resolves to one definition");
+    let message = format!("`{name}` uses a type that no longer resolves to a single definition");
     not_compared::change(&name, message, "select the imported file with `-I DIR`")
         .affecting([user.to_source_file()])
 }
 
-/// If each version has exactly one schema, returns both, whatever their names. In a repository,
-/// one schema may have been replaced by an unrelated one, so that is no evidence there.
+/// If each version has exactly one schema, pairs them regardless of name. This does not apply to a
+/// repository, where a schema may have been replaced by an unrelated one.
 fn only_schemas<'a>(
     sets: OldNew<Option<&AvroSet>>,
     files: &OldNew<Vec<PairedFile<'_>>>,

@@ -1,4 +1,4 @@
-//! Finds the top-level records that use a type, because those are the schemas of topics.
+//! Finds the top-level records that use a type, since those records serve as topic schemas.
 
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
@@ -9,13 +9,13 @@ use foldhash::{HashMap, HashSet};
 use crate::lang::avro::load::{AvroFiles, AvroIndex};
 use crate::model::{UsedBy, UserKind};
 
-/// How many uses are followed, for all findings together.
+/// The maximum number of references to follow, across all findings.
 const MAX_STEPS: usize = 10_000_000;
 
-/// The users of all types in one version, by full name.
+/// Reverse dependencies of every type in one version, keyed by full name.
 pub(super) struct TypeUsers {
     index: Arc<AvroIndex>,
-    /// Built from the outlines when the first finding needs it.
+    /// Built lazily from the outlines.
     direct: OnceLock<HashMap<String, Vec<Arc<str>>>>,
     steps: AtomicUsize,
 }
@@ -29,8 +29,8 @@ impl TypeUsers {
         })
     }
 
-    /// Returns the direct and indirect users of a type, starting with those that no other record
-    /// contains. Returns `None` after [`MAX_STEPS`].
+    /// Returns the direct and indirect users of a type, outermost records first. Returns `None`
+    /// after [`MAX_STEPS`].
     pub(super) fn of(&self, name: &str) -> Option<UsedBy> {
         let direct = self.direct.get_or_init(|| direct_users(&self.index));
         let mut seen = HashSet::from_iter([name]);

@@ -1,30 +1,32 @@
-//! Avro values, and the limits on their size.
+//! Avro values and their size limits.
 
 use serde_json::Value;
 
 use crate::lang::avro::schema::TypeId;
 
-/// The limit for the values in one example. Long names and strings count several times.
+/// The maximum number of values in one example. Long names and strings count as several values.
 const MAX_VALUES: usize = 1_000;
 const BYTES_PER_VALUE: usize = 32;
 
-/// The limit for all examples of a schema. Each repeats the whole record, which is quadratic.
+/// The maximum number of values across all examples for a schema. Each example repeats the whole
+/// record, so the total grows quadratically.
 const MAX_TOTAL_VALUES: usize = 200_000;
 
-/// The limit for nested values, both above and below a trigger.
+/// The maximum nesting depth, both above and below a trigger.
 pub(super) const MAX_DEPTH: usize = 24;
 
 /// An Avro value.
 pub(super) struct Datum {
-    /// Never a union: a value has the type of one member.
+    /// Never a union, since a value always belongs to a specific member.
     pub type_id: TypeId,
     pub content: Content,
-    /// Whether the value shows the problem, or contains one that does.
+    /// Whether this value, or one nested in it, demonstrates the problem.
     pub is_relevant: bool,
 }
 
 pub(super) enum Content {
-    /// A primitive, a symbol or a fixed value. Bytes are a string with one character for each.
+    /// A primitive, symbol or fixed value. Bytes are stored as a string with one character per
+    /// byte.
     Scalar(Value),
     Array(Vec<Datum>),
     Map(Vec<(String, Datum)>),
@@ -63,13 +65,13 @@ impl SizeBudget {
         Self { values: 0, limit }
     }
 
-    /// Counts a value with its name or its text. Returns `None` beyond the limit.
+    /// Charges for one value and its name or text. Returns `None` if the limit is exceeded.
     pub fn spend_value(&mut self, bytes: usize) -> Option<()> {
         self.values += 1;
         self.spend_bytes(bytes)
     }
 
-    /// Counts more text of the same value. Returns `None` beyond the limit.
+    /// Charges for additional text in the current value. Returns `None` if the limit is exceeded.
     pub fn spend_bytes(&mut self, bytes: usize) -> Option<()> {
         self.values = self.values.saturating_add(bytes / BYTES_PER_VALUE);
         (self.values <= self.limit).then_some(())

@@ -1,8 +1,8 @@
-//! Builds a value that shows a problem with reading.
+//! Builds example values that demonstrate read problems.
 //!
-//! `write` makes a complete value of the writer's schema around the problem's trigger, and `read`
-//! converts it as the reader would. `json` encodes both, and `text` abbreviates them for messages.
-//! `tests/e2e/avro/` confirms the results with Avro for Java.
+//! `write` builds a complete value of the writer's schema around the problem's trigger, and `read`
+//! converts it as the reader would. `json` encodes both values, and `text` abbreviates them for
+//! messages. `tests/e2e/avro/` verifies the results against Avro for Java.
 
 mod datum;
 mod logical;
@@ -20,7 +20,7 @@ use super::schema::AvroSchema;
 use super::stack::on_large_stack;
 use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, WriterReader};
 
-/// Two versions of a schema, and the plans that all their examples share.
+/// Two versions of a schema, plus the read plans shared by their examples.
 #[derive(Debug)]
 pub(super) struct ExampleSource {
     schemas: OldNew<Arc<AvroSchema>>,
@@ -102,7 +102,7 @@ impl Evidence for AvroEvidence {
     }
 }
 
-/// Names the readers that fail, for the problems that Avro for Java tolerates.
+/// For problems that Avro for Java tolerates, describes which readers do fail.
 fn affected_readers(kind: ProblemKind) -> Option<&'static str> {
     match kind {
         ProblemKind::RenamedRecord => Some("libraries that check record names"),

@@ -8,7 +8,7 @@ use crate::lang::avro::resolve::{ReadPlan, Trigger, TypeIds};
 use crate::lang::avro::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 use crate::model::WriterReader;
 
-/// Returns the value that the reader gets. `None` if reading fails, or the result is too large.
+/// Returns the value as the reader sees it, or `None` if reading fails or the result is too large.
 pub(super) fn read(
     schemas: WriterReader<&AvroSchema>,
     plan: &ReadPlan,
@@ -89,7 +89,7 @@ impl ExampleReader<'_> {
         Some(Content::Record(values))
     }
 
-    /// Converts a default to the first alternative of the declared type that it fits.
+    /// Converts a default to the first matching alternative of the declared type.
     fn default_value(
         &mut self,
         declared: TypeId,

@@ -1,4 +1,4 @@
-//! Makes small, valid values of the types in one schema.
+//! Generates small, valid values for the types in a schema.
 
 use serde_json::Value;
 
@@ -6,14 +6,14 @@ use super::datum::{Content, Datum, MAX_DEPTH, SizeBudget};
 use super::logical;
 use crate::lang::avro::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 
-/// How many members of a union are considered.
+/// The maximum number of union members to try.
 const MAX_MEMBERS: usize = 16;
 
-/// Makes the parts of one example. Its methods return `None` if a type has no small value.
+/// Generates the parts of one example. Methods return `None` if a type has no small value.
 pub(super) struct Sampler<'a> {
     schema: &'a AvroSchema,
     budget: SizeBudget,
-    /// The unfinished records. Entering one again cannot lead to a smaller value.
+    /// Records under construction. Re-entering one can never produce a smaller value.
     open_records: Vec<TypeId>,
 }
 
@@ -71,7 +71,7 @@ impl<'a> Sampler<'a> {
         Datum::new(id, content)
     }
 
-    /// Returns a record with a `given` value in the field at one index, and minimal ones elsewhere.
+    /// Returns a record with the `given` value in one field and minimal values in the rest.
     pub fn record(&mut self, id: TypeId, mut given: Option<(usize, Datum)>) -> Option<Datum> {
         let record = &self.schema.types[id];
         self.budget.spend_bytes(record.label().len())?;

@@ -8,7 +8,7 @@ use super::logical;
 use crate::lang::avro::schema::{AvroField, AvroSchema, TypeId};
 use crate::wording::shorten;
 
-/// How many fields are shown if a problem is about a whole record.
+/// The number of fields to show when a problem affects a whole record.
 const LEADING_FIELDS: usize = 2;
 
 pub(super) fn abbreviate(schema: &AvroSchema, datum: &Datum) -> String {
@@ -39,7 +39,7 @@ fn display(schema: &AvroSchema, declared: TypeId, datum: &Datum) -> String {
         Content::Record(values) => record(schema, avro_type.kind.fields(), values),
     };
 
-    // The member of a union is named only if the value could belong to another one.
+    // Name the union member only if the value would otherwise be ambiguous.
     let mut non_null = schema
         .alternatives(declared)
         .filter(|&id| !schema.types[id].kind.is_null());

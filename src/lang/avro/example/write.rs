@@ -1,4 +1,4 @@
-//! Builds a value from the inside out: first the trigger, and then each value that contains it.
+//! Builds a value from the inside out, starting at the trigger and adding each enclosing value.
 
 use super::datum::{Datum, MAX_DEPTH, SizeBudget};
 use super::sample::Sampler;
@@ -42,7 +42,7 @@ pub(super) fn write(
     }
 }
 
-/// The way from a declared type to a type inside of it.
+/// The path from a declared type to a type nested inside it.
 struct Route {
     target: TypeId,
     /// The arrays and maps around the target, innermost first.
@@ -78,7 +78,7 @@ impl ExampleWriter<'_> {
         self.wrap(value, &route)
     }
 
-    /// Returns the types of a field, or else the root types.
+    /// Returns the types of `field`, or the root types if it is `None`.
     fn declared_types(&self, field: Option<FieldPair>) -> WriterReader<Option<TypeId>> {
         match field {
             Some(field) => field.types(self.schemas),
@@ -86,8 +86,8 @@ impl ExampleWriter<'_> {
         }
     }
 
-    /// Finds the `target` types, or an unreadable type if there is no target. This does not enter
-    /// records, so it recurses no deeper than the schema's text is nested.
+    /// Finds the `target` types, or an unreadable type if there is no target. Does not descend into
+    /// records, so recursion is bounded by the nesting depth of the source.
     fn route(&self, declared: TypeIds, target: Option<TypeIds>) -> Option<Route> {
         for branch in self.plan.branches(declared) {
             if branch.ids() == target {

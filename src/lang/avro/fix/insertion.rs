@@ -1,4 +1,4 @@
-//! Finds the place for a `null` default, and formats it like the rest of its field.
+//! Finds where to insert a `null` default and formats it to match the surrounding field.
 
 use crate::lang::avro::json;
 
@@ -17,7 +17,7 @@ pub(super) fn in_idl(source: &[u8], name_offset: usize) -> Option<Insertion> {
     })
 }
 
-/// Appends the default to the object whose `name` has its value at `name_offset`.
+/// Appends the default to the object whose `name` value starts at `name_offset`.
 pub(super) fn in_json(source: &str, name_offset: usize) -> Option<Insertion> {
     let (before, rest) = source.split_at_checked(name_offset)?;
     let length = json::end_of_last_member(rest).ok()?;
@@ -43,7 +43,7 @@ pub(super) fn in_json(source: &str, name_offset: usize) -> Option<Insertion> {
     })
 }
 
-/// Returns the line break and the indentation that a text ends with.
+/// Returns the line break and indentation at the end of `text`.
 fn trailing_line_break(text: &str) -> Option<&str> {
     let previous = text.trim_end_matches([' ', '\t']).strip_suffix('\n')?;
     let previous = previous.strip_suffix('\r').unwrap_or(previous);

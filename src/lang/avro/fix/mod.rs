@@ -1,5 +1,5 @@
-//! Suggests a default for a new field, and adds it if it is `null`. Any other value would invent
-//! data for old records, so the user has to choose it.
+//! Suggests a default for a new field. Only `null` is added automatically: any other value would
+//! invent data for old records, so the user has to choose it.
 
 mod insertion;
 mod zero;
@@ -10,7 +10,7 @@ use super::resolve::{Problem, ProblemKind};
 use super::schema::{AvroField, AvroSchema};
 use crate::model::{Direction, Fix, FixEffect};
 
-/// A field of the proposed schema that needs a default, and has none.
+/// A field in the proposed schema that is missing a required default.
 pub(super) struct MissingDefault<'a> {
     schema: &'a AvroSchema,
     document: Option<&'a AvroDocument>,
@@ -18,7 +18,8 @@ pub(super) struct MissingDefault<'a> {
 }
 
 impl<'a> MissingDefault<'a> {
-    /// Returns `None` for any other problem. `schema` and `document` are the proposed version.
+    /// Returns `None` unless `problem` is a missing default. `schema` and `document` belong to the
+    /// proposed version.
     pub fn new(
         problem: &Problem,
         schema: &'a AvroSchema,
@@ -37,7 +38,7 @@ impl<'a> MissingDefault<'a> {
         })
     }
 
-    /// Returns a help with the text to paste, unless the type has no short value.
+    /// Returns help text with a default to paste, or `None` if the type has no short value.
     pub fn help(&self) -> Option<String> {
         let null = self.syntax("null");
         Some(match self.null_position() {
@@ -50,7 +51,8 @@ impl<'a> MissingDefault<'a> {
         })
     }
 
-    /// Whether all libraries accept `null`. Many require the first member of a union.
+    /// Whether every library accepts `null` as the default. Many require a default to match the
+    /// first union member.
     pub fn accepts_null(&self) -> bool {
         self.null_position() == Some(0)
     }
@@ -81,7 +83,7 @@ impl<'a> MissingDefault<'a> {
         alternatives.position(|id| self.schema.types[id].kind.is_null())
     }
 
-    /// Writes a default in the syntax of the field's file.
+    /// Formats a default in the syntax of the file that declares the field.
     fn syntax(&self, value: &str) -> String {
         match self
             .document
@@ -93,7 +95,7 @@ impl<'a> MissingDefault<'a> {
     }
 }
 
-/// Returns the error in an edited file, if it has one. Its imports are not loaded.
+/// Validates an edited file without loading its imports, and returns the error, if any.
 #[cfg(feature = "cli")]
 pub fn objection(path: &std::path::Path, edited: &[u8]) -> Option<String> {
     let error = AvroForm::detect(path, edited).validate(edited).err()?;

@@ -1,8 +1,8 @@
-//! Picks the default that a help suggests: zero, empty, or the first symbol.
+//! Picks a default to suggest in help text: zero, empty or the first symbol.
 
 use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
 
-/// The limit for a suggestion, in bytes.
+/// The maximum length of a suggestion, in bytes.
 const MAX_LENGTH: usize = 120;
 
 /// Returns the JSON of a default that all libraries accept, unless it is too long.
@@ -67,7 +67,7 @@ impl ZeroWriter<'_> {
         self.push("\"")
     }
 
-    /// Returns `None` beyond the limit, which also ends the recursion.
+    /// Returns `None` if the limit is exceeded, which also bounds the recursion.
     fn push(&mut self, text: &str) -> Option<()> {
         if self.json.len() + text.len() > MAX_LENGTH {
             return None;

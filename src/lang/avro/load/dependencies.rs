@@ -12,7 +12,7 @@ use crate::model::{is_test_or_third_party, with_slashes};
 struct Reference<'a> {
     /// See [`Dependency::path`].
     path: Option<&'a str>,
-    /// The file in the index that it resolves to.
+    /// The indexed file that the reference resolves to.
     target: Option<&'a Path>,
 }
 
@@ -27,7 +27,7 @@ pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Depe
         .filter(|file| file.starts_with(checked) && !is_outside(file))
         .partition(is_test);
 
-    // Production comes first, so that a vendored file that it uses counts as production.
+    // Visit production files first, so that vendored files they use count as production.
     let mut seen = HashSet::default();
     let mut dependencies = Vec::new();
     for (mut pending, is_from_tests) in [(production, false), (tests, true)] {

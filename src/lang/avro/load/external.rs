@@ -1,7 +1,7 @@
-//! Tells external types and imports from typos and deleted files.
+//! Distinguishes external types and imports from typos and deleted files.
 //!
-//! A type may come from a library or a registry reference. If the previous version could not
-//! resolve it either, it is compared by name. Any other unresolved name is an error.
+//! A type may come from a library or a registry reference. If it was also unresolved in the
+//! previous version, it is compared by name. Any other unresolved name is an error.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use super::set::{AvroFiles, AvroSet};
 use crate::lang::avro::document::AvroDocument;
 use crate::model::{Result, Version};
 
-/// The types and imports that a version uses, but does not contain.
+/// The types and imports that a version uses but does not contain.
 #[derive(Default)]
 pub struct Externals<'a> {
     types: HashSet<&'a str>,
@@ -68,7 +68,8 @@ impl<'a> Externals<'a> {
         files.parse(file, None).ok()
     }
 
-    /// Fails if a `document` in the next version, `set`, lacks any other type or import.
+    /// Fails if `document`, which belongs to the next version `set`, has an unresolved type or
+    /// import that is not external.
     pub fn check(
         &self,
         document: &AvroDocument,
@@ -82,7 +83,7 @@ impl<'a> Externals<'a> {
             }
         }
 
-        // A missing import may provide a type that an unrelated file defines too.
+        // A missing import may provide a type that is also defined in an unrelated file.
         let earlier = file.and_then(|file| self.document_at(file));
         let already_unresolved: HashSet<_> = earlier
             .iter()

@@ -1,7 +1,8 @@
-//! Finds the file that an import statement of Avro IDL means.
+//! Resolves Avro IDL import statements to files.
 //!
-//! Its path starts at the importing file, or else at an `-I` directory. Unlike in Protobuf, it may
-//! contain `..`. But it cannot leave the repository and the `-I` directories, nor enter `.git`.
+//! An import path is tried relative to the importing file, then relative to each `-I` directory.
+//! Unlike in Protobuf, it can contain `..`, but it must stay within the repository or an `-I`
+//! directory and must not enter `.git`.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -9,16 +10,16 @@ use crate::lang::loader::{FileOptions, highest_importable_directory};
 use crate::model::Result;
 use crate::vfs::{FileTree, TreePath, disk, is_in_git_directory, reject_escaping_symlinks};
 
-/// Where the IDL files of one directory can import from.
+/// The import search path for the IDL files in one directory.
 pub(super) struct IdlSearchPath {
     /// The `-I` directories, in order.
     directories: Vec<TreePath>,
-    /// The real paths of the directories on disk whose files may be read.
+    /// Canonical paths of the on-disk directories that imports are allowed to read from.
     allowed: Vec<PathBuf>,
 }
 
 impl IdlSearchPath {
-    /// Prepares the search for the files in `directory` and below it.
+    /// Creates the search path for files under `directory`.
     pub(super) fn new(tree: &FileTree, directory: &Path, options: &FileOptions) -> Result<Self> {
         let mut allowed = Vec::new();
         if tree.is_disk() {
@@ -48,8 +49,8 @@ impl IdlSearchPath {
         })
     }
 
-    /// Returns the file that the `importer` means, by its path without links. `None` if there is
-    /// none that it may read.
+    /// Resolves an import to a path with no symlinks. Returns `None` if the file is missing or
+    /// outside the allowed directories.
     pub(super) fn find(&self, import: &str, importer: &TreePath) -> Result<Option<TreePath>> {
         if import.contains('\0') || Path::new(import).has_root() {
             return Ok(None);
@@ -92,7 +93,7 @@ impl IdlSearchPath {
     }
 }
 
-/// Resolves `.` and `..` in a path. `None` if it leads above the place where it starts.
+/// Resolves `.` and `..` in a path. Returns `None` if the path escapes its base directory.
 pub(super) fn without_dots(path: &Path) -> Option<PathBuf> {
     let mut resolved = PathBuf::new();
     for part in path.components() {

@@ -1,8 +1,8 @@
-//! Finds the other files that an Avro schema needs.
+//! Finds the files that an Avro schema depends on.
 //!
-//! IDL imports them. An `.avsc` file has no import statement: build tools parse several files
-//! together. So for each type that it uses without defining it, we look for the nearest file that
-//! defines it.
+//! IDL imports them explicitly. An `.avsc` file has no import statements, because build tools parse
+//! several files together. Instead, each undefined type resolves to the nearest file that defines
+//! it.
 
 use std::path::Path;
 use std::ptr;
@@ -21,11 +21,11 @@ use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::vfs::{FileTree, MaxSize, conceal, disk, reject_escaping_symlinks};
 use crate::wording;
 
-/// How often the files of one version may be imported. Each schema is parsed with its imports, so
-/// long chains take quadratic time.
+/// The maximum number of imports per version. Each schema is parsed with its imports, so long
+/// chains take quadratic time.
 const MAX_IMPORTS: usize = 100_000;
 
-/// Parses files together with the files that they need.
+/// Parses files together with their dependencies.
 #[derive(Debug)]
 pub struct AvroImporter {
     pub index: Arc<AvroIndex>,
@@ -52,7 +52,7 @@ impl AvroImporter {
         })
     }
 
-    /// Parses a file of the index. Errors never quote a confidential file.
+    /// Parses an indexed file. Errors never quote a confidential file.
     pub(super) fn parse(&self, file: &Path, version: &Version) -> Result<AvroDocument> {
         let main = self.index.open(file)?;
         let imports = self.needed_files(file, &self.index.outline(file).names, &version.origin);
@@ -75,10 +75,10 @@ impl AvroImporter {
         })
     }
 
-    /// Returns the files that the schema at `path` needs, directly or not. Errors are about
+    /// Returns the transitive dependencies of the schema at `path`. Errors are attributed to
     /// `importer`.
     ///
-    /// A type that no file defines stays unresolved.
+    /// Undefined types stay unresolved.
     pub(super) fn needed_files(
         &self,
         path: &Path,
@@ -96,7 +96,7 @@ impl AvroImporter {
             total_size: 0,
         };
 
-        // IDL files and protocols list their imports. A plain schema has only the names of types.
+        // IDL files and protocols list their imports. A plain schema only refers to types by name.
         if self.index.is_collection(path) {
             needed.add_with_imports(&self.index, path)?;
         } else {
@@ -117,15 +117,15 @@ impl AvroImporter {
     }
 }
 
-/// The files that were found to be needed.
+/// The dependencies found so far.
 struct NeededAvroFiles<'a> {
     search: &'a AvroImporter,
-    /// What errors call the schema that needs them.
+    /// The importing schema, for error messages.
     importer: &'a Origin,
     defined: HashSet<&'a String>,
-    /// The types that `.avsc` files use, and that may not be among the `defined` ones.
+    /// Types used by `.avsc` files that may not be in `defined` yet.
     missing: Vec<&'a String>,
-    /// The schema and its imports, each by its index and its path there.
+    /// The files visited so far, identified by index and path.
     seen: HashSet<(*const AvroIndex, &'a Path)>,
     /// The types that the schema and its imports define at any depth.
     nested: HashSet<&'a String>,
@@ -134,7 +134,8 @@ struct NeededAvroFiles<'a> {
 }
 
 impl<'a> NeededAvroFiles<'a> {
-    /// Adds a file and all that it imports, unless they are there. Fails if an import is forbidden.
+    /// Adds a file and its transitive imports, skipping duplicates. Fails if an import is
+    /// forbidden.
     fn add_with_imports(&mut self, index: &'a AvroIndex, start: &'a Path) -> Result<()> {
         for file in index.with_imports(start) {
             self.add_missing_imports(index, file)?;
@@ -203,15 +204,15 @@ impl<'a> NeededAvroFiles<'a> {
         if self.search.import_count.fetch_add(1, Relaxed) < MAX_IMPORTS {
             return Ok(());
         }
-        let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
+        let message = format!("the Avro schemas have more than {MAX_IMPORTS} transitive imports");
         let error = InputError::new(ErrorKind::TooLarge, self.importer, message);
-        Err(error.help("check fewer at a time"))
+        Err(error.help("check fewer schemas at a time"))
     }
 
     fn missing_import_error(&self, source: &AvroFile, import: &AvroImport) -> InputError {
         let message = format!("cannot find the import `{}`", wording::cut(&import.path));
-        let help = "its path starts at the importing file, and cannot leave the repository; \
-                    for a file from elsewhere, name its directory: `-I DIR`";
+        let help = "pass its directory with `-I DIR`; imports are relative to the \
+                    importing file and cannot leave the repository";
         let mut error =
             InputError::new(ErrorKind::InvalidSchema, self.importer, message).help(help);
         error.location = Some(source.locate_token(import.offset));

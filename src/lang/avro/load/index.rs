@@ -21,11 +21,10 @@ pub(super) const MIN_PARALLEL_FILES: usize = 64;
 /// The Avro files of a repository or directory. All paths are relative to it.
 #[derive(Debug, Default)]
 pub struct AvroIndex {
-    /// Includes all imported files, whatever their names and locations.
+    /// Includes every imported file, regardless of its name or location.
     pub files: BTreeMap<PathBuf, IndexEntry>,
-    /// The targets of the files that are symlinks.
     pub symlink_targets: HashMap<PathBuf, PathBuf>,
-    /// The number of unchanged files that a sparse partial clone lacks.
+    /// The number of unchanged files missing from a sparse partial clone.
     pub unfetched: usize,
     /// For each file with imports, the file that each import resolves to.
     pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
@@ -41,7 +40,7 @@ type FilesByType = HashMap<String, Vec<PathBuf>>;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ImportTarget {
     File(PathBuf),
-    /// The repository has several such files, and only the build knows the right one.
+    /// Several files in the repository match, and only the build system knows which is right.
     Ambiguous,
     Missing,
     /// The path leaves the repository or enters `.git`.
@@ -62,11 +61,11 @@ impl ImportTarget {
 pub struct IndexEntry {
     pub origin: Origin,
     pub text: Arc<ScannedText>,
-    /// Whether its text must not be quoted, because it may be a secret.
+    /// Whether the file may contain secrets, in which case it must not be quoted.
     pub is_confidential: bool,
 }
 
-/// The contents of a file. Versions share them where git knows that the file is unchanged.
+/// The contents of a file, shared between versions when git reports the file as unchanged.
 #[derive(Debug)]
 pub struct ScannedText {
     pub form: AvroForm,
@@ -92,12 +91,12 @@ impl ScannedText {
         })
     }
 
-    /// Whether both texts are known to be equal.
+    /// Whether both files are known to have the same contents.
     pub fn is_same(&self, other: &Self) -> bool {
         self.bytes.is_ok() && self.form == other.form && self.bytes == other.bytes
     }
 
-    /// Scans some files in parallel. A text that is the same in both versions is scanned once.
+    /// Scans files in parallel. A file that is identical in both versions is scanned only once.
     pub fn scan_all(files: Vec<OldNew<Option<&Self>>>) {
         parallel::map(files, MIN_PARALLEL_FILES, |versions| {
             if let Some(OldNew { old, new }) = versions.both()
@@ -117,14 +116,14 @@ impl AvroIndex {
         self.files[file].text.outline()
     }
 
-    /// Whether a file is in the index, and is IDL or a protocol.
+    /// Whether `file` is an indexed IDL or protocol file.
     pub fn is_collection(&self, file: &Path) -> bool {
         self.files
             .get(file)
             .is_some_and(|entry| entry.text.form.is_collection())
     }
 
-    /// Whether both indexes have the same files with the same texts.
+    /// Whether both indexes have the same paths and contents.
     pub fn is_same(&self, other: &Self) -> bool {
         let mut pairs = self.files.iter().zip(&other.files);
         self.files.len() == other.files.len()
@@ -133,7 +132,7 @@ impl AvroIndex {
             })
     }
 
-    /// Returns a file and then, each once, those that it imports directly or through others.
+    /// Returns `file` followed by its transitive imports, without duplicates.
     pub fn with_imports<'a>(&'a self, file: &'a Path) -> impl Iterator<Item = &'a Path> {
         let mut seen = HashSet::from_iter([file]);
         let mut pending = VecDeque::from([file]);
@@ -154,7 +153,7 @@ impl AvroIndex {
         })
     }
 
-    /// Returns the first import of a file for which there is no file.
+    /// Returns the first unresolved import in `file`.
     pub fn missing_import(&self, file: &Path) -> Option<&AvroImport> {
         let (import, _) = self
             .imports_of(file)
@@ -170,9 +169,9 @@ impl AvroIndex {
         self.outline(file).imports.iter().zip(targets)
     }
 
-    /// Returns the file from which the file `user` gets a type: the one that shares the most
-    /// directories with it, and then the one with the shortest path. A copy for tests is only the
-    /// last resort, unless the user is in the same directory for tests.
+    /// Returns the file that provides the type `name` to `user`. Prefers the longest common
+    /// directory prefix, then the shortest path. A test copy is a last resort, unless `user` is in
+    /// the same test directory.
     pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
         let candidates = self.defining(name);
         if let [only] = candidates {
@@ -189,7 +188,7 @@ impl AvroIndex {
         nearest.map(PathBuf::as_path)
     }
 
-    /// Returns the files that define a type at their top level or, if none does, inside a field.
+    /// Returns the files that define a type at the top level, falling back to nested definitions.
     pub fn defining(&self, name: &str) -> &[PathBuf] {
         if let Some(files) = self.top_level_types().get(name) {
             return files;
@@ -228,7 +227,7 @@ impl AvroIndex {
     }
 }
 
-/// Whether a path in an index names a file that is imported from another directory.
+/// Whether an index path refers to an import from outside the indexed directory.
 pub fn is_outside(file: &Path) -> bool {
     file.has_root() || file.starts_with("..")
 }

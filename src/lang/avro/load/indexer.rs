@@ -1,4 +1,4 @@
-//! Reads the files of an [`AvroIndex`].
+//! Builds an [`AvroIndex`] by reading files from disk or git.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -21,23 +21,23 @@ use crate::vfs::{
     cached, disk, is_in_git_directory, reject_secret_import, relative_to, working_directory,
 };
 
-/// With this many files, it is faster to read the unchanged ones from disk than from git.
+/// At this many files, reading unchanged files from disk becomes faster than reading them from git.
 const MANY_FILES: usize = 200;
 
-/// The path of a file, and its object id.
+/// A file's path and git object ID.
 type BlobKey = (PathBuf, Option<Rc<str>>);
 
-/// Indexes and texts that have been read.
+/// Caches indexes and file contents.
 #[derive(Default)]
 pub struct AvroCache {
-    /// By tree and repository.
+    /// Keyed by tree and repository.
     repositories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
-    /// The files directly in a directory, by tree and directory.
+    /// Non-recursive directory indexes, keyed by tree and directory.
     directories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
     blobs: Cache<BlobKey, Arc<ScannedText>>,
 }
 
-/// Indexes the Avro files that git knows in a tree of a repository.
+/// Indexes the Avro files known to git in one tree of a repository.
 pub(super) fn index_repository(
     loader: &Loader,
     repository: &Rc<Repository>,
@@ -78,7 +78,8 @@ pub(super) fn index_repository(
     })
 }
 
-/// Indexes the Avro files directly in a directory. Symlinks are skipped, as they may lead anywhere.
+/// Indexes the Avro files directly inside a directory. Skips symlinks, since they can point
+/// anywhere.
 pub(super) fn index_children(
     loader: &Loader,
     tree: &FileTree,
@@ -96,7 +97,7 @@ pub(super) fn index_children(
     })
 }
 
-/// Indexes some files of a directory, and those that they import.
+/// Indexes the given files and their imports.
 pub(super) fn index_files(
     loader: &Loader,
     tree: &FileTree,
@@ -116,9 +117,9 @@ struct Indexer<'a> {
     /// The indexed directory. On disk, the path is absolute.
     top: PathBuf,
     working_directory: PathBuf,
-    /// The locations of imported files that are not below `top`.
+    /// The locations of imported files outside `top`.
     outside: HashMap<PathBuf, TreePath>,
-    /// The total size of the texts in bytes.
+    /// The total size of the indexed files, in bytes.
     size: u64,
     index: AvroIndex,
 }
@@ -141,7 +142,7 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// Adds regular files of a work tree.
+    /// Adds regular files from a working tree.
     fn add_from_disk(&mut self, files: &[&String]) -> Result<()> {
         let max_size = self.loader.options.max_size;
         let total = AtomicU64::new(0);
@@ -173,13 +174,13 @@ impl<'a> Indexer<'a> {
         Ok(())
     }
 
-    /// Adds regular files of a snapshot.
+    /// Adds regular files from a snapshot.
     fn add_from_git(&mut self, snapshot: &Snapshot, files: Vec<&String>) -> Result<()> {
         let repository = &snapshot.repository;
         let mut work_tree = Arc::default();
         let mut changed = HashSet::default();
         if files.len() >= MANY_FILES && repository.top.is_some() {
-            // The work tree only saves time, so its errors do not matter.
+            // Using the working tree is only an optimization, so ignore its errors.
             work_tree =
                 index_repository(self.loader, repository, &FileTree::Disk).unwrap_or_default();
             changed = snapshot.changed_in(None)?;
@@ -232,7 +233,7 @@ impl<'a> Indexer<'a> {
         self.add_reference(symlink, &self.locate(target), None)
     }
 
-    /// Adds a file that an import or a symlink selects, and that must not be a secret.
+    /// Adds a file reached through an import or symlink, rejecting potential secrets.
     fn add_reference(
         &mut self,
         file: &Path,
@@ -247,7 +248,7 @@ impl<'a> Indexer<'a> {
         self.add(file, source, form)
     }
 
-    /// Adds any file. Without a `form`, that is detected.
+    /// Adds a file, detecting its form if `form` is `None`.
     fn add(&mut self, file: &Path, source: &TreePath, form: Option<AvroForm>) -> Result<()> {
         let TreePath { tree, path } = source;
         let is_plain = is_avro(path) && !tree.is_symlink(path)?;
@@ -271,7 +272,7 @@ impl<'a> Indexer<'a> {
         self.insert(file, entry)
     }
 
-    /// Fails if the files are too large together.
+    /// Fails if the combined size of all files exceeds the limit.
     fn insert(&mut self, file: &Path, entry: IndexEntry) -> Result<()> {
         self.size += entry.text.bytes.as_deref().map_or(0, <[u8]>::len) as u64;
         let max_size = self.loader.options.max_size;
@@ -282,7 +283,7 @@ impl<'a> Indexer<'a> {
         Ok(())
     }
 
-    /// Resolves the imports of IDL files, and adds the imported files that are not indexed yet.
+    /// Resolves IDL imports and adds any imported files that are not yet indexed.
     fn finish(mut self) -> Result<Arc<AvroIndex>> {
         let idl_files = self
             .index
@@ -313,14 +314,14 @@ impl<'a> Indexer<'a> {
         Ok(Arc::new(self.index))
     }
 
-    /// Looks beside the importer, then in the `-I` directories, and then in the whole repository.
+    /// Searches the importer's directory, then the `-I` directories, then the whole repository.
     fn find_import(
         &mut self,
         import: &str,
         importer: &Path,
         search_path: &IdlSearchPath,
     ) -> Result<ImportTarget> {
-        // Most imports mean a file that is known, which may not even be on disk.
+        // Most imports refer to an already indexed file, which may not even exist on disk.
         if !self.outside.contains_key(importer)
             && let Some(beside) = without_dots(&importer.with_file_name("").join(import))
             && beside.is_relative()
@@ -381,8 +382,8 @@ impl<'a> Indexer<'a> {
         !defined.is_empty() && !needed.iter().any(|name| defined.contains_key(name))
     }
 
-    /// Returns the path by which this index knows an imported file. A file outside of the indexed
-    /// directory gets a made-up path, which is recorded.
+    /// Returns the index path for an imported file. A file outside the indexed directory is
+    /// registered under a synthetic path.
     fn target_for(&mut self, found: TreePath) -> Result<ImportTarget> {
         if found.tree.id() == self.tree.id()
             && let Some(top) = self.tree.real_path(&self.top)?
@@ -395,7 +396,7 @@ impl<'a> Indexer<'a> {
         Ok(ImportTarget::File(name))
     }
 
-    /// Returns the tree that has a file, and its path there.
+    /// Maps an index path to a tree and a path within it.
     fn locate(&self, file: &Path) -> TreePath {
         let TreePath { tree, mut path } = match self.outside.get(file) {
             Some(outside) => outside.clone(),
@@ -411,8 +412,8 @@ impl<'a> Indexer<'a> {
     }
 }
 
-/// Resolves an import against its importer. `None` if it enters `.git`, or leaves the directory
-/// where the importer's path starts.
+/// Resolves an import relative to its importer. Returns `None` if it enters `.git` or escapes the
+/// directory that `importer` is relative to.
 fn confined_path(import: &str, importer: &Path) -> Option<PathBuf> {
     let path = without_dots(&importer.with_file_name("").join(import));
     path.filter(|path| !path.has_root() && !is_in_git_directory(path))

@@ -1,8 +1,8 @@
 //! Loads Avro files into an [`AvroSet`].
 //!
-//! `indexer` reads the files of a repository or directory into an `index`. `imports` finds the
-//! files that a schema needs there, and `idl` resolves import statements. `external` decides which
-//! names may stay unresolved.
+//! `indexer` reads the files of a repository or directory into an `index`. `imports` finds a
+//! schema's dependencies in the index, and `idl` resolves import statements. `external` decides
+//! which names are allowed to stay unresolved.
 
 mod idl;
 mod index;
@@ -29,7 +29,7 @@ use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::model::{Result, Version};
 use crate::vfs::{FileTree, has_suffix};
 
-/// Whether a file is an Avro schema, a protocol or IDL, by its extension.
+/// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
     [".avsc", ".avpr", ".avdl"]
         .iter()
@@ -50,7 +50,7 @@ pub fn scan_type_names(path: &Path, text: &[u8]) -> Vec<String> {
         .defined
 }
 
-/// Loads a single file with the files that it needs. Fails if it is invalid.
+/// Loads a single file and its dependencies. Fails if the file is invalid.
 pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
     let FileInput {
         version,
@@ -80,7 +80,8 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
     Ok(AvroSet::Schema(Arc::new(document)))
 }
 
-/// Loads a directory. If git knows its files, they can use types from the whole repository.
+/// Loads a directory. If its files are known to git, they can use types from anywhere in the
+/// repository.
 pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<AvroSet> {
     let DirectoryInput {
         version,
@@ -132,8 +133,8 @@ fn load_collection(
     Ok(AvroSet::Collection(files.parse(name, None)?, files))
 }
 
-/// Returns the files that define the types that a plain schema lacks. They are searched for in the
-/// whole repository if git knows the schema, and otherwise in its directory.
+/// Returns the files that define a plain schema's missing types. Searches the whole repository if
+/// the schema is known to git, and only its directory otherwise.
 fn imports_of_schema(
     loader: &Loader,
     tree: &FileTree,
@@ -155,7 +156,7 @@ fn imports_of_schema(
 
     let mut directory = path.parent().unwrap_or(path).to_owned();
     if tree.is_disk() {
-        // The working directory cannot be listed by its empty path.
+        // An empty path cannot be used to list the working directory.
         directory = Path::new(".").join(directory);
     }
     let name = Path::new(path.file_name().unwrap_or_default());

@@ -21,18 +21,18 @@ use crate::parallel::lock;
 use crate::wording;
 use crate::wording::simple_name;
 
-/// How many types and members may be copied out of the files that define several types. Each type
-/// gets those that it uses, which takes quadratic memory for a long chain.
+/// The maximum number of types and members to extract from multi-type files. Each type is copied
+/// with its dependencies, so a long chain takes quadratic memory.
 const MAX_EXTRACTED_SIZE: usize = 5_000_000;
 
-/// Finding a type takes time, too, however small it is. This many types in its file count as one
-/// that is copied.
+/// Looking up a type has a cost, however small the type is. Searching this many types counts as
+/// copying one.
 const SEARCHED_TYPES_PER_COPY: usize = 100;
 
 /// The Avro schemas of one version.
 #[derive(Debug)]
 pub enum AvroSet {
-    /// A single schema. One from a registry may be invalid.
+    /// A single schema, which may be invalid if it came from a registry.
     Schema(Arc<AvroDocument>),
     /// An IDL file or a protocol, with its imports.
     Collection(Arc<AvroDocument>, AvroFiles),
@@ -44,19 +44,19 @@ pub enum AvroSet {
 pub struct AvroFiles {
     importer: AvroImporter,
     version: Arc<Version>,
-    /// The path in the index of the checked directory or file.
+    /// The index path of the checked directory or file.
     pub checked: PathBuf,
     /// Files that are not part of this version, relative to `checked`.
     pub omitted: BTreeSet<PathBuf>,
-    /// Where other versions of the checked types are looked for. `None` for a collection, whose
-    /// index has only the file and its imports.
+    /// Where to look for other versions of the checked types. `None` for a collection, whose index
+    /// contains only the file and its imports.
     pub scope: Option<SearchScope>,
     documents: Mutex<HashMap<DocumentKey, Arc<DocumentSlot>>>,
-    /// The total size of the types that were copied out of their files.
+    /// The total size of all extracted types.
     extracted_size: AtomicUsize,
 }
 
-/// A file, and the name of a type in it unless the whole file is meant.
+/// A file and a type name, or `None` for the whole file.
 type DocumentKey = (PathBuf, Option<String>);
 
 /// Filled once, even if several threads need the document.
@@ -172,7 +172,7 @@ impl AvroFiles {
                 .is_ok_and(|path| self.omitted.contains(path))
     }
 
-    /// Parses a whole file or, with a `name`, returns one of its types as a schema.
+    /// Parses a file. If `name` is given, returns that type as a standalone schema.
     pub fn parse(&self, file: &Path, name: Option<&str>) -> Result<Arc<AvroDocument>> {
         let key = (file.to_owned(), name.map(str::to_owned));
         let slot = Arc::clone(lock(&self.documents).entry(key).or_default());
@@ -188,20 +188,20 @@ impl AvroFiles {
         document.clone()
     }
 
-    /// Copies a type out of its file, with the types that it uses.
+    /// Extracts a type and its dependencies from a file.
     fn extract(&self, file: &Path, name: &str) -> Result<Arc<AvroDocument>> {
         let whole = self.parse(file, None)?;
         if whole.name() == Some(name) && !whole.is_collection() {
             return Ok(whole);
         }
         if self.extracted_size.load(Relaxed) > MAX_EXTRACTED_SIZE {
-            let message = "too many Avro types in one file use each other";
+            let message = "too many Avro types in one file depend on each other";
             let error = InputError::new(
                 ErrorKind::TooLarge,
                 &self.index().files[file].origin,
                 message,
             );
-            return Err(error.help("name the file, to compare it as one schema"));
+            return Err(error.help("pass the file directly to compare it as one schema"));
         }
 
         let Some(extracted) = whole.with_root(name) else {
@@ -213,7 +213,7 @@ impl AvroFiles {
         Ok(Arc::new(extracted))
     }
 
-    /// Returns the only type with the name of the root, or else the only file.
+    /// Returns the unique type that matches `root`, falling back to the only file.
     fn choose_root(&self, root: AvroRoot<'_>) -> Result<Arc<AvroDocument>> {
         let mut names = Vec::new();
         let mut candidates = Vec::new();
@@ -240,7 +240,7 @@ impl AvroFiles {
         let origin = &self.version.origin;
         let message = format!("cannot determine the root type in `{origin}`");
         let help = format!(
-            "name a file, or one type with `--root`: {}",
+            "pass a file, or select a type with `--root`: {}",
             wording::list(names)
         );
         Err(InputError::new(ErrorKind::UnknownRoot, origin, message).help(help))

@@ -1,4 +1,4 @@
-//! Pairs the fields of two versions of a record: by name, or else by an alias of either field.
+//! Pairs the fields of two versions of a record, by name and then by alias.
 
 use foldhash::HashMap;
 
@@ -6,14 +6,14 @@ use crate::lang::avro::budget::AvroBudget;
 use crate::lang::avro::schema::AvroField;
 use crate::model::OldNew;
 
-/// Returns the indices of the fields that are versions of each other, in the old order.
+/// Returns the indices of corresponding fields, in their old order.
 ///
-/// No field is in more than one pair. Equal names come first, then the aliases of the new fields,
-/// and last those of the old ones.
+/// Each field is paired at most once. Names take precedence, followed by the new fields' aliases
+/// and then the old fields' aliases.
 pub(super) fn pair(fields: OldNew<&[AvroField]>, budget: &mut AvroBudget) -> Vec<OldNew<usize>> {
     budget.spend_steps(fields.old.len() + fields.new.len());
 
-    // Most records keep their fields, and need no lookups.
+    // Fast path: most records keep the same fields.
     if names(fields.old).eq(names(fields.new)) {
         return pair_by_position(fields.old.len());
     }
@@ -23,7 +23,7 @@ pub(super) fn pair(fields: OldNew<&[AvroField]>, budget: &mut AvroBudget) -> Vec
         pairing.try_pair(name, name);
     }
 
-    // If several fields have the same alias, Avro takes the last, so this goes backwards.
+    // Iterate in reverse, because Avro picks the last of several fields that share an alias.
     for new_field in fields.new.iter().rev() {
         budget.spend_steps(new_field.aliases.len());
         for old_name in &new_field.aliases {
@@ -44,14 +44,12 @@ fn names(fields: &[AvroField]) -> impl Iterator<Item = &str> {
     fields.iter().map(|field| &*field.name)
 }
 
-/// Pairs each of `count` old fields with the new one that has the same index.
 fn pair_by_position(count: usize) -> Vec<OldNew<usize>> {
     (0..count).map(|index| [index, index].into()).collect()
 }
 
-/// The fields of two records while they are being paired.
 struct FieldPairing<'a> {
-    /// The indices of the fields that have no counterpart yet, by name.
+    /// The indices of the unpaired fields, keyed by name.
     unpaired: OldNew<HashMap<&'a str, usize>>,
     pairs: Vec<OldNew<usize>>,
 }
@@ -64,7 +62,7 @@ impl<'a> FieldPairing<'a> {
         }
     }
 
-    /// Pairs the fields with these names, if both exist and have no counterpart yet.
+    /// Pairs the named fields if both exist and are still unpaired.
     fn try_pair(&mut self, old_name: &str, new_name: &str) {
         if let Some(&old) = self.unpaired.old.get(old_name)
             && let Some(new) = self.unpaired.new.remove(new_name)

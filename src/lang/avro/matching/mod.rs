@@ -1,14 +1,14 @@
-//! Decides which types and fields of two schemas are versions of each other.
+//! Matches the types and fields of one schema version with their counterparts in another.
 //!
-//! Two named types of the same kind are versions of each other if
+//! Two named types of the same kind match if:
 //!
 //! - they have the same full name;
-//! - one has an alias for the other, whose name its own schema does not use;
-//! - they are the types of the two schemas; or
-//! - one has the other's place in a field, and they are related (see `places`).
+//! - one has an alias for the other, and its own schema has no type with that name;
+//! - they are the root types; or
+//! - they occupy the same position in a field and are related (see `places`).
 //!
-//! So a type can have several counterparts. Unlike a resolution, a matching is the same whichever
-//! version reads, and includes the types that no reader gets to.
+//! A type can therefore have several counterparts. Unlike resolution, matching does not depend on
+//! the direction, and it includes types that a reader never reaches.
 
 mod fields;
 mod places;
@@ -21,36 +21,36 @@ use super::budget::AvroBudget;
 use super::schema::{AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
-/// The pairs of types and fields that are versions of each other.
+/// The corresponding types and fields of two schema versions.
 pub(super) struct AvroMatching<'a> {
     pub(super) schemas: OldNew<&'a AvroSchema>,
     /// The named types that each schema uses. Other files may define more.
     pub(super) used: OldNew<UsedTypes<'a>>,
     /// The pairs of named types.
     pub(super) types: Vec<AvroTypePair>,
-    /// The pairs of unnamed types with attributes that are outside of all records.
+    /// Pairs of unnamed types that have attributes and are not inside any record.
     pub(super) top_level_parts: Vec<OldNew<TypeId>>,
-    /// The ids of all `types`.
+    /// The IDs in `types`, for fast lookup.
     paired_ids: HashSet<OldNew<TypeId>>,
 }
 
 /// Two versions of a record, an enum or a fixed type.
 pub(super) struct AvroTypePair {
     pub(super) ids: OldNew<TypeId>,
-    /// The fields that both versions of a record have, in the old order.
+    /// The fields common to both versions of a record, in their old order.
     pub(super) fields: Vec<AvroFieldPair>,
 }
 
 /// Two versions of a field.
 pub(super) struct AvroFieldPair {
-    /// Their indices in their records.
+    /// The field's index in each record.
     pub(super) indices: OldNew<usize>,
-    /// The unnamed types in their types that correspond to each other, if either has attributes.
+    /// Corresponding unnamed types within the field's type, where either side has attributes.
     pub(super) parts: Vec<OldNew<TypeId>>,
 }
 
 impl<'a> AvroMatching<'a> {
-    /// Matches two schemas, as far as the budget allows.
+    /// Matches two schemas, stopping early if the budget runs out.
     pub(super) fn new(schemas: OldNew<&'a AvroSchema>, budget: &mut AvroBudget) -> Self {
         let mut matching = Self {
             schemas,
@@ -66,7 +66,7 @@ impl<'a> AvroMatching<'a> {
         matching.pair(roots);
         matching.top_level_parts = matching.pair_by_place(roots, budget);
 
-        // The fields of a pair can add more pairs to the end of the list.
+        // Pairing fields can append more type pairs to the list.
         let mut next = 0;
         while next < matching.types.len() && !budget.is_exhausted() {
             matching.types[next].fields = matching.pair_fields(matching.types[next].ids, budget);
@@ -75,8 +75,8 @@ impl<'a> AvroMatching<'a> {
         matching
     }
 
-    /// Returns whether two types are one type that has a new full name: they are versions of each
-    /// other, and neither schema uses the name that the type has in the other.
+    /// Returns whether a pair is a rename: the types match, their full names differ, and each name
+    /// is used in only one schema.
     pub(super) fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
         let names = self.schemas.types(ids).map(AvroType::label);
         names.old != names.new
@@ -85,7 +85,6 @@ impl<'a> AvroMatching<'a> {
             && self.used.old.find(names.new).is_none()
     }
 
-    /// Returns the types that have a new full name.
     pub(super) fn renames(&self) -> impl Iterator<Item = OldNew<TypeId>> {
         self.types
             .iter()
@@ -93,7 +92,7 @@ impl<'a> AvroMatching<'a> {
             .filter(|&ids| self.is_rename(ids))
     }
 
-    /// Returns the old schema with the new names of its types, or `None` if none was renamed.
+    /// Returns the old schema with type renames applied, or `None` if there are no renames.
     pub(super) fn apply_renames(&self) -> Option<AvroSchema> {
         let mut renamed = None;
         for ids in self.renames() {
@@ -113,8 +112,8 @@ impl<'a> AvroMatching<'a> {
         }
     }
 
-    /// Pairs types by the aliases of both versions. Only those of a reader have an effect, but the
-    /// others show just as well what was meant.
+    /// Pairs types using the aliases in both versions. Only the reader's aliases affect decoding,
+    /// but the writer's show intent just as well.
     fn pair_by_alias(&mut self) {
         for (new, old) in self.used.new.aliased_types(&self.used.old) {
             self.pair(OldNew { old, new });
@@ -124,7 +123,7 @@ impl<'a> AvroMatching<'a> {
         }
     }
 
-    /// Makes two types versions of each other, provided that they are named and of the same kind.
+    /// Pairs two types if they are named and of the same kind.
     fn pair(&mut self, ids: OldNew<TypeId>) {
         let OldNew { old, new } = self.schemas.types(ids);
         let is_possible = old.name.is_some() && old.kind.keyword() == new.kind.keyword();
@@ -152,10 +151,10 @@ impl<'a> AvroMatching<'a> {
     }
 }
 
-/// The named types that the top level of a schema leads to.
+/// The named types reachable from a schema's root.
 pub(super) struct UsedTypes<'a> {
     schema: &'a AvroSchema,
-    /// Their ids. If a name is defined twice, only its first definition is here.
+    /// If a name is defined twice, only its first definition is included.
     pub(super) ids: Vec<TypeId>,
     by_name: HashMap<&'a str, TypeId>,
 }
@@ -188,13 +187,13 @@ impl<'a> UsedTypes<'a> {
         used
     }
 
-    /// Returns the type with this full name.
+    /// Looks up a type by full name.
     pub(super) fn find(&self, name: &str) -> Option<TypeId> {
         self.by_name.get(name).copied()
     }
 
-    /// Returns each of these types together with the types of the other schema that it has an alias
-    /// for. An alias does not count if this schema has a type of that name, too.
+    /// Pairs each type with the types in `other` that its aliases name. An alias is ignored if this
+    /// schema also has a type with that name.
     fn aliased_types(&self, other: &Self) -> Vec<(TypeId, TypeId)> {
         let mut found = Vec::new();
         for &id in &self.ids {

@@ -1,9 +1,9 @@
-//! Finds the types that have the same place in two versions of a field.
+//! Pairs types that occupy the same position in two versions of a field.
 //!
-//! A type that is no union counts as a union with one member, so that `long` has the place of the
-//! `long` in `null | long`. Members correspond if they have the same label. Of the others,
-//! primitives correspond if one can be promoted to the other. Named types do if they are related:
-//! they have the same short name, or one has an alias for the other, or most members were kept.
+//! A non-union type is treated as a single-member union, so `long` corresponds to the `long` in
+//! `null | long`. Members are first paired by label. Remaining primitives are paired if one is
+//! promotable to the other. Remaining named types are paired if they share a short name, are linked
+//! by an alias, or kept most of their members.
 
 use std::collections::VecDeque;
 use std::slice;
@@ -16,8 +16,8 @@ use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 impl AvroMatching<'_> {
-    /// Goes through two versions of a type, and pairs the named types that have the same place in
-    /// them. Unnamed types with the same place are returned instead, if either has attributes.
+    /// Walks two versions of a type and pairs the named types in corresponding positions. Returns
+    /// the corresponding unnamed types where either side has attributes.
     pub(super) fn pair_by_place(
         &mut self,
         ids: OldNew<TypeId>,
@@ -28,8 +28,8 @@ impl AvroMatching<'_> {
         parts
     }
 
-    /// Visits the members that correspond in two types. This does not enter named types, so it
-    /// nests no deeper than the text does.
+    /// Visits the corresponding members of two types. Does not descend into named types, so
+    /// recursion is bounded by the nesting depth of the source.
     fn visit_place(
         &mut self,
         ids: OldNew<TypeId>,
@@ -57,7 +57,7 @@ impl AvroMatching<'_> {
         }
     }
 
-    /// Records two members that correspond, and goes on with their contents.
+    /// Records a pair of corresponding members and descends into their contents.
     fn visit_member(
         &mut self,
         ids: OldNew<TypeId>,
@@ -93,8 +93,8 @@ fn has_same_labels(schemas: OldNew<&AvroSchema>, members: OldNew<&[TypeId]>) -> 
     labels.old.eq(labels.new)
 }
 
-/// Returns the members of two unions that correspond to each other. The strongest evidence comes
-/// first, and each later step only looks at the old members that are still unpaired.
+/// Pairs the members of two unions, trying the strongest evidence first. Each step considers only
+/// the old members that are still unpaired.
 fn corresponding_members(
     schemas: OldNew<&AvroSchema>,
     members: OldNew<&[TypeId]>,
@@ -116,16 +116,13 @@ fn corresponding_members(
     pairing.pairs
 }
 
-/// The members of two unions while they are being paired.
 struct AvroMemberPairing<'a> {
     schemas: OldNew<&'a AvroSchema>,
-    /// The members that have no counterpart yet.
     unpaired: OldNew<VecDeque<TypeId>>,
     pairs: Vec<OldNew<TypeId>>,
 }
 
 impl AvroMemberPairing<'_> {
-    /// Pairs the members that have the same key.
     fn pair_by_key(&mut self, key: fn(&AvroType) -> &str) {
         let mut candidates = HashMap::default();
         for &new in &self.unpaired.new {
@@ -142,7 +139,7 @@ impl AvroMemberPairing<'_> {
         self.forget_paired();
     }
 
-    /// Pairs each old member with the first new one for which a condition holds.
+    /// Pairs each old member with the first new member that satisfies `holds`.
     fn pair_first(&mut self, holds: fn(OldNew<&AvroType>) -> bool, budget: &mut AvroBudget) {
         for &old in &self.unpaired.old {
             for (position, &new) in self.unpaired.new.iter().enumerate() {
@@ -161,11 +158,11 @@ impl AvroMemberPairing<'_> {
         self.forget_paired();
     }
 
-    /// Pairs each remaining old primitive with the first of `all_new_members` that it is promoted
-    /// to, even if that is paired already. If `int | long` becomes `long`, both are read as `long`.
+    /// Pairs each remaining old primitive with the first new member it can be promoted to, even if
+    /// that member is already paired. If `int | long` becomes `long`, both are read as `long`.
     fn pair_by_promotion(&mut self, all_new_members: &[TypeId]) {
         for &old in &self.unpaired.old {
-            // A union can have thousands of named types, and none of them is promoted.
+            // Skip named types. A union can contain thousands, and they are never promoted.
             let removed = &self.schemas.old.types[old];
             if removed.name.is_some() {
                 continue;
@@ -188,7 +185,7 @@ impl AvroMemberPairing<'_> {
     }
 }
 
-/// Returns how much there is to look at in a type, to find out whether it is related to another.
+/// Returns the cost of checking whether this type is related to another.
 fn steps_to_compare(avro_type: &AvroType) -> usize {
     let aliases = avro_type.name.as_ref().map_or(0, |name| name.aliases.len());
     1 + aliases + avro_type.kind.fields().len() + avro_type.kind.symbols().len()
@@ -207,8 +204,8 @@ fn has_alias_for_other(types: OldNew<&AvroType>) -> bool {
     types.new.has_alias(types.old.label()) || types.old.has_alias(types.new.label())
 }
 
-/// Returns whether one of two primitives can be promoted to the other, or whether a named type has
-/// kept its size or most of its members.
+/// Returns whether one primitive is promotable to the other, or a named type kept its size or most
+/// of its members.
 fn is_similar(types: OldNew<&AvroType>) -> bool {
     let OldNew { old, new } = types;
     if old.name.is_none() {

@@ -1,7 +1,7 @@
-//! Finds out whether a type changed, from the outlines of the files alone.
+//! Detects changed types using only file outlines.
 //!
-//! A type also changes with the types that it uses. But those that are compared on their own do
-//! not count, so that one change is not reported again for each user.
+//! A type also counts as changed when one of its dependencies changes. Dependencies that are
+//! compared separately are exempt, so that a change is not repeated for every user.
 
 use std::path::Path;
 use std::ptr;
@@ -13,28 +13,28 @@ use super::types::AvroDefinition;
 use crate::lang::avro::AvroShape;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 
-/// How many definitions may be looked at. Many types can share one long chain of others.
+/// The maximum number of definitions to visit. Many types can share one long dependency chain.
 const MAX_STEPS: usize = 50_000_000;
 
-/// How many steps it counts to follow an import of IDL.
+/// The cost of following one IDL import.
 const STEPS_PER_IMPORT: usize = 3;
 
 /// Identifies two definitions by the addresses of their shapes.
 type DefinitionIds = OldNew<*const AvroShape>;
 
-/// Compares the outlines of paired types, and remembers what it has seen.
+/// Compares the outlines of paired types and caches the results.
 pub struct AvroChanges<'a> {
-    /// What errors are about.
+    /// The input that errors are attributed to.
     origin: &'a Origin,
-    /// The pairs that do not make the types that use them count as changed: they are compared on
-    /// their own, or are known to be the same.
+    /// Pairs that never mark their users as changed, because they are compared separately or known
+    /// to be identical.
     irrelevant_to_users: HashSet<DefinitionIds>,
-    /// The pairs that need no comparison of their own, because a changed type includes them.
+    /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
     steps: usize,
 }
 
-/// The result of comparing two versions of a definition with all that they use.
+/// The result of comparing two versions of a definition, including its dependencies.
 struct OutlineComparison {
     differs: bool,
     /// The pairs of definitions that were compared.
@@ -42,7 +42,7 @@ struct OutlineComparison {
 }
 
 impl<'a> AvroChanges<'a> {
-    /// Starts with the pairs that are compared on their own if they changed.
+    /// `independent` lists the pairs that are compared separately if they changed.
     pub fn new<'u>(
         origin: &'a Origin,
         independent: impl Iterator<Item = VersionedTypePair<'u>>,
@@ -55,7 +55,7 @@ impl<'a> AvroChanges<'a> {
         }
     }
 
-    /// Whether a type has changed in a way that the comparison of no other type will show.
+    /// Whether a type has a change that no other comparison will report.
     pub fn find_change(&mut self, pair: VersionedTypePair<'_>) -> Result<bool> {
         let Some(pair) = definitions(pair) else {
             return Ok(true);
@@ -73,9 +73,9 @@ impl<'a> AvroChanges<'a> {
         Ok(differs)
     }
 
-    /// Compares two versions of a definition, and of the types that both use, directly or not.
+    /// Compares two versions of a definition and their common transitive dependencies.
     ///
-    /// It goes on after the first difference, because the caller needs all pairs that are reached.
+    /// Does not stop at the first difference, because the caller needs every reachable pair.
     fn compare_outlines(&mut self, start: OldNew<AvroDefinition<'_>>) -> Result<OutlineComparison> {
         let mut differs = false;
         let mut reached = HashSet::from_iter([ids(start)]);
@@ -107,8 +107,8 @@ impl<'a> AvroChanges<'a> {
         Ok(OutlineComparison { differs, reached })
     }
 
-    /// Finds the definition that `user` means by a name: in its own file, or else in the files that
-    /// it imports. A plain schema has no imports, and gets the nearest definition.
+    /// Resolves a name used by `user`, searching its own file and then its imports. A plain schema
+    /// has no imports, so it uses the nearest definition.
     fn resolve<'d>(
         &mut self,
         name: &str,
@@ -137,15 +137,15 @@ impl<'a> AvroChanges<'a> {
         Ok(index.nearest(name, user.file).and_then(in_file))
     }
 
-    /// Counts work, and fails if there has been too much.
+    /// Charges for `steps` and fails if the limit is exceeded.
     fn spend(&mut self, steps: usize) -> Result<()> {
         self.steps += steps;
         if self.steps <= MAX_STEPS {
             return Ok(());
         }
-        let message = "the Avro schemas depend on each other in too many ways";
+        let message = "the dependency graph of the Avro schemas is too complex";
         let error = InputError::new(ErrorKind::TooLarge, self.origin, message);
-        Err(error.help("check fewer at a time"))
+        Err(error.help("check fewer schemas at a time"))
     }
 }
 

@@ -1,7 +1,7 @@
-//! Decides which IDL files and protocols are versions of each other.
+//! Pairs IDL and protocol files across versions.
 //!
-//! Their types are paired one by one, wherever they are. This is for the rest: a protocol's
-//! messages, and the statements that can make a file invalid although no type has changed.
+//! Types are paired individually, wherever they are defined. This module covers the rest: protocol
+//! messages, and statements that can invalidate a file without changing any type.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
@@ -11,10 +11,10 @@ use foldhash::{HashMap, HashSet};
 use super::types::PairedFile;
 use crate::model::{Exclusions, OldNew};
 
-/// The versions of a collection. One of them may not exist.
+/// The old and new versions of a collection. Either can be missing.
 pub type CollectionPair<'a> = OldNew<Option<PairedFile<'a>>>;
 
-/// Pairs the collections of two versions, and returns those that the user asks about.
+/// Pairs the collections of two versions and returns the pairs that are being checked.
 pub fn pair_collections<'a>(
     files: &OldNew<Vec<PairedFile<'a>>>,
     exclusions: &Exclusions,
@@ -72,8 +72,7 @@ fn message_names(file: &PairedFile<'_>) -> Vec<String> {
         .collect()
 }
 
-/// Pairs the old and new files that have the same key, in their order, and takes them out of those
-/// that are `left`.
+/// Pairs old and new files with the same key, in order, and removes them from `left`.
 fn pair_by<'a, K: Eq + Hash>(
     left: &mut OldNew<Vec<PairedFile<'a>>>,
     key: impl Fn(&PairedFile<'a>) -> Option<K>,
@@ -100,8 +99,7 @@ fn pair_by<'a, K: Eq + Hash>(
     pairs
 }
 
-/// Whether a collection is new, has other imports or another list of types, or has lost a file that
-/// it imports.
+/// Whether a collection is new, changed its imports or list of types, or lost an imported file.
 pub fn has_other_statements(pair: &CollectionPair<'_>) -> bool {
     let statements = pair.as_ref().map(|file| {
         let file = file.as_ref()?;

@@ -34,7 +34,7 @@ pub struct TypeChanges<'a> {
 }
 
 impl<'a> TypeChanges<'a> {
-    /// Fails with an error about `origin` if the types depend on each other in too many ways.
+    /// Fails if the dependency graph is too complex. The error is attributed to `origin`.
     pub fn new(
         types: &'a OldNew<Vec<VersionedType<'a>>>,
         exclusions: &Exclusions,
@@ -111,14 +111,14 @@ fn changed_pairs<'a>(
 ) -> Result<Vec<VersionedTypePair<'a>>> {
     let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested && pair.new.is_nested;
 
-    // The users of a test type are compared too, which shows whether production depends on it.
+    // Also compare the users of a test type, to reveal whether production depends on it.
     let independent = pairs
         .iter()
         .copied()
         .filter(|pair| !is_nested(pair) && !pair.new.to_source_file().is_test_or_third_party());
     let mut outlines = AvroChanges::new(origin, independent);
 
-    // A nested type is compared as a part of its parent, unless it has moved away from it.
+    // A nested type is compared as part of its parent, unless it has moved out.
     pairs.sort_by_key(|pair| (is_nested(pair), pair.new.id));
     let mut changed = Vec::new();
     for pair in pairs {

@@ -1,6 +1,7 @@
-//! Decides which types are versions of each other.
+//! Pairs each type with its counterpart in the other version.
 //!
-//! The best evidence comes first, and each step only pairs what the earlier ones have left over.
+//! The strongest evidence is tried first, and each step considers only the types that are still
+//! unpaired.
 
 use std::cmp::Reverse;
 use std::hash::Hash;
@@ -12,18 +13,16 @@ use super::renames;
 use super::types::VersionedType;
 use crate::model::{OldNew, is_for_tests, shared_parts};
 
-/// How many possible pairs of copies are ranked by their paths. More are paired in order.
+/// The maximum number of candidate pairs to rank by path. Larger groups are paired in order.
 const MAX_RANKED_PAIRS: usize = 10_000;
 
-/// An old and a new type.
 pub type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
 
-/// The pairs between two sets of types.
 pub(super) struct AvroPairing<'a> {
     pub(super) pairs: Vec<VersionedTypePair<'a>>,
-    /// The types that have no partner.
+    /// The remaining unpaired types.
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
-    /// The ids of the types that have one.
+    /// The IDs of the paired types.
     paired: HashSet<usize>,
 }
 
@@ -44,21 +43,22 @@ impl<'a> AvroPairing<'a> {
         Some(pairing)
     }
 
-    /// Pairs the types that kept their full name, starting with those that also kept their place.
+    /// Pairs types by full name, starting with types that did not move.
     fn pair_by_full_name(&mut self) {
         self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
 
         self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
 
-        // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
+        // Going from `Order` to `["null", Order]` changes the schema, even though the type still
+        // exists.
         for pair in self.sole_pairs_in_files() {
             if pair.old.name.is_none() || pair.new.name.is_none() {
                 self.add(pair);
             }
         }
 
-        // What remains is nested on at least one side. Schemas often have their own copies of
-        // nested types, which have nothing to do with each other.
+        // The remaining matches are nested on at least one side. Schemas often contain their own
+        // unrelated copies of nested types.
         self.pair_in_file(|avro_type| avro_type.name);
         for group in self.groups(|avro_type| avro_type.name) {
             for pair in ranked_pairs(&group) {
@@ -79,7 +79,8 @@ impl<'a> AvroPairing<'a> {
             self.add(pair);
         }
 
-        // A file has moved with its namespace, which may also be in its name: `shop.v2.Order.avsc`.
+        // Handle files that moved with their namespace, which can be part of the file name:
+        // `shop.v2.Order.avsc`.
         self.pair_anywhere(|avro_type| {
             let file = avro_type.path.file_name()?.to_str()?;
             let in_namespace = file
@@ -95,7 +96,7 @@ impl<'a> AvroPairing<'a> {
         self.drop_paired();
     }
 
-    /// Pairs the types that kept their simple name, and follow other types to a new namespace.
+    /// Pairs types that kept their simple name and followed other types to a new namespace.
     fn pair_in_renamed_namespaces(&mut self) {
         let moved = self
             .pairs
@@ -112,7 +113,7 @@ impl<'a> AvroPairing<'a> {
         self.drop_paired();
     }
 
-    /// Pairs each new type with an old one whose name is among its aliases.
+    /// Pairs each new type with an old type named by one of its aliases.
     fn pair_by_alias(&mut self) {
         self.drop_paired();
         let old_types = self.left.old.iter().copied().filter_map(top_level);
@@ -146,9 +147,10 @@ impl<'a> AvroPairing<'a> {
         }
     }
 
-    /// Returns the types that are the only ones left at the top level of both versions of a file.
+    /// Returns a pair for each file with exactly one unpaired top-level type in both versions.
     ///
-    /// Types come and go in a collection, so there this is no sign of a rename.
+    /// In a collection this does not indicate a rename, since types are routinely added and
+    /// removed.
     fn sole_pairs_in_files(&mut self) -> Vec<VersionedTypePair<'a>> {
         let mut pairs = Vec::new();
         for group in self.groups(|avro_type| Some(top_level(avro_type)?.path)) {
@@ -162,7 +164,7 @@ impl<'a> AvroPairing<'a> {
         pairs
     }
 
-    /// Groups the types that are left by a key. Each group has new types, and may have old ones.
+    /// Groups the unpaired types by key. Every group contains at least one new type.
     fn groups<K: Eq + Hash>(
         &mut self,
         key: impl Fn(&'a VersionedType<'a>) -> Option<K>,
@@ -183,7 +185,7 @@ impl<'a> AvroPairing<'a> {
         groups.into_values().collect()
     }
 
-    /// Pairs two types, unless one of them already has a partner.
+    /// Pairs two types, unless either is already paired.
     fn add(&mut self, pair: VersionedTypePair<'a>) {
         if self.paired.contains(&pair.old.id) || self.paired.contains(&pair.new.id) {
             return;
@@ -203,7 +205,6 @@ impl<'a> AvroPairing<'a> {
     }
 }
 
-/// Returns a type unless it is nested.
 fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'a>> {
     if avro_type.is_nested {
         None
@@ -212,8 +213,8 @@ fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'
     }
 }
 
-/// Returns the possible pairs in a group, starting with those whose paths are the most similar.
-/// A copy for tests does not take the place of a real schema.
+/// Returns the candidate pairs in a group, most similar paths first. Pairs of a test copy and a
+/// production schema rank last.
 fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
     let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };

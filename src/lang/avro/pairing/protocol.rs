@@ -1,7 +1,7 @@
-//! Reports what changed in a collection besides its types.
+//! Reports changes to the parts of a collection that are not types.
 //!
-//! The messages of a protocol are remote procedures, which no rule judges. Their edits must not
-//! pass unseen, so they are undecided until somebody accepts them.
+//! Protocol messages are remote procedures, which no rule analyzes. Changes to them must not go
+//! unnoticed, so they are reported as undecided until accepted.
 
 use std::collections::BTreeSet;
 
@@ -11,17 +11,15 @@ use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
 use crate::model::rules::{added, edited, not_compared};
 use crate::model::{Change, Description, FileViolation, OldNew, Property, Result, with_slashes};
 
-/// A violation, and the byte offset that it points at in the file of each version that has its
-/// element.
+/// A violation, plus the byte offset of its element in each version that contains it.
 struct HeaderViolation {
     violation: FileViolation,
     offsets: OldNew<Option<usize>>,
 }
 
-/// Returns the violations about what two versions of a file have besides types: the messages and
-/// the name of a protocol, or the `schema` statement.
+/// Returns violations for changes to a protocol's name and messages, or to the `schema` statement.
 ///
-/// There are none if a version has errors, because these are reported instead.
+/// Returns nothing if either version has errors, since the errors are reported instead.
 pub fn header_violations(pair: &CollectionPair<'_>) -> Result<Vec<FileViolation>> {
     let files = pair.as_ref().map(Option::as_ref);
     let has_errors = |file: &PairedFile<'_>| file.outline().header.is_none();
@@ -43,8 +41,7 @@ pub fn header_violations(pair: &CollectionPair<'_>) -> Result<Vec<FileViolation>
     locate(found, files)
 }
 
-/// Reads the `files` again, to point each violation at its element in the latest version that has
-/// it.
+/// Reopens `files` to locate each violation in the latest version that contains its element.
 fn locate(
     found: Vec<HeaderViolation>,
     files: OldNew<Option<&PairedFile<'_>>>,
@@ -66,7 +63,7 @@ fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
     file.index.open(file.file)
 }
 
-/// Reports an edit of a protocol's name or annotations, or of the `schema` statement of a `file`.
+/// Reports a change to a protocol's name or annotations, or to the `schema` statement in `file`.
 fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderViolation> {
     let violation = match (headers.old, headers.new) {
         (AvroHeader::Empty, AvroHeader::Empty) => return None,
@@ -90,9 +87,9 @@ fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderVi
 fn protocol_violation(protocols: OldNew<&AvroProtocol>) -> Option<FileViolation> {
     let OldNew { old, new } = protocols.map(|protocol| &protocol.name);
     let message = if old != new {
-        format!("protocol `{old}` is now called `{new}`")
+        format!("protocol `{old}` was renamed to `{new}`")
     } else if protocols.old.attributes != protocols.new.attributes {
-        format!("the documentation or the annotations of protocol `{new}` changed")
+        format!("the documentation or annotations of protocol `{new}` changed")
     } else {
         return None;
     };
@@ -123,7 +120,7 @@ fn message_violations(protocols: OldNew<Option<&AvroProtocol>>) -> Vec<HeaderVio
     violations
 }
 
-/// Reports what happened to the message with this full `name`. Returns `None` if it is the same.
+/// Reports a change to the message with the given full name, or returns `None` if it is unchanged.
 fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Option<FileViolation> {
     let what_happened = match (messages.old, messages.new) {
         (None, _) => {
@@ -142,8 +139,8 @@ fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Opti
     };
 
     let message =
-        format!("message `{name}` {what_happened}, but the messages of protocols are not compared");
-    let help = "make sure that its clients and servers still agree, and accept the change";
+        format!("message `{name}` {what_happened}, but protocol messages are not compared");
+    let help = "check that its clients and servers are still compatible, then accept the change";
     let signatures = messages.map(|message| message.map_or("", |message| &message.signature));
     Some(not_compared::change(name, message, help).with_content(signatures.map(str::to_owned)))
 }

@@ -1,6 +1,6 @@
 //! Detects renamed records by their fields.
 //!
-//! A rename fails the check and a removal does not, so weak evidence does not count.
+//! A rename fails the check while a removal does not, so weak evidence is ignored.
 
 use std::cmp::Reverse;
 
@@ -10,10 +10,10 @@ use super::types::VersionedType;
 use crate::lang::avro::parse::FieldKey;
 use crate::model::{OldNew, shared_parts};
 
-/// Limits the comparisons of fields.
+/// The maximum number of field comparisons.
 const MAX_STEPS: usize = 20_000_000;
 
-/// How many possible new versions of one record are kept.
+/// The maximum number of rename candidates to keep per record.
 const MAX_CANDIDATES: usize = 16;
 
 /// Unrelated records often share these fields.
@@ -32,7 +32,7 @@ const GENERIC_FIELDS: [&str; 10] = [
 
 type TypeRef<'a> = &'a VersionedType<'a>;
 
-/// Returns the full names that only the old version defines, and those that only the new one does.
+/// Returns the full names that are unique to each version.
 pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
     let names: OldNew<HashSet<_>> = types
         .as_ref()
@@ -43,7 +43,8 @@ pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<Has
     }
 }
 
-/// Whether two records share enough of their sorted fields to be versions of each other.
+/// Whether two records share enough fields to be considered the same record. Both lists must be
+/// sorted.
 pub fn keeps_most_fields(fields: OldNew<&[FieldKey]>) -> bool {
     let kept = shared_fields(fields).count();
     if kept < 2 || 2 * kept <= fields.old.len() || 3 * kept <= fields.new.len() {
@@ -123,7 +124,7 @@ fn index_by_field<'a>(
 
 struct RenameSearch<'a> {
     added: Vec<TypeRef<'a>>,
-    /// The records that both versions have.
+    /// The records that exist in both versions, indexed by field.
     surviving: HashMap<FieldKey, Vec<TypeRef<'a>>>,
     steps: usize,
 }
@@ -159,7 +160,7 @@ impl<'a> RenameSearch<'a> {
         is_test.old == is_test.new && (shared == fields.old || !self.is_boilerplate(&shared))
     }
 
-    /// Whether another record has all of these fields too, as with the header of an event.
+    /// Whether some other record also contains all of these fields, as with a common event header.
     fn is_boilerplate(&mut self, fields: &[FieldKey]) -> bool {
         let Some(others) = fields.first().and_then(|field| self.surviving.get(field)) else {
             return false;

@@ -1,4 +1,4 @@
-//! Lists the named types of a version, and the schemas that have no name.
+//! Lists the named types and unnamed schemas in a version.
 
 use std::path::Path;
 
@@ -12,21 +12,20 @@ use crate::lang::loader::SearchScope;
 use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
 use crate::wording::simple_name;
 
-/// One version of a named type. The top level of a file counts as a type, too, if it is compared
-/// as a whole.
+/// One version of a named type, or the top level of a file that is compared as a whole.
 pub struct VersionedType<'a> {
-    /// Its position among the types of all versions.
+    /// A sequential ID, unique across both versions.
     pub id: usize,
 
-    /// Its full name. A file has none if it has errors, or is more than a list of named types.
+    /// The full name. `None` for a file that has errors or is more than a list of named types.
     pub name: Option<&'a str>,
-    /// Its file, from the paired directory. Empty if the version is that file.
+    /// The file path, relative to the paired directory. Empty if the file is the whole version.
     pub path: &'a Path,
-    /// Where it is defined. `None` if the version is one schema.
+    /// `None` if the version is a single schema.
     pub definition: Option<AvroDefinition<'a>>,
-    /// Whether it is defined inside of another type.
+    /// Whether the type is defined inside another type.
     pub is_nested: bool,
-    /// Whether its version defines its name more than once.
+    /// Whether the name is defined more than once in this version.
     pub(super) has_copies: bool,
     /// See [`PairedFile::checked_path`].
     pub(super) checked_path: Option<&'a Path>,
@@ -35,15 +34,14 @@ pub struct VersionedType<'a> {
 /// The definition of a type, or the top level of a file.
 #[derive(Clone, Copy)]
 pub struct AvroDefinition<'a> {
-    /// The index that has its file.
     pub index: &'a AvroIndex,
-    /// The path of its file in that index.
+    /// The file's path in `index`.
     pub file: &'a Path,
     pub(super) shape: &'a AvroShape,
 }
 
 impl<'a> VersionedType<'a> {
-    /// Returns what findings call it: its full name, or else its path.
+    /// Returns the name shown in findings: the full name if there is one, otherwise the path.
     pub fn element(&self) -> String {
         match self.name {
             Some(name) => name.to_owned(),
@@ -51,7 +49,7 @@ impl<'a> VersionedType<'a> {
         }
     }
 
-    /// Returns what findings call its file.
+    /// Returns the file name shown in findings.
     pub fn file_name(&self) -> String {
         match self.definition {
             Some(definition) if self.path.as_os_str().is_empty() => with_slashes(definition.file),
@@ -83,7 +81,7 @@ impl<'a> VersionedType<'a> {
         self.name.map(simple_name)
     }
 
-    /// Whether it is only one of the types in a collection, and not what that file stands for.
+    /// Whether this type is in a collection but is not the collection's main schema.
     pub(super) fn is_one_of_many(&self) -> bool {
         let (Some(name), Some(AvroDefinition { index, file, .. })) = (self.name, self.definition)
         else {
@@ -97,12 +95,12 @@ impl<'a> VersionedType<'a> {
 #[derive(Clone, Copy)]
 pub struct PairedFile<'a> {
     pub index: &'a AvroIndex,
-    /// Its path in the index.
+    /// The file's path in `index`.
     pub file: &'a Path,
-    /// Its path from the paired directory. Empty if the version is this file.
+    /// The path relative to the paired directory. Empty if this file is the whole version.
     pub path: &'a Path,
     pub text: &'a ScannedText,
-    /// Its path from the checked directory. `None` if it is elsewhere.
+    /// The path relative to the checked directory, or `None` if the file is outside it.
     pub checked_path: Option<&'a Path>,
     is_named_by_user: bool,
 }
@@ -112,7 +110,7 @@ impl<'a> PairedFile<'a> {
         self.text.outline()
     }
 
-    /// Whether it is below the checked path, and its namespace is not excluded.
+    /// Whether the file is under the checked path and its namespace is not excluded.
     pub fn is_checked(&self, exclusions: &Exclusions) -> bool {
         self.checked_path.is_some()
             && !(exclusions.has_namespaces()
@@ -126,7 +124,7 @@ impl<'a> PairedFile<'a> {
         )
     }
 
-    /// Whether it is more than a list of types.
+    /// Whether the file is a single schema rather than a list of types.
     fn is_one_schema(&self, unions: UnionFiles) -> bool {
         if !self.outline().is_named {
             return true;
@@ -136,7 +134,7 @@ impl<'a> PairedFile<'a> {
     }
 }
 
-/// Returns the files of a version whose types are paired: those in scope that are not excluded.
+/// Returns the files that take part in pairing: every file in scope that is not excluded.
 pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
     let index = set.index();
     let is_excluded =
@@ -167,8 +165,8 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
     files
 }
 
-/// Returns the new files at excluded paths that define a type which the paired `files` have lost.
-/// They are paired too, so that moving a type there does not hide a change to it.
+/// Returns new files at excluded paths that define a type removed from `files`. These are also
+/// paired, so that moving a type to an excluded path cannot hide a change.
 pub fn moved_to_excluded_paths<'a>(
     sets: OldNew<&'a AvroFiles>,
     files: &OldNew<Vec<PairedFile<'a>>>,
@@ -214,7 +212,8 @@ fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
         .is_some_and(|target| target.starts_with(&set.checked) && index.files.contains_key(target));
 
     match set.scope {
-        // The versions of a collection can have any names, such as `v1.avdl` and `v2.avdl`.
+        // The versions of a collection can have different file names, such as `v1.avdl` and
+        // `v2.avdl`.
         None if file == set.checked => Some(Path::new("")),
         Some(_) if is_outside(file) || is_alias || set.omits(file) => None,
         None | Some(SearchScope::Repository) => Some(file),
@@ -252,17 +251,18 @@ pub fn list_types<'a>(
     })
 }
 
-/// What an `.avsc` file means if it is a union of named types, and the user has not named it.
+/// How to interpret an `.avsc` file containing a union of named types, when the user did not
+/// specify the file explicitly.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UnionFiles {
-    /// It only lists some types, as for a code generator.
+    /// As a list of types, like a code generator does.
     AreLists,
-    /// It is a schema, as it is for a registry.
+    /// As a single schema, like a registry does.
     AreSchemas,
 }
 
-/// Returns the files whose top level is compared as one schema, and not just type by type. That is
-/// so if it is one in any version, or if their `schema` statement names another type than before.
+/// Returns the files to compare as a whole as well as type by type. A file qualifies if it is a
+/// single schema in either version, or if its `schema` statement now names a different type.
 fn whole_paths<'a>(files: &OldNew<Vec<PairedFile<'a>>>, unions: UnionFiles) -> HashSet<&'a Path> {
     let mut whole = HashSet::default();
     let mut stated_types = HashMap::default();
@@ -293,8 +293,8 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
     }
 }
 
-/// Adds the named types of a file. If the file is compared as one schema, its top level is added
-/// first, as a type without a name.
+/// Adds a file's named types. If the file is compared as a whole, its top level is added first as
+/// an unnamed type.
 fn add_file<'a>(
     types: &mut Vec<VersionedType<'a>>,
 
@@ -322,7 +322,7 @@ fn add_file<'a>(
         types.push(new_type(None, &outline.whole));
     }
 
-    // With `schema array<Order>;`, the types stand beside the schema, and not inside of it.
+    // With `schema array<Order>;`, the types are siblings of the schema rather than nested in it.
     let mut top_level: HashSet<&String> = HashSet::default();
     if !is_whole || outline.has_schema_statement() {
         top_level.extend(&outline.names.defined);

@@ -1,7 +1,7 @@
-//! The three forms in which Avro types are written, and what the text of any of them says.
+//! The three Avro source formats and their common intermediate representation.
 //!
-//! All forms become the JSON of schemas, with the offsets of their own text. So there is only one
-//! parser for types, and findings point at what the user wrote.
+//! Every form is lowered to schema JSON that keeps the original offsets. This way there is only one
+//! type parser, and findings point at the user's source.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use crate::lang::avro::error::ParseError;
 use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
 use crate::lang::avro::schema::namespace_of;
 
-/// How a text defines Avro types.
+/// The format of an Avro source file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AvroForm {
     /// One schema in JSON, as in an `.avsc` file or a registry.
@@ -22,7 +22,7 @@ pub enum AvroForm {
 }
 
 impl AvroForm {
-    /// Returns the form that the ending of a file stands for.
+    /// Returns the form implied by a file's extension.
     pub fn of_name(path: &Path) -> Option<Self> {
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
             "avsc" => Some(Self::Schema),
@@ -32,14 +32,14 @@ impl AvroForm {
         }
     }
 
-    /// Whether such a text is a *collection*: it declares named types side by side, each of which
-    /// is a schema of its own.
+    /// Whether this form is a *collection*: a list of named types, each of which is a standalone
+    /// schema.
     pub fn is_collection(self) -> bool {
         self != Self::Schema
     }
 }
 
-/// A text, and the form in which it is read.
+/// Source text and the form to parse it as.
 #[derive(Clone, Copy)]
 pub(in crate::lang::avro) struct AvroText<'a> {
     pub(in crate::lang::avro) form: AvroForm,
@@ -47,30 +47,29 @@ pub(in crate::lang::avro) struct AvroText<'a> {
 }
 
 impl<'a> AvroText<'a> {
-    /// Wraps the JSON of a schema.
     pub(super) fn of_schema(bytes: &'a [u8]) -> Self {
         let form = AvroForm::Schema;
         Self { form, bytes }
     }
 }
 
-/// An import statement of IDL.
+/// An IDL import statement.
 #[derive(Clone, Debug)]
 pub struct AvroImport {
-    /// What the statement says that the file is.
+    /// The form declared by the statement.
     pub form: AvroForm,
-    /// The path as it is written.
+    /// The path as written.
     pub path: String,
-    /// The byte offset of that path.
+    /// The byte offset of `path`.
     pub offset: usize,
 }
 
-/// What a text says, before its types are parsed.
+/// The syntax of a file, before its types are parsed.
 #[derive(Default)]
 pub(super) struct WrittenFile {
-    /// The namespace of the types that have none of their own.
+    /// The default namespace for the file's types.
     pub(super) namespace: Box<str>,
-    /// The schema that the text stands for. A collection need not name one.
+    /// The main schema, which is optional in a collection.
     pub(super) schema: Option<JsonNode>,
     /// The named types that a collection declares.
     pub(super) types: Vec<JsonNode>,
@@ -81,13 +80,12 @@ pub(super) struct WrittenFile {
 /// A protocol, without its types.
 pub(super) struct WrittenProtocol {
     pub(super) name: LocatedString,
-    /// Its `doc` and its properties.
+    /// The protocol's `doc` and properties.
     pub(super) attributes: Box<[JsonMember]>,
     pub(super) messages: Vec<JsonMember>,
 }
 
 impl WrittenFile {
-    /// Wraps the JSON of a schema.
     pub(super) fn of_schema(node: JsonNode) -> Self {
         Self {
             schema: Some(node),
@@ -95,10 +93,10 @@ impl WrittenFile {
         }
     }
 
-    /// Takes the JSON of a protocol apart.
+    /// Splits a JSON protocol into its parts.
     pub(super) fn of_protocol(node: JsonNode) -> Result<Self, ParseError> {
         let JsonValue::Object(members) = node.value else {
-            return Err(ParseError::new(node.offset, "a protocol is an object"));
+            return Err(ParseError::new(node.offset, "a protocol must be an object"));
         };
         let mut object = SchemaObject::new(node.offset, members);
 
@@ -130,7 +128,7 @@ impl WrittenFile {
     }
 }
 
-/// Returns the namespace of a protocol. One in its `name` wins over one that is `stated` beside it.
+/// Returns a protocol's namespace. A qualified `name` takes precedence over the `stated` namespace.
 pub(super) fn protocol_namespace(name: &str, stated: Option<&str>) -> Box<str> {
     match stated {
         Some(namespace) if !name.contains('.') => namespace.into(),

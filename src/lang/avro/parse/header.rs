@@ -1,29 +1,24 @@
-//! What a collection says besides its named types: its protocol with the messages, or which schema
-//! it stands for.
+//! The header of a collection: its protocol and messages, or its `schema` statement.
 //!
-//! No rule judges these. They are kept as texts that do not depend on the form, which is enough to
-//! say that they changed.
+//! No rule analyzes headers. They are stored as form-independent strings, which is enough to detect
+//! changes.
 
 use std::collections::BTreeMap;
 
 /// The protocol or the `schema` statement of a collection.
 #[derive(Debug)]
 pub enum AvroHeader {
-    /// It has neither.
     Empty,
-    /// It says which schema it stands for.
     Schema {
         /// The byte offset of the type after `schema`.
         offset: usize,
-        /// That type. Of named types, it has only the names.
+        /// The type as JSON, with named types reduced to their names.
         json: String,
     },
-    /// It is a protocol.
     Protocol(AvroProtocol),
 }
 
 impl AvroHeader {
-    /// Returns the protocol, if it is one.
     pub fn protocol(&self) -> Option<&AvroProtocol> {
         match self {
             Self::Protocol(protocol) => Some(protocol),
@@ -31,7 +26,7 @@ impl AvroHeader {
         }
     }
 
-    /// Returns the byte offset that findings about it point to.
+    /// Returns the byte offset to report in findings.
     pub fn offset(&self) -> usize {
         match self {
             Self::Empty => 0,
@@ -44,23 +39,23 @@ impl AvroHeader {
 /// A protocol, without its types.
 #[derive(Debug)]
 pub struct AvroProtocol {
-    /// Its full name.
+    /// The full name.
     pub name: String,
-    /// The byte offset of that name.
+    /// The byte offset of `name`.
     pub offset: usize,
-    /// Its `doc` and its properties.
+    /// The protocol's `doc` and properties.
     pub attributes: String,
-    /// Its messages, by their names.
+    /// Keyed by message name.
     pub messages: BTreeMap<String, AvroMessage>,
 }
 
 /// A remote procedure of a protocol.
 #[derive(Debug)]
 pub struct AvroMessage {
-    /// A byte offset in its first line.
+    /// A byte offset within the message's first line.
     pub offset: usize,
-    /// All of it but its documentation. Of named types, it has only the names.
+    /// Everything except the documentation, with named types reduced to their names.
     pub signature: String,
-    /// Its `doc`, and those of its parameters.
+    /// The `doc` of the message and its parameters.
     pub docs: String,
 }

@@ -1,21 +1,21 @@
-//! What Java accepts as a name and as a number. Avro for Java leaves both questions to its
-//! language, whose answers differ from Rust's.
+//! Java's rules for names and numbers. Avro for Java inherits them from the language, and they
+//! differ from Rust's.
 
-/// The code points of the digit zero in all scripts up to U+FFFF, except Latin. The other nine
-/// digits follow each of them.
+/// The code point of the digit zero in each non-Latin script up to U+FFFF. Digits one to nine
+/// follow consecutively.
 const ZEROS: [u32; 36] = [
     0x0660, 0x06F0, 0x07C0, 0x0966, 0x09E6, 0x0A66, 0x0AE6, 0x0B66, 0x0BE6, 0x0C66, 0x0CE6, 0x0D66,
     0x0DE6, 0x0E50, 0x0ED0, 0x0F20, 0x1040, 0x1090, 0x17E0, 0x1810, 0x1946, 0x19D0, 0x1A80, 0x1A90,
     0x1B50, 0x1BB0, 0x1C40, 0x1C50, 0xA620, 0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10,
 ];
 
-/// Returns whether a text is one or more valid names, separated by dots.
+/// Returns whether `text` is a dot-separated sequence of valid names.
 pub(super) fn is_full_name(text: &str) -> bool {
     text.split('.').all(is_name)
 }
 
-/// Returns whether a text can be the name of a type, field or symbol, without a namespace. Unlike
-/// in Java, it may contain hyphens.
+/// Returns whether `text` is a valid unqualified type, field or symbol name. Unlike Java, this
+/// allows hyphens.
 pub(super) fn is_name(text: &str) -> bool {
     text.starts_with(can_start_name) && text.chars().all(can_continue_name)
 }
@@ -54,7 +54,7 @@ pub(super) fn parse_double(text: &str) -> Option<f64> {
         return text.parse().ok();
     }
 
-    // Java allows the suffix of a literal, as in `1.5f`.
+    // Java allows a type suffix, as in `1.5f`.
     let number = text.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(text);
 
     // Rust would also accept words such as `inf`.

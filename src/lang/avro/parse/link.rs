@@ -1,5 +1,4 @@
-//! Resolves the references to types that were not complete where they were used: those that are
-//! defined later, and records that contain themselves.
+//! Resolves forward references and recursive references to named types.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -19,13 +18,13 @@ pub(super) struct UnlinkedSchema {
     pub(super) schema: AvroSchema,
     /// The first definition of each full name.
     pub(super) definitions: HashMap<Arc<str>, TypeId>,
-    /// The imports of the first text.
+    /// The imports of the main file.
     pub(super) imports: Vec<AvroImport>,
-    /// The header of the first text, if that is a collection.
+    /// The header of the main file, if it is a collection.
     pub(super) header: Option<AvroHeader>,
 }
 
-/// Whether a schema may use types that none of its texts defines.
+/// Whether a schema is allowed to use undefined types.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::lang::avro) enum Linking {
     Complete,
@@ -33,7 +32,7 @@ pub(in crate::lang::avro) enum Linking {
 }
 
 impl UnlinkedSchema {
-    /// Makes every use of a reference point to the type that it names.
+    /// Replaces each reference with the type it names.
     pub(super) fn link(self, linking: Linking) -> Result<AvroSchema, ParseError> {
         let Self {
             mut schema,
@@ -89,9 +88,9 @@ impl AvroSchema {
         Ok(())
     }
 
-    /// Creates the error for a reference to `name`, with a guess at what was meant.
+    /// Creates the error for an undefined type, with a suggestion if possible.
     fn undefined_type_error(&self, name: &str, offset: usize) -> ParseError {
-        // A keyword in place of a name comes from a field that lacks a level of nesting, such as
+        // A keyword used as a name means that a field is missing a level of nesting, as in
         // `{"name": "tags", "type": "array", "items": "string"}`.
         let short_name = simple_name(name);
         if COMPLEX_KEYWORDS.contains(&short_name) {
@@ -113,8 +112,8 @@ impl AvroSchema {
         }
     }
 
-    /// Returns the full name of the type whose short name is most like the given one, if any is
-    /// close enough to suggest it.
+    /// Returns the full name of the closest match for `short_name`, if it is close enough to
+    /// suggest.
     fn most_similar_name(&self, short_name: &str) -> Option<&str> {
         let defined = self
             .types

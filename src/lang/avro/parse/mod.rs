@@ -1,12 +1,12 @@
-//! Turns the text of a schema into an [`AvroSchema`] (section 2 of the contract).
+//! Parses source text into an [`AvroSchema`] (section 2 of the contract).
 //!
-//! The text may be in any `form`. `idl` translates the one that is not JSON.
+//! The source can be in any `form`. `idl` translates IDL to JSON first.
 //!
-//! A type can be used before it is defined, so this takes two passes. The `parser` turns JSON into
-//! types, and leaves a placeholder for each name that it does not know yet. Then `link` replaces
-//! the placeholders. The checks that need to know all types come last, and are in this file.
+//! A type can be used before it is defined, so parsing takes two passes. `parser` turns JSON into
+//! types, leaving a placeholder for each unknown name, and `link` replaces the placeholders. Checks
+//! that need the complete schema run last and live in this file.
 //!
-//! `names` and `outline` stop after the first pass, to say what a text needs from other ones.
+//! `names` and `outline` stop after the first pass to determine a file's dependencies.
 
 mod java;
 mod object;
@@ -35,15 +35,15 @@ use super::schema::{AvroSchema, DefaultChecker, DefaultCriterion};
 use crate::wording;
 
 impl AvroSchema {
-    /// Parses the schema in the first text, which can use the types that the others define.
+    /// Parses the schema in the first source, which can use types defined in the others.
     ///
-    /// Offsets count as if all texts were joined by line feeds.
+    /// Offsets are assigned as if all sources were joined by newlines.
     pub fn parse_all(texts: &[&[u8]]) -> Result<Self, ParseError> {
         let texts = texts.iter().map(|text| AvroText::of_schema(text));
         Self::parse_texts(&texts.collect_vec(), Linking::Complete)
     }
 
-    /// Like [`Self::parse_all`], for texts in any form.
+    /// Like [`Self::parse_all`], but accepts sources in any form.
     pub(super) fn parse_texts(
         texts: &[AvroText<'_>],
         linking: Linking,
@@ -75,15 +75,15 @@ impl AvroSchema {
         Ok(())
     }
 
-    /// Fails if the default value of a field is not strictly of the field's type.
+    /// Fails if a field's default does not strictly match its type.
     pub fn check_defaults(&self) -> Result<(), ParseError> {
         self.check_some_defaults(|_| true)
     }
 
-    /// Fails if IDL has a default value of another type, as its compiler does since Avro 1.9.
+    /// Fails if an IDL default has the wrong type, as the IDL compiler has done since Avro 1.9.
     ///
-    /// Older files often have `null` or empty brackets for "nothing", whatever the type is. These
-    /// are read, and count as no default.
+    /// Older files often use `null` or empty brackets to mean "nothing", regardless of type. These
+    /// are accepted and treated as no default.
     fn check_defaults_in_idl(&self, texts: &[AvroText<'_>]) -> Result<(), ParseError> {
         if texts.iter().all(|text| text.form != AvroForm::Idl) {
             return Ok(());
@@ -126,14 +126,13 @@ impl AvroSchema {
 }
 
 impl AvroForm {
-    /// Checks a text on its own, without resolving the names that it uses.
+    /// Validates a single file without resolving its references.
     #[cfg(feature = "cli")]
     pub(super) fn validate(self, bytes: &[u8]) -> Result<(), ParseError> {
         parser::parse_unlinked(&[AvroText { form: self, bytes }]).map(drop)
     }
 
-    /// Returns the form of a file that is known to be Avro: by its name or, if that says nothing,
-    /// by its text.
+    /// Detects the form of an Avro file from its extension, falling back to its contents.
     pub fn detect(path: &Path, bytes: &[u8]) -> Self {
         if let Some(form) = Self::of_name(path) {
             return form;

@@ -1,4 +1,4 @@
-//! Finds the types that a text defines for other texts, and those that it needs from them.
+//! Finds the types that a file provides to other files and requires from them.
 
 use itertools::Itertools;
 
@@ -7,18 +7,17 @@ use super::link::UnlinkedSchema;
 use super::parser;
 use crate::lang::avro::schema::AvroKind;
 
-/// The full names that connect the text of a schema with other texts.
+/// The full names that a file provides and requires.
 #[derive(Debug, Default)]
 pub struct AvroNames {
-    /// The type at the top level, or the members of a union there. In a collection, all named
-    /// types.
+    /// The root type, or the members of a root union. For a collection, all named types.
     pub defined: Vec<String>,
-    /// The types that the text uses without defining them.
+    /// The types that the file uses but does not define.
     pub missing: Vec<String>,
 }
 
 impl AvroNames {
-    /// Finds the names that a text defines and lacks. Returns `None` if it is not a schema.
+    /// Returns `None` if `text` is not a valid schema.
     pub fn parse(text: &[u8]) -> Option<Self> {
         let unlinked = parser::parse_unlinked(&[AvroText::of_schema(text)]).ok()?;
         Some(Self::of(&unlinked))
@@ -42,7 +41,7 @@ impl AvroNames {
         }
 
         for avro_type in &schema.types {
-            // A placeholder is no proof that a type is missing: it may be defined further down.
+            // A placeholder does not imply a missing type, which may be defined later in the file.
             if let AvroKind::Reference(name) = &avro_type.kind
                 && !unlinked.definitions.contains_key(&**name)
             {

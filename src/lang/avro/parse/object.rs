@@ -1,14 +1,13 @@
-//! Takes the JSON objects of a schema apart, with an error for each member that is missing or has
-//! the wrong JSON type.
+//! Extracts members from a schema's JSON objects, with errors for missing or mistyped members.
 
 use crate::lang::avro::error::ParseError;
 use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue, member_index};
 
-/// The JSON object of a type or a field, whose members are taken out one by one.
+/// The JSON object for a type or field. Members are removed as they are parsed.
 pub(super) struct SchemaObject {
     /// The byte offset of the opening brace.
     pub(super) offset: usize,
-    /// The members that have not been taken, sorted by key.
+    /// The remaining members, sorted by key.
     members: Vec<JsonMember>,
 }
 
@@ -30,19 +29,17 @@ impl SchemaObject {
         member_index(&self.members, key).is_some()
     }
 
-    /// Removes a member, and returns its value if there was one.
     pub(super) fn take(&mut self, key: &str) -> Option<JsonNode> {
         let index = member_index(&self.members, key)?;
         Some(self.members.remove(index).node)
     }
 
-    /// Takes a member that has to be there.
     pub(super) fn take_required(&mut self, key: &str) -> Result<JsonNode, ParseError> {
         self.take(key)
             .ok_or_else(|| ParseError::new(self.offset, format!("`{key}` is missing")))
     }
 
-    /// Takes a member that has to be there, and to be a string.
+    /// Takes a required string member.
     pub(super) fn take_string(&mut self, key: &str) -> Result<LocatedString, ParseError> {
         let JsonNode { offset, value } = self.take_required(key)?;
         match value {
@@ -51,7 +48,7 @@ impl SchemaObject {
         }
     }
 
-    /// Takes a member that has to be there, and to be an array.
+    /// Takes a required array member.
     pub(super) fn take_array(&mut self, key: &str) -> Result<Box<[JsonNode]>, ParseError> {
         let JsonNode { offset, value } = self.take_required(key)?;
         match value {
@@ -60,7 +57,7 @@ impl SchemaObject {
         }
     }
 
-    /// Takes a member that has to be an array if it is there.
+    /// Takes an array member, treating a missing member as empty.
     pub(super) fn take_optional_array(&mut self, key: &str) -> Result<Box<[JsonNode]>, ParseError> {
         if !self.contains(key) {
             return Ok(Box::default());
@@ -74,7 +71,7 @@ impl SchemaObject {
         let mut aliases = Vec::with_capacity(items.len());
         for item in items {
             let JsonValue::String(alias) = item.value else {
-                return Err(ParseError::new(item.offset, "an alias is a string"));
+                return Err(ParseError::new(item.offset, "an alias must be a string"));
             };
             aliases.push(alias);
         }
@@ -86,14 +83,14 @@ impl SchemaObject {
         let has_key = |member: &mut JsonMember| keys.contains(&&*member.key);
         let mut taken = Vec::new();
         for member in self.members.extract_if(.., has_key) {
-            // Nearly always, there is only `doc`. Room for more would have to be given back.
+            // There is almost always just `doc`, so avoid spare capacity that would need shrinking.
             taken.reserve_exact(1);
             taken.push(member);
         }
         taken.into()
     }
 
-    /// Returns the members that have not been taken.
+    /// Returns the remaining members.
     pub(super) fn into_properties(self) -> Box<[JsonMember]> {
         self.members.into()
     }

@@ -1,7 +1,7 @@
-//! Summarizes the text of a schema, without the other texts that it needs.
+//! Summarizes a schema file without loading its dependencies.
 //!
-//! A repository can have thousands of schemas, of which few change. Their outlines are enough to
-//! tell which types did, wherever these are defined and however they are formatted.
+//! A repository can contain thousands of schemas, few of which change. Outlines are enough to find
+//! the changed types, regardless of where they are defined or how they are formatted.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
@@ -19,38 +19,35 @@ use super::parser;
 use crate::lang::avro::json::JsonMember;
 use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of};
 
-/// The key of all digests. It is random, so that nobody can craft a change that keeps its digest.
+/// The hash key for all digests. It is random to prevent crafted collisions.
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
-/// What the text of a schema defines and uses.
+/// A summary of the types that a file defines and uses.
 #[derive(Debug)]
 pub struct AvroOutline {
-    /// How it is written.
     pub form: AvroForm,
-    /// The files that it imports.
     pub imports: Vec<AvroImport>,
-    /// What it says besides its types, if it is a collection without errors.
+    /// `None` unless the file is a valid collection.
     pub header: Option<Box<AvroHeader>>,
-    /// The names that connect it with other texts.
     pub names: AvroNames,
-    /// Whether its top level only defines named types: one, or a union of them.
+    /// Whether the top level is a named type or a union of named types.
     pub is_named: bool,
-    /// Whether its top level is a union, even of only one type.
+    /// Whether the top level is a union, even one with a single member.
     pub is_union: bool,
-    /// Its top level. In a collection, the digest also differs if the imports do.
+    /// The shape of the top level. For a collection, the digest also covers the imports.
     pub whole: AvroShape,
-    /// All named types that it defines, including nested ones, by their full names.
+    /// All named types defined in the file, including nested types, keyed by full name.
     pub types: BTreeMap<String, AvroShape>,
 }
 
-/// A type, down to the names of the named types in it.
+/// A summary of a type, in which other named types appear only by name.
 #[derive(Debug)]
 pub struct AvroShape {
-    /// Differs if anything about the type does. It only has a meaning within this process.
+    /// Changes whenever the type does. Only meaningful within the current process.
     pub digest: u64,
-    /// The full names of the types in it, whether it defines them or refers to them.
+    /// The full names of the types that this type contains or refers to.
     pub uses: Vec<String>,
-    /// The other full names under which it is read.
+    /// The type's aliases, as full names.
     pub aliases: Box<[Box<str>]>,
     /// The fields of a record, sorted. Empty for other types.
     pub fields: Box<[FieldKey]>,
@@ -67,7 +64,6 @@ impl FieldKey {
 }
 
 impl AvroShape {
-    /// Returns the shape of a named type that the text defines.
     fn of_definition(schema: &AvroSchema, id: TypeId) -> Self {
         let mut builder = ShapeBuilder::new(schema);
         builder.add_definition(id);
@@ -82,7 +78,7 @@ impl AvroShape {
         shape
     }
 
-    /// Returns the shape of the type at the top level. Its digest includes the `imports`.
+    /// Returns the shape of the root type. The digest covers `imports`.
     fn of_top_level(schema: &AvroSchema, imports: &[AvroImport]) -> Self {
         let mut builder = ShapeBuilder::new(schema);
         builder.add_use(schema.root);
@@ -94,7 +90,7 @@ impl AvroShape {
 }
 
 impl AvroOutline {
-    /// Outlines a text. One that is no schema has no names, and the digest of its bytes.
+    /// Outlines a file. An invalid file gets no names and a digest of its raw bytes.
     pub fn new(form: AvroForm, bytes: &[u8]) -> Self {
         let Ok(unlinked) = parser::parse_unlinked(&[AvroText { form, bytes }]) else {
             return Self::without_names(form, DIGEST_KEY.hash_one(bytes));
@@ -119,12 +115,13 @@ impl AvroOutline {
         }
     }
 
-    /// Stands for a text that cannot be read. It may have changed, so it is like no other.
+    /// Creates the outline for an unreadable file. The file may have changed, so its digest is
+    /// unique.
     pub fn unreadable(form: AvroForm) -> Self {
         Self::without_names(form, RandomState::new().hash_one(()))
     }
 
-    /// Returns the namespace of its protocol or of its first type. Empty if it has neither.
+    /// Returns the namespace of the protocol or first type, or an empty string if there is neither.
     pub fn namespace(&self) -> &str {
         let protocol = self.protocol().map(|protocol| &protocol.name);
         let name = protocol
@@ -133,17 +130,16 @@ impl AvroOutline {
         name.map_or("", |name| namespace_of(name))
     }
 
-    /// Whether it is IDL with a `schema` statement.
     pub fn has_schema_statement(&self) -> bool {
         matches!(self.header.as_deref(), Some(AvroHeader::Schema { .. }))
     }
 
-    /// Returns its protocol, if it is one without errors.
+    /// Returns `None` unless the file is a valid protocol.
     pub fn protocol(&self) -> Option<&AvroProtocol> {
         self.header.as_ref()?.protocol()
     }
 
-    /// Whether the text stands for this named type, and no other.
+    /// Whether the file's main schema is exactly the type `name`.
     pub fn stands_for(&self, name: &str) -> bool {
         self.is_named && self.whole.uses == [name]
     }
@@ -167,7 +163,7 @@ impl AvroOutline {
     }
 }
 
-/// Returns [`AvroOutline::is_named`] for a text that defines and lacks these `names`.
+/// Computes [`AvroOutline::is_named`].
 fn has_only_named_types_at_top(unlinked: &UnlinkedSchema, names: &AvroNames) -> bool {
     let root = &unlinked.schema.types[unlinked.schema.root];
     match &unlinked.header {
@@ -175,9 +171,9 @@ fn has_only_named_types_at_top(unlinked: &UnlinkedSchema, names: &AvroNames) -> 
         Some(AvroHeader::Schema { .. }) => {
             root.name.is_some() || matches!(root.kind, AvroKind::Reference(_))
         }
-        // Other collections can declare nothing but named types.
+        // Other collections can only declare named types.
         Some(AvroHeader::Empty | AvroHeader::Protocol(_)) => true,
-        // It is the JSON of one schema. A type that is no union counts as a union with one member.
+        // A plain JSON schema. Treat a non-union type as a single-member union.
         None => {
             let member_count = root.kind.members().len().max(1);
             names.defined.iter().unique().count() == member_count
@@ -185,7 +181,7 @@ fn has_only_named_types_at_top(unlinked: &UnlinkedSchema, names: &AvroNames) -> 
     }
 }
 
-/// Collects an [`AvroShape`]. It recurses no deeper than the JSON is nested, which is limited.
+/// Builds an [`AvroShape`]. Recursion is bounded by the JSON nesting limit.
 struct ShapeBuilder<'a> {
     schema: &'a AvroSchema,
     hasher: DefaultHasher,
@@ -226,8 +222,8 @@ impl<'a> ShapeBuilder<'a> {
     }
 
     fn add_definition(&mut self, id: TypeId) {
-        // There is no `..`, so that a new attribute does not compile until it is part of the
-        // digest.
+        // Destructure without `..`, so that a new attribute is a compile error until the digest
+        // covers it.
         let AvroType {
             offset: _,
             properties,
@@ -255,7 +251,7 @@ impl<'a> ShapeBuilder<'a> {
         }
     }
 
-    /// Adds all of a field but its type, which is one of the parts of its record.
+    /// Hashes everything about a field except its type, which is hashed with the record's parts.
     fn add_field(&mut self, field: &AvroField) {
         let AvroField {
             offset: _,

@@ -1,5 +1,5 @@
-//! Turns the JSON of a schema into a list of types, and checks each of them as far as that is
-//! possible without knowing the types that follow.
+//! Turns schema JSON into a list of types, running every check that does not depend on later
+//! definitions.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::mem;
@@ -21,7 +21,7 @@ use crate::lang::avro::schema::{
 };
 use crate::wording::{self, simple_name};
 
-/// The keys of a type that are never properties, even if its kind has no use for them.
+/// Keys that are never treated as properties, even on a kind of type that does not use them.
 const TYPE_KEYS: [&str; 10] = [
     "aliases",
     "doc",
@@ -35,16 +35,17 @@ const TYPE_KEYS: [&str; 10] = [
     "values",
 ];
 
-/// The largest size of a fixed type, which is that of the largest array in Java.
+/// The maximum size of a fixed type, equal to Java's maximum array length.
 const MAX_FIXED_SIZE: u32 = 2_147_483_639;
 
-/// The limit for the total length of all full names. Types inherit namespaces, so it can grow
-/// faster than the text.
+/// The maximum combined length of all full names. Types inherit namespaces, so the total can grow
+/// faster than the input.
 const MAX_NAME_BYTES: usize = 100_000_000;
 
-/// Parses the types in all texts, but does not resolve references to those that are defined later.
+/// Parses the types in all sources without resolving forward references.
 ///
-/// The first text provides the root. Offsets count as if all texts were joined by line feeds.
+/// The first source provides the root. Offsets are assigned as if all sources were joined by
+/// newlines.
 pub(super) fn parse_unlinked(texts: &[AvroText<'_>]) -> Result<UnlinkedSchema, ParseError> {
     let mut parser = AvroParser::new();
     let mut imports = Vec::new();
@@ -70,7 +71,7 @@ pub(super) fn parse_unlinked(texts: &[AvroText<'_>]) -> Result<UnlinkedSchema, P
     })
 }
 
-/// Reads the syntax of a text that begins at the offset `start`.
+/// Parses the syntax of a source that begins at offset `start`.
 fn read(text: AvroText<'_>, start: usize) -> Result<WrittenFile, ParseError> {
     match text.form {
         AvroForm::Schema => Ok(WrittenFile::of_schema(read_json(text.bytes, start)?)),
@@ -85,17 +86,17 @@ fn read_json(bytes: &[u8], start: usize) -> Result<JsonNode, ParseError> {
     json::parse(text, start)
 }
 
-/// What remains of a text once its types are in the schema.
+/// The remainder of a file after its types have been added to the schema.
 struct ParsedAvroFile {
-    /// The schema that it stands for.
+    /// The file's main schema.
     root: TypeId,
     imports: Vec<AvroImport>,
     header: Option<AvroHeader>,
 }
 
-/// Adds the types that it parses to a schema.
+/// Parses types into a schema.
 ///
-/// Where a method takes a `namespace`, it is that of the enclosing record, and empty for none.
+/// A `namespace` parameter is the enclosing record's namespace, or empty if there is none.
 struct AvroParser {
     schema: AvroSchema,
     /// The complete types, by full name. A record is complete after its last field.
@@ -105,7 +106,7 @@ struct AvroParser {
 }
 
 impl AvroParser {
-    /// Creates a parser whose schema has only the primitive types.
+    /// Creates a parser whose schema contains only the primitive types.
     fn new() -> Self {
         let mut parser = Self {
             schema: AvroSchema {
@@ -118,8 +119,8 @@ impl AvroParser {
             name_bytes: 0,
         };
 
-        // The primitives come first, so that `primitive as TypeId` is the id of each. All their
-        // uses share that id, so they have no offset of their own.
+        // Primitives come first, so that `primitive as TypeId` is their ID. All uses of a primitive
+        // share that ID, so they have no meaningful offset.
         let offset = 0;
         for &primitive in Primitive::VARIANTS {
             parser.add_plain_type(offset, AvroKind::Primitive(primitive));
@@ -138,13 +139,13 @@ impl AvroParser {
             }
             _ => Err(ParseError::new(
                 offset,
-                "a type is a string, an array or an object",
+                "a type must be a string, an array or an object",
             )),
         }
     }
 
-    /// Returns the type that a name such as `int` or `shop.Order` refers to. If its definition has
-    /// not ended yet, or comes later, this adds a placeholder and returns that.
+    /// Resolves a name such as `int` or `shop.Order`. Returns a new placeholder if the definition
+    /// is still in progress or comes later.
     fn parse_reference(
         &mut self,
         name: &str,
@@ -155,15 +156,15 @@ impl AvroParser {
             return Ok(primitive as TypeId);
         }
 
-        // A name with a dot is taken as it is. `qualify` would drop the dot of `.Order`, but Avro
-        // only does that in definitions, and never finds such a reference.
+        // Use a dotted name as is. `qualify` would drop the dot in `.Order`, but Avro only does
+        // that in definitions and never resolves such a reference.
         let full_name = if name.contains('.') {
             name.into()
         } else {
             self.qualify(name, namespace, offset)?
         };
 
-        // A type in the enclosing namespace hides one that has no namespace.
+        // A type in the enclosing namespace shadows a type with no namespace.
         if let Some(&id) = self.definitions.get(&*full_name) {
             return Ok(id);
         }
@@ -256,9 +257,9 @@ impl AvroParser {
         Ok(id)
     }
 
-    /// Registers a type whose definition has ended, so that later references find it.
+    /// Registers a completed definition so that later references resolve to it.
     ///
-    /// A name may be defined twice, but only if both definitions are equal.
+    /// A name can be defined twice only if both definitions are equal.
     fn define(
         &mut self,
         full_name: &Arc<str>,
@@ -268,7 +269,7 @@ impl AvroParser {
         let first = *self.definitions.entry(Arc::clone(full_name)).or_insert(id);
         if first != id && !self.schema.are_equal_types(first, id) {
             let name = wording::cut(full_name);
-            let message = format!("`{name}` is already defined, and differs");
+            let message = format!("`{name}` is already defined differently");
             return Err(ParseError::new(offset, message));
         }
         Ok(())
@@ -310,13 +311,12 @@ impl AvroParser {
         })
     }
 
-    /// Parses the symbols of an enum, and its default.
     fn parse_enum(&mut self, object: &mut SchemaObject) -> Result<AvroKind, ParseError> {
         let mut symbols = Vec::new();
         let mut seen = HashSet::new();
         for JsonNode { offset, value } in object.take_array("symbols")? {
             let JsonValue::String(symbol) = value else {
-                return Err(ParseError::new(offset, "a symbol is a string"));
+                return Err(ParseError::new(offset, "a symbol must be a string"));
             };
             self.check_name(&symbol, NameRole::Symbol, offset)?;
             if !seen.insert(symbol.clone()) {
@@ -332,7 +332,6 @@ impl AvroParser {
         })
     }
 
-    /// Parses the fields of the record with this full name.
     fn parse_record(
         &mut self,
         object: &mut SchemaObject,
@@ -343,8 +342,8 @@ impl AvroParser {
         for node in object.take_array("fields")? {
             let field = self.parse_field(node, namespace_of(full_name))?;
 
-            // Problems name a field together with its record, as in `shop.Order.amount`, so each
-            // field counts the record's name against the limit again.
+            // Findings qualify a field with its record, as in `shop.Order.amount`, so charge for
+            // the record's name once per field.
             self.count_name_bytes(full_name.len(), field.offset)?;
 
             if !seen.insert(Arc::clone(&field.name)) {
@@ -359,7 +358,7 @@ impl AvroParser {
     /// Parses a field such as `{"name": "id", "type": "long", "default": 0}`.
     fn parse_field(&mut self, node: JsonNode, namespace: &str) -> Result<AvroField, ParseError> {
         let JsonValue::Object(members) = node.value else {
-            return Err(ParseError::new(node.offset, "a field is an object"));
+            return Err(ParseError::new(node.offset, "a field must be an object"));
         };
         let mut object = SchemaObject::new(node.offset, members);
 
@@ -383,10 +382,10 @@ impl AvroParser {
         })
     }
 
-    /// Fails if a name is not valid.
+    /// Fails if a name is invalid.
     ///
-    /// A hyphen does not fail, because only some registries reject it. Instead, the error for the
-    /// first name with a hyphen is kept in the schema.
+    /// Hyphens are accepted, because only some registries reject them. The error for the first
+    /// hyphenated name is stored in the schema instead.
     fn check_name(&mut self, name: &str, role: NameRole, offset: usize) -> Result<(), ParseError> {
         if !role.allows(name) {
             return Err(role.invalid_name_error(name, offset));
@@ -397,10 +396,10 @@ impl AvroParser {
         Ok(())
     }
 
-    /// Returns the full name for `name`. The namespace only applies if the name has no dot, and
-    /// `.Order` stands for an `Order` without a namespace.
+    /// Returns the full name for `name`. The namespace applies only if the name has no dot, and
+    /// `.Order` means `Order` with no namespace.
     ///
-    /// The result counts against [`MAX_NAME_BYTES`], and this fails beyond that limit.
+    /// Fails if the result pushes the total past [`MAX_NAME_BYTES`].
     fn qualify(
         &mut self,
         name: &str,
@@ -420,7 +419,7 @@ impl AvroParser {
     fn count_name_bytes(&mut self, length: usize, offset: usize) -> Result<(), ParseError> {
         self.name_bytes += length;
         if self.name_bytes > MAX_NAME_BYTES {
-            return Err(ParseError::new(offset, "the names are too long"));
+            return Err(ParseError::new(offset, "the combined names are too long"));
         }
         Ok(())
     }
@@ -444,10 +443,9 @@ impl AvroParser {
     }
 }
 
-/// Whole texts, and what a protocol has besides types.
+/// File-level and protocol parsing.
 impl AvroParser {
-    /// Adds the types of a text that begins at the offset `start`, and finds the schema that the
-    /// text stands for.
+    /// Adds the types in a file that begins at offset `start`, and determines its main schema.
     fn parse_file(
         &mut self,
         file: WrittenFile,
@@ -461,7 +459,8 @@ impl AvroParser {
             None => None,
         };
 
-        // A collection that names no schema stands for its only type, or else for the union of all.
+        // Without a `schema` statement, the root is the only declared type, or a union of all of
+        // them.
         let schema_offset = file.schema.as_ref().map(|node| node.offset);
         let root = match (file.schema, &*declared) {
             (Some(node), _) => self.parse_type(node, namespace)?,
@@ -486,8 +485,8 @@ impl AvroParser {
         })
     }
 
-    /// Parses the named types that a collection declares side by side. If a name is defined twice,
-    /// only its first definition is returned.
+    /// Parses a collection's top-level types. If a name is defined twice, only its first definition
+    /// is returned.
     fn parse_declared_types(
         &mut self,
         nodes: Vec<JsonNode>,
@@ -498,7 +497,10 @@ impl AvroParser {
             let offset = node.offset;
             let id = self.parse_type(node, namespace)?;
             let Some(name) = self.schema.types[id].full_name() else {
-                return Err(ParseError::new(offset, "a protocol only lists named types"));
+                return Err(ParseError::new(
+                    offset,
+                    "a protocol can only list named types",
+                ));
             };
             declared.push(self.definitions[name]);
         }
@@ -513,10 +515,10 @@ impl AvroParser {
         let offset = protocol.name.offset;
         let full_name = self.qualify(&protocol.name.text, namespace, offset)?;
 
-        // Of two messages with the same name, Avro keeps the last one.
+        // If two messages share a name, Avro keeps the last.
         let mut messages = BTreeMap::new();
         for JsonMember { key, node } in protocol.messages {
-            // Findings name a message together with its protocol.
+            // Findings qualify a message with its protocol's name.
             self.count_name_bytes(full_name.len(), node.offset)?;
             messages.insert(key.into(), self.parse_message(node, namespace)?);
         }
@@ -531,15 +533,15 @@ impl AvroParser {
 
     /// Parses a message such as `{"request": [], "response": "null"}`.
     ///
-    /// Messages are only compared as text, so this keeps one text for the signature, and one for
-    /// the documentation of the message and its parameters.
+    /// Messages are only compared textually, so the result is one string for the signature and one
+    /// for the message and parameter documentation.
     fn parse_message(
         &mut self,
         node: JsonNode,
         namespace: &str,
     ) -> Result<AvroMessage, ParseError> {
         let JsonValue::Object(members) = node.value else {
-            return Err(ParseError::new(node.offset, "a message is an object"));
+            return Err(ParseError::new(node.offset, "a message must be an object"));
         };
         let mut object = SchemaObject::new(node.offset, members);
         let mut docs = object.take_all(&["doc"]).into_vec();
@@ -577,7 +579,7 @@ impl AvroParser {
         })
     }
 
-    /// Takes the `errors` out of the object of a message, and returns the JSON of each.
+    /// Takes a message's `errors` and returns each as JSON.
     fn parse_errors(
         &mut self,
         message: &mut SchemaObject,
@@ -592,7 +594,7 @@ impl AvroParser {
     }
 }
 
-/// What a name is given to.
+/// The kind of element being named.
 #[derive(Clone, Copy)]
 enum NameRole {
     /// The full name of a type.
@@ -604,7 +606,6 @@ enum NameRole {
 }
 
 impl NameRole {
-    /// Returns whether a name is valid in this role.
     fn allows(self, name: &str) -> bool {
         match self {
             Self::Type => java::is_full_name(name),
@@ -623,7 +624,7 @@ impl NameRole {
     }
 }
 
-/// Takes the `size` out of the object of a fixed type, and checks its range.
+/// Takes a fixed type's `size` and checks its range.
 fn take_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
     let node = object.take_required("size")?;
     if let JsonValue::Integer(digits) = &node.value
@@ -633,12 +634,11 @@ fn take_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
         return Ok(size);
     }
 
-    let message = format!("`size` is not an integer from 0 to {MAX_FIXED_SIZE}");
+    let message = format!("`size` must be an integer from 0 to {MAX_FIXED_SIZE}");
     Err(ParseError::new(node.offset, message))
 }
 
-/// Takes the `default` out of the object of an enum. It has to be one of the symbols, but is
-/// ignored if it is not a string.
+/// Takes an enum's `default`, which must be one of its symbols. A non-string default is ignored.
 fn take_default_symbol(
     object: &mut SchemaObject,
     symbols: &HashSet<Box<str>>,
@@ -657,10 +657,10 @@ fn take_default_symbol(
     Ok(Some(symbol))
 }
 
-/// Takes the `default` out of the object of a field whose type is of the given kind.
+/// Takes the `default` of a field of the given kind.
 ///
-/// For a `float` or `double`, a string such as `"NaN"` is turned into a number, and a string
-/// that is no number is an error. Other defaults are not checked here.
+/// For a `float` or `double`, a string such as `"NaN"` is converted to a number, and a non-numeric
+/// string is an error. Other defaults are not checked here.
 fn take_field_default(
     object: &mut SchemaObject,
     kind: &AvroKind,
@@ -681,7 +681,7 @@ fn take_field_default(
     Ok(Some(default))
 }
 
-/// Takes the `order` out of the object of a field. Without one, the order is ascending.
+/// Takes a field's `order`, which defaults to ascending.
 fn take_field_order(object: &mut SchemaObject) -> Result<FieldOrder, ParseError> {
     if !object.contains("order") {
         return Ok(FieldOrder::Ascending);
@@ -689,7 +689,7 @@ fn take_field_order(object: &mut SchemaObject) -> Result<FieldOrder, ParseError>
 
     let order = object.take_string("order")?;
     order.text.parse().map_err(|_| {
-        let message = "`order` is not `ascending`, `descending` or `ignore`";
+        let message = "`order` must be `ascending`, `descending` or `ignore`";
         ParseError::new(order.offset, message)
     })
 }

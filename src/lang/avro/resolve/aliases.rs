@@ -1,9 +1,8 @@
 //! Renames the writer's types and fields according to the reader's aliases (section 5 of the
 //! contract).
 //!
-//! Avro does this by rebuilding the whole schema of the writer, and checks more while it does so
-//! than when it parses. So a single alias in the reader can make Avro reject an unrelated part of
-//! the writer.
+//! Avro does this by rebuilding the entire writer schema, with stricter checks than during parsing.
+//! As a result, a single reader alias can make Avro reject an unrelated part of the writer.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
@@ -17,21 +16,21 @@ use crate::lang::avro::schema::{
 };
 use crate::lang::avro::stack::MAX_DEPTH;
 
-/// How often the alias of a type may be added to the table. This limits the time for types that
-/// have many aliases and are used very often.
+/// The maximum number of insertions into the type alias table. Bounds the time spent on heavily
+/// used types with many aliases.
 const MAX_ALIAS_INSERTIONS: usize = 4_000_000;
 
 const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
 
 /// Why the reader's aliases cannot be applied to the writer.
 pub(super) enum AliasError {
-    /// Avro refuses to rebuild the writer.
+    /// Avro rejects the writer while rebuilding it.
     Refused(RejectedDeclaration),
-    /// The types are nested too deeply, or those with aliases are used too often.
+    /// Types are nested too deeply, or aliased types are used too often.
     TooComplex,
 }
 
-/// A type or field of the writer that Avro refuses to rebuild.
+/// A writer type or field that Avro rejects during the rebuild.
 pub(super) struct RejectedDeclaration {
     pub(super) type_id: TypeId,
     /// The index of the field, or `None` if the type itself is rejected.
@@ -57,10 +56,10 @@ impl AliasError {
     }
 }
 
-/// Returns a copy of the writer with the reader's aliases applied. Its types keep their ids.
+/// Returns a copy of the writer with the reader's aliases applied. Type IDs are preserved.
 ///
-/// Returns `None` if Avro uses the writer as it is, because the schemas are equal or the reader has
-/// no aliases.
+/// Returns `None` if Avro uses the writer unchanged, because the schemas are equal or the reader
+/// has no aliases.
 pub(super) fn apply(
     writer: &AvroSchema,
     reader: &AvroSchema,
@@ -84,18 +83,18 @@ pub(super) fn apply(
     Ok(Some(renamed))
 }
 
-/// The aliases of a reader, and the names that they stand for.
+/// Maps a reader's aliases to their target names.
 #[derive(Default)]
 struct ReaderAliases<'a> {
-    /// From the alias of a type to its full name.
+    /// Maps each type alias to the type's full name.
     type_names: HashMap<&'a str, &'a Arc<str>>,
-    /// From the name or alias of a record to an index into `field_maps`, if it has field aliases.
+    /// Maps a record's name or alias to an index into `field_maps`, if it has field aliases.
     field_map_indices: HashMap<&'a str, usize>,
-    /// For each record with field aliases, from the alias of a field to the field's name.
+    /// One map from alias to field name for each record that has field aliases.
     field_maps: Vec<HashMap<&'a str, &'a Arc<str>>>,
     /// The records whose fields have been visited.
     visited: HashSet<TypeId>,
-    /// How often an alias has been inserted into `type_names`, including repetitions.
+    /// The number of insertions into `type_names`, including duplicates.
     insertion_count: usize,
 }
 
@@ -104,10 +103,10 @@ impl<'a> ReaderAliases<'a> {
         self.type_names.is_empty() && self.field_map_indices.is_empty()
     }
 
-    /// Adds the aliases of a type, and of all types and fields in it.
+    /// Recursively collects the aliases of a type and its fields.
     ///
-    /// If several types have the same alias, it stands for the one that the text mentions last. So
-    /// this goes in text order, and adds the aliases of a type again wherever that type is used.
+    /// If several types share an alias, the last one mentioned in the source wins. This therefore
+    /// walks in source order and reinserts a type's aliases at every use.
     fn collect(
         &mut self,
         reader: &'a AvroSchema,
@@ -128,7 +127,7 @@ impl<'a> ReaderAliases<'a> {
         };
         self.add_type_aliases(name)?;
 
-        // A record can contain itself, so its fields are only visited once.
+        // Records can be recursive, so visit their fields only once.
         let fields = avro_type.kind.fields();
         if !fields.is_empty() && !self.visited.insert(id) {
             return Ok(());
@@ -141,8 +140,8 @@ impl<'a> ReaderAliases<'a> {
         Ok(())
     }
 
-    /// Makes the aliases of a type stand for that type, whatever they stood for before. Fails
-    /// beyond [`MAX_ALIAS_INSERTIONS`].
+    /// Registers a type's aliases, overwriting earlier entries. Fails if [`MAX_ALIAS_INSERTIONS`]
+    /// is exceeded.
     fn add_type_aliases(&mut self, name: &'a DeclaredName) -> Result<(), AliasError> {
         self.insertion_count += name.aliases.len();
         if self.insertion_count > MAX_ALIAS_INSERTIONS {
@@ -155,7 +154,7 @@ impl<'a> ReaderAliases<'a> {
         Ok(())
     }
 
-    /// Makes the aliases of a field stand for that field within its record.
+    /// Registers a field's aliases within its record.
     fn add_field_aliases(&mut self, record: &'a DeclaredName, field: &'a AvroField) {
         if field.aliases.is_empty() {
             return;
@@ -174,8 +173,8 @@ impl<'a> ReaderAliases<'a> {
         }
     }
 
-    /// Makes the aliases of a record's fields apply under each alias of the record, too. If `Order`
-    /// has the alias `Purchase`, both names then lead to the same map of field aliases.
+    /// Registers a record's field aliases under each of the record's own aliases. If `Order` has
+    /// the alias `Purchase`, both names share one field alias map.
     fn extend_field_aliases_to_old_names(&mut self, record: &'a DeclaredName) {
         let Some(&index) = self.field_map_indices.get(&*record.full) else {
             return;
@@ -185,8 +184,8 @@ impl<'a> ReaderAliases<'a> {
         }
     }
 
-    /// Gives a type of the writer, and its fields, the names that the reader's aliases call for.
-    /// Fails if Avro rejects the resulting names.
+    /// Applies the reader's aliases to a writer type and its fields. Fails if Avro rejects the
+    /// resulting names.
     fn rename_type(&self, id: TypeId, avro_type: &mut AvroType) -> Result<(), AliasError> {
         let Some(name) = &mut avro_type.name else {
             return Ok(());
@@ -196,8 +195,8 @@ impl<'a> ReaderAliases<'a> {
             name.full = Arc::clone(new_name);
         }
 
-        // Avro rejects a `$` in the types that it builds anew: all records, and the enums and fixed
-        // types that it renames.
+        // Avro rejects `$` in any type it rebuilds: all records, plus renamed enums and fixed
+        // types.
         let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
         if is_rebuilt && has_dollar(avro_type) {
             return Err(AliasError::in_type(id, DOLLAR_IN_NAME));
@@ -211,8 +210,7 @@ impl<'a> ReaderAliases<'a> {
         Ok(())
     }
 
-    /// Renames the fields of a record, which already has its new name. Fails if Avro rejects the
-    /// resulting names.
+    /// Renames the fields of an already renamed record. Fails if Avro rejects the resulting names.
     fn rename_fields(
         &self,
         record: TypeId,
@@ -264,7 +262,7 @@ fn check_unions(renamed: &AvroSchema) -> Result<(), AliasError> {
     Ok(())
 }
 
-/// Fails if Avro rejects the default of a field while it rebuilds the writer.
+/// Fails if Avro rejects a field default while rebuilding the writer.
 fn check_defaults(renamed: &AvroSchema) -> Result<(), AliasError> {
     let mut rebuild = Rebuild {
         schema: renamed,
@@ -274,22 +272,20 @@ fn check_defaults(renamed: &AvroSchema) -> Result<(), AliasError> {
     rebuild.visit(renamed.root, 0)
 }
 
-/// Goes through the renamed writer in the order in which Avro rebuilds it. The order matters,
-/// because a default must not contain a value for a record that is not finished yet.
+/// Walks the renamed writer in the order that Avro rebuilds it. The order matters because a default
+/// must not contain a value of an unfinished record.
 struct Rebuild<'a> {
     schema: &'a AvroSchema,
     defaults: DefaultChecker<'a>,
-    /// The records that have been started.
     visited: HashSet<TypeId>,
 }
 
 impl Rebuild<'_> {
-    /// Checks the defaults of all fields in a type, at any depth, and fails at the first that is
-    /// not valid.
+    /// Recursively checks the field defaults in a type, failing at the first invalid default.
     fn visit(&mut self, id: TypeId, depth: usize) -> Result<(), AliasError> {
         let kind = &self.schema.types[id].kind;
 
-        // A record can contain itself, so it is only visited once.
+        // Records can be recursive, so visit each only once.
         if kind.is_record() && !self.visited.insert(id) {
             return Ok(());
         }
@@ -304,8 +300,8 @@ impl Rebuild<'_> {
             return Ok(());
         };
 
-        // Avro cannot make a value of a record before it knows all of its fields. So while they are
-        // visited, `accepts_default` rejects each default that contains a value of this record.
+        // Avro cannot construct a record value until it knows all of the fields. Until then,
+        // `accepts_default` rejects any default that contains a value of this record.
         self.defaults.unfinished_records.insert(id);
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;
@@ -318,12 +314,12 @@ impl Rebuild<'_> {
         Ok(())
     }
 
-    /// Returns whether a field has no default, or one that is valid at this point of the rebuild.
+    /// Returns whether the field's default, if any, is valid at this point in the rebuild.
     fn accepts_default(&mut self, field: &AvroField) -> bool {
         let Some(default) = &field.default else {
             return true;
         };
-        // A value for an unfinished record is rejected even if another member of a union fits.
+        // A value of an unfinished record is rejected even if another union member matches.
         self.defaults.is_valid(default, field.type_id) && !self.defaults.found_unfinished_record
     }
 }

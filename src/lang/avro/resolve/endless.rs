@@ -1,18 +1,17 @@
-//! Finds records that always contain themselves, with no union, array or map in between.
+//! Finds records that contain themselves with no union, array or map in between.
 //!
-//! Such a record has no finite value, and Avro rejects it (section 4 of the contract).
+//! These records have no finite value, and Avro rejects them (section 4 of the contract).
 //!
-//! In this file, a graph is a list that has the successors of each node, and a node is an index
-//! into that list.
+//! Graphs in this module are adjacency lists indexed by node.
 
 use itertools::Itertools;
 
 use crate::lang::avro::schema::{AvroSchema, AvroType, TypeId};
 
-/// Returns for each type of a schema whether it is an endless record, or contains one in any way.
+/// Flags each type that is or transitively contains an endless record.
 ///
-/// A record is endless if following the types of its fields, from record to record, leads to a
-/// cycle. A union, array or map breaks such a cycle, because it lets a value end.
+/// A record is endless if a cycle is reachable through its record-typed fields. A union, array or
+/// map breaks the cycle, because it lets a value terminate.
 pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
     let record_graph = schema
         .types
@@ -28,7 +27,7 @@ pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
         return is_endless;
     }
 
-    // Mark every type that contains a marked one. This time, unions, arrays and maps count, too.
+    // Propagate the flag to containing types, this time including unions, arrays and maps.
     let part_graph = schema
         .types
         .iter()
@@ -46,7 +45,7 @@ pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
     is_endless
 }
 
-/// Returns the records that are the type of one of this type's fields.
+/// Returns the records used directly as field types.
 fn records_in_fields(schema: &AvroSchema, avro_type: &AvroType) -> Vec<TypeId> {
     let fields = avro_type.kind.fields();
     fields
@@ -56,12 +55,11 @@ fn records_in_fields(schema: &AvroSchema, avro_type: &AvroType) -> Vec<TypeId> {
         .collect()
 }
 
-/// Returns for each node of a graph whether it lies on a cycle or leads to one.
+/// Flags each node from which a cycle is reachable.
 pub(super) fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
     let predecessors = predecessors(graph);
 
-    // A node without successors cannot lead to a cycle, so remove it, which may leave other nodes
-    // without successors. The nodes that remain in the end all lead to a cycle.
+    // Repeatedly remove nodes with no successors. Every node that remains can reach a cycle.
     let mut successor_counts = graph.iter().map(Vec::len).collect_vec();
     let mut removable = (0..graph.len())
         .filter(|&node| successor_counts[node] == 0)
@@ -78,7 +76,7 @@ pub(super) fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
     successor_counts.iter().map(|&count| count > 0).collect()
 }
 
-/// Returns for each node of a graph the nodes that have an edge to it.
+/// Reverses the edges of a graph.
 fn predecessors(graph: &[Vec<usize>]) -> Vec<Vec<usize>> {
     let mut predecessors = vec![Vec::new(); graph.len()];
     for (node, successors) in graph.iter().enumerate() {

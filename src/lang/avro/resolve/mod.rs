@@ -1,13 +1,13 @@
-//! Resolves a writer's schema against a reader's, and lists what the reader does not get as it was
+//! Resolves a writer schema against a reader schema and finds values that are not read back as
 //! written.
 //!
-//! [`AvroReading::new`] takes these steps:
+//! [`AvroReading::new`] runs these stages:
 //!
-//! 1. `aliases` renames the writer's types and fields, as the reader's aliases say.
-//! 2. `read` walks through both schemas like Avro's own check. The result is a `resolution`: which
-//!    type is read as which, and where that fails.
-//! 3. `rejected` names the declarations at which it fails.
-//! 4. `silent` looks through the resolution for what Avro accepts, although it does harm.
+//! 1. `aliases` applies the reader's aliases to the writer's types and fields.
+//! 2. `read` walks both schemas like Avro's own check. It produces a `resolution`, which maps
+//!    writer types to reader types and records failures.
+//! 3. `rejected` maps the failures to declarations.
+//! 4. `silent` searches the resolution for harmful changes that Avro accepts.
 
 mod trigger;
 mod problem;

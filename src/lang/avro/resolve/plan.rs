@@ -1,6 +1,6 @@
-//! Records each choice that a reader makes, so that single values can be followed.
+//! Records every choice a reader makes, so that individual values can be traced.
 //!
-//! A comparison keeps only the problems. A plan is larger, and is built only for examples.
+//! A comparison keeps only the problems. A plan is larger, so it is only built for examples.
 
 use std::collections::VecDeque;
 
@@ -24,14 +24,14 @@ pub(in crate::lang::avro) struct ReadPlan {
 pub(in crate::lang::avro) struct RecordPlan {
     /// The use that is closest to the top level. `None` at the top level itself.
     pub parent: Option<FieldPair>,
-    /// For each field of the reader, the index of the writer's field.
+    /// For each reader field, the index of the matching writer field.
     pub sources: Vec<Option<usize>>,
 }
 
 impl ReadPlan {
-    /// Returns `None` if aliases cannot be applied, or a limit is reached.
+    /// Returns `None` if aliases cannot be applied or a limit is reached.
     ///
-    /// This needs a [large stack](crate::lang::avro::stack).
+    /// Requires a [large stack](crate::lang::avro::stack).
     pub fn new(schemas: WriterReader<&AvroSchema>) -> Option<Self> {
         let renamed = aliases::apply(schemas.writer, schemas.reader).ok()?;
         let writer = renamed.as_ref().unwrap_or(schemas.writer);
@@ -69,7 +69,7 @@ impl ReadPlan {
         self.records.get(&records)
     }
 
-    /// Adds a pair of records, and returns their common fields.
+    /// Adds a pair of records and returns their common fields.
     fn add_record(
         &mut self,
         schemas: WriterReader<&AvroSchema>,

@@ -1,32 +1,30 @@
-//! Where a reader does not get what was written. [`crate::lang::avro::rules`] makes a violation of
-//! each such place, and has the words for it.
+//! Read problems found during resolution. Each becomes a violation, described by one of the
+//! [`crate::lang::avro::rules`].
 
 use super::trigger::Trigger;
 use crate::lang::avro::schema::{AvroDeclaration, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 
-/// A declaration that a reader cannot read as it was written.
+/// A declaration whose values are not read back as written.
 #[derive(Clone, Debug)]
 pub(in crate::lang::avro) struct Problem {
-    /// What is wrong.
     pub kind: ProblemKind,
-    /// The full name of the declaration, such as `shop.Order.amount`. If the proposed schema has
-    /// the declaration, this is its name there.
+    /// The full name of the declaration, such as `shop.Order.amount`, preferring its name in the
+    /// proposed schema.
     pub element: String,
-    /// What each version has, such as `int`, `null | string` or a name.
+    /// The old and new values, such as `int`, `null | string` or a name.
     pub change: Change,
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
-    /// Which version reads.
     pub direction: Direction,
-    /// The changes that the problem accounts for, as far as the diff has them.
+    /// The changes that this problem explains, if they appear in the diff.
     pub causes: Vec<ChangeKey>,
     /// The affected values, if a writer can produce any.
     pub trigger: Option<Trigger>,
 }
 
 impl Problem {
-    /// Creates a problem without causes, at a place that both the writer and the reader have.
+    /// Creates a problem with no causes, located in both the writer and the reader.
     pub(super) fn new(
         kind: ProblemKind,
         element: String,
@@ -53,7 +51,7 @@ impl Problem {
     }
 }
 
-/// Finds a change in the diff: a declaration of the new version, and one of its properties.
+/// Identifies a change in the diff by its property and its declaration in the new version.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in crate::lang::avro) struct ChangeKey {
     declaration: AvroDeclaration,
@@ -78,37 +76,37 @@ impl ChangeKey {
 /// The kinds of [`Problem`]. Avro's own check, which registries use, finds only the first six.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::lang::avro) enum ProblemKind {
-    /// The reader cannot read the type of a field.
+    /// The reader cannot read a field's type.
     Type,
-    /// The reader cannot read the type of the whole schema.
+    /// The reader cannot read the root type.
     Root,
     /// The reader cannot read a member of the writer's union.
     UnionMember,
-    /// Avro cannot resolve the type at all, for this reason.
+    /// Avro cannot resolve the type at all, for the given reason.
     Unresolvable(&'static str),
-    /// The writer lacks the field, and the reader has no default for it.
+    /// The field is missing from the writer, and the reader has no default.
     MissingDefault,
-    /// The writer lacks the field, and the reader's default does not fit its type.
+    /// The field is missing from the writer, and the reader's default does not match its type.
     InvalidDefault,
-    /// The reader fails on a symbol of an enum.
+    /// The reader fails on an unknown enum symbol.
     UnknownSymbol,
-    /// The scale of a decimal or the unit of a time differs.
+    /// A decimal's scale or a time type's unit differs.
     Scale,
-    /// A member of a union is read as another one, whose fields it has.
+    /// A union member is read as a different record with compatible fields.
     ConfusedMember,
-    /// A record has another short name.
+    /// A record's short name changed.
     RenamedRecord,
-    /// The writer lacks the field, and common libraries cannot use the reader's default.
+    /// The field is missing from the writer, and common libraries cannot use the reader's default.
     UnusableDefault,
-    /// A type has another namespace.
+    /// A type's namespace changed.
     RenamedNamespace,
-    /// The reader sees the default of an enum instead of a symbol.
+    /// The reader replaces a symbol with the enum's default.
     ReplacedSymbol,
-    /// A field seems to be renamed, and has no alias.
+    /// A field appears to have been renamed without an alias.
     RenamedField,
     /// An alias proves that a field was renamed, but the reader does not apply it.
     AliasedField,
-    /// The reader's type cannot hold all values of the writer's exactly.
+    /// The reader's type cannot represent every written value exactly.
     Inexact,
 }
 

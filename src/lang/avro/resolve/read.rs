@@ -1,8 +1,8 @@
-//! Walks through two schemas side by side to find out what the reader can read, like Avro's own
-//! check (section 4 of the contract).
+//! Walks two schemas side by side to determine readability, mirroring Avro's own check (section 4
+//! of the contract).
 //!
-//! The reader chooses a member of a union by comparing all records in it, so the walk also visits
-//! pairs that turn out not to matter. Afterwards, only the pairs that the top level leads to count.
+//! The reader selects a union member by comparing every record in the union, so the walk also
+//! visits pairs that turn out to be irrelevant. Only pairs reachable from the root are kept.
 
 use std::collections::{HashMap, HashSet};
 
@@ -17,16 +17,16 @@ use crate::lang::avro::schema::{
 use crate::lang::avro::stack::MAX_DEPTH;
 use crate::model::WriterReader;
 
-/// Limits the time and memory for unions of thousands of records, where all pairs are compared.
+/// Bounds time and memory for unions of thousands of records, where every pair is compared.
 const MAX_STEPS: usize = 4_000_000;
 
-/// How many steps a pair of records costs, whatever it contains.
+/// The fixed cost of comparing a pair of records.
 const STEPS_PER_PAIR: usize = 20;
 
-/// How many members of a union can be looked at for the cost of one step.
+/// The number of union members scanned per step.
 const MEMBERS_PER_STEP: usize = 16;
 
-/// Works out which type of the reader reads each type of the writer. Aliases are not applied here.
+/// Maps each writer type to the reader type that reads it. Does not apply aliases.
 pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Resolution<'a> {
     let schemas = WriterReader { writer, reader };
 
@@ -55,24 +55,23 @@ impl Branch {
 /// The state of a walk.
 pub(super) struct AvroResolver<'a> {
     schemas: WriterReader<&'a AvroSchema>,
-    /// What has been found so far.
     resolution: Resolution<'a>,
-    /// The pairs of records that have been compared, or are being compared.
+    /// Record pairs whose comparison is finished or in progress.
     known_pairs: HashMap<WriterReader<TypeId>, RecordPairId>,
-    /// The pairs of enums whose symbols have been counted as steps.
+    /// Enum pairs whose symbols have already been charged to `steps`.
     counted_enums: HashSet<WriterReader<TypeId>>,
-    /// Knows which types of the two schemas have the same shape and the same short names.
+    /// Caches which types have the same shape and short names.
     alike: TypeRelation<'a>,
     reader_defaults: DefaultChecker<'a>,
-    /// For each type of each schema, whether it has no finite value or contains such a type.
+    /// Flags each type that is or contains a type with no finite value.
     is_endless: WriterReader<Vec<bool>>,
-    /// How much work has been done, to be compared with [`MAX_STEPS`].
+    /// The work done so far, limited by [`MAX_STEPS`].
     steps: usize,
     depth: usize,
 }
 
 impl<'a> AvroResolver<'a> {
-    /// Resolves the root types, and everything in them.
+    /// Recursively resolves the root types.
     pub(super) fn walk(schemas: WriterReader<&'a AvroSchema>) -> Self {
         let WriterReader { writer, reader } = schemas;
         let mut resolver = Self {
@@ -92,8 +91,8 @@ impl<'a> AvroResolver<'a> {
         resolver
     }
 
-    /// Returns a branch for the writer's type, or for each member if it is a union. Returns `None`
-    /// beyond the limits.
+    /// Returns a branch for the writer's type, or one per member if it is a union. Returns `None`
+    /// if a limit is exceeded.
     pub(super) fn branches(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Branch>> {
         let types = self.schemas.types(ids);
         let members = types.reader.kind.members();
@@ -115,7 +114,8 @@ impl<'a> AvroResolver<'a> {
         (!self.resolution.is_incomplete).then_some(branches)
     }
 
-    /// Whether the types themselves fit. Records always do: their faults belong to their fields.
+    /// Whether the types match shallowly. Records always do, since faults are attributed to their
+    /// fields.
     fn can_start_reading(&mut self, ids: WriterReader<TypeId>) -> bool {
         self.known_pairs.contains_key(&ids) || self.visit(ids, UseSite::top_level())
     }
@@ -126,11 +126,11 @@ impl<'a> AvroResolver<'a> {
             && self.alike.are_related(ids.writer, ids.reader)
     }
 
-    /// Resolves a type of the writer against one of the reader, and records all faults in them.
+    /// Resolves a writer type against a reader type and records every fault.
     ///
-    /// Returns whether the types themselves fit, whatever faults there are inside them: an
-    /// `array<int>` fits an `array<string>`, although its items do not. Beyond the limits,
-    /// everything fits, and the resolution is marked as incomplete.
+    /// Returns whether the types match shallowly: `array<int>` matches `array<string>`, even though
+    /// the items do not. Once a limit is exceeded, everything matches and the resolution is marked
+    /// incomplete.
     fn visit(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         self.steps += 1;
         if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
@@ -144,8 +144,8 @@ impl<'a> AvroResolver<'a> {
         fits
     }
 
-    /// Applies the rule for the kinds of the two types. Returns whether the types themselves fit.
-    /// Faults inside them, such as in the items of an array, are recorded but do not count.
+    /// Dispatches on the kinds of the two types and returns whether they match shallowly. Nested
+    /// faults are recorded but do not affect the result.
     fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let types = self.schemas.types(ids);
         match (&types.writer.kind, &types.reader.kind) {
@@ -183,7 +183,7 @@ impl<'a> AvroResolver<'a> {
             return;
         }
 
-        // Otherwise, the reader's whole type has to read each member.
+        // Otherwise, resolve each member against the reader's whole type.
         let member_node = UseSite {
             writer_union: Some(ids.writer),
             ..node.nested()
@@ -197,8 +197,8 @@ impl<'a> AvroResolver<'a> {
         }
     }
 
-    /// Resolves a type against the member of the reader's union that Avro chooses for it. Returns
-    /// whether there is one.
+    /// Resolves a type against the reader union member that Avro selects. Returns `false` if there
+    /// is none.
     fn visit_reader_union(&mut self, writer: TypeId, members: &[TypeId], node: UseSite) -> bool {
         let Some(reader) = self.choose_member(writer, members) else {
             self.add_fault(Fault::mismatch(node));
@@ -208,12 +208,12 @@ impl<'a> AvroResolver<'a> {
         true
     }
 
-    /// Chooses the member of the reader's union that reads a type of the writer.
+    /// Selects the reader union member for a writer type.
     ///
-    /// In order of preference, that is:
+    /// In order of preference:
     ///
-    /// 1. the member of the same kind and with the same full name, if the kind has names;
-    /// 2. a record whose fields fit: the last one with the same short name, or else the first one;
+    /// 1. the member of the same kind and, for named types, with the same full name;
+    /// 2. a record with compatible fields: the last with the same short name, or else the first;
     /// 3. the first member that the type can be promoted to.
     fn choose_member(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
         let writer_type = &self.schemas.writer.types[writer];
@@ -228,7 +228,7 @@ impl<'a> AvroResolver<'a> {
                 continue;
             }
             if self.steps > MAX_STEPS {
-                // Give up, but with a member: choosing none would be reported as a fault.
+                // Give up, but still return a member, since `None` would be reported as a fault.
                 self.resolution.is_incomplete = true;
                 return Some(reader);
             }
@@ -252,7 +252,7 @@ impl<'a> AvroResolver<'a> {
         })
     }
 
-    /// Resolves two fixed types, which fit if they have the same short name and the same size.
+    /// Resolves two fixed types, which match if they have the same short name and size.
     fn visit_fixed_types(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         let has_same_size = writer.kind.fixed_size() == reader.kind.fixed_size();
@@ -262,7 +262,7 @@ impl<'a> AvroResolver<'a> {
             return true;
         }
 
-        // If the name is the same, it is the definition that changed, not the field that uses it.
+        // If the name is unchanged, blame the definition rather than the field that uses it.
         if writer.full_name() == reader.full_name() {
             self.add_fault(Fault {
                 node,
@@ -275,7 +275,7 @@ impl<'a> AvroResolver<'a> {
         false
     }
 
-    /// Resolves two enums, which fit if they have the same short name, whatever their symbols.
+    /// Resolves two enums, which match if they have the same short name, regardless of symbols.
     fn visit_enums(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         if writer.short_name() != reader.short_name() {
@@ -283,8 +283,8 @@ impl<'a> AvroResolver<'a> {
             return false;
         }
 
-        // The symbols are compared later, once for each pair of enums. Counting that work as steps
-        // now keeps it within the limit, too.
+        // Symbols are compared later, once per enum pair. Charge for that now so that the limit
+        // covers it.
         if self.counted_enums.insert(ids) {
             self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
         }
@@ -292,7 +292,7 @@ impl<'a> AvroResolver<'a> {
         true
     }
 
-    /// Resolves two primitives, which fit if they are the same or the writer's can be promoted.
+    /// Resolves two primitives, which match if they are equal or the writer's is promotable.
     fn visit_primitives(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
         let is_promoted = writer.promotes_to(reader);
@@ -301,7 +301,7 @@ impl<'a> AvroResolver<'a> {
             return false;
         }
 
-        // Properties include logical types, which say what a value means.
+        // Properties include logical types, which determine how a value is interpreted.
         let has_properties = !writer.properties.is_empty() || !reader.properties.is_empty();
         if is_promoted || has_properties {
             self.resolution.leaves.push(LeafUse { node, ids });
@@ -309,22 +309,22 @@ impl<'a> AvroResolver<'a> {
         true
     }
 
-    /// Resolves two records, whose names never matter. Returns `false` if the reader lacks a
-    /// default that it needs. Faults in the fields that both have are recorded, but do not count.
+    /// Resolves two records, ignoring their names. Returns `false` if the reader is missing a
+    /// required default. Faults in common fields are recorded but do not affect the result.
     fn visit_records(&mut self, ids: WriterReader<TypeId>, node: UseSite) -> bool {
         let pair = self.compare_records(ids);
         self.resolution.record_uses.push(RecordUse { node, pair });
         !self.resolution.pairs[pair].lacks_default
     }
 
-    /// Compares the fields of two records, unless that has been done or is being done further up.
-    /// Returns the pair that has the result.
+    /// Compares the fields of two records, visiting each pair only once. Returns the ID of the pair
+    /// that holds the result.
     fn compare_records(&mut self, ids: WriterReader<TypeId>) -> RecordPairId {
         if let Some(&pair) = self.known_pairs.get(&ids) {
             return pair;
         }
 
-        // Register the pair first, so that a record that contains itself does not recurse forever.
+        // Register the pair first, so that the walk terminates on recursive records.
         let pair = self.resolution.pairs.len();
         self.resolution.pairs.push(RecordPair::new(ids));
         self.known_pairs.insert(ids, pair);
@@ -333,14 +333,13 @@ impl<'a> AvroResolver<'a> {
         pair
     }
 
-    /// Matches the fields of a pair of records by name, and records a fault for each field that
-    /// cannot be read.
+    /// Matches fields by name and records a fault for each field that cannot be read.
     fn compare_fields(&mut self, pair: RecordPairId) {
         let records = self.resolution.records(pair);
         let fields = records.map(|record| record.kind.fields());
         self.steps += fields.writer.len() + fields.reader.len() + STEPS_PER_PAIR;
 
-        // Each field that the writer has, too, is removed below. The reader's own fields remain.
+        // Common fields are removed below, leaving the reader-only fields.
         let mut remaining_in_reader = indices_by_name(fields.reader);
 
         for (writer, writer_field) in fields.writer.iter().enumerate() {
@@ -357,7 +356,6 @@ impl<'a> AvroResolver<'a> {
         }
     }
 
-    /// Resolves the types of a field that both records of a pair have, at these `indices`.
     fn visit_common_field(&mut self, pair: RecordPairId, indices: WriterReader<usize>) {
         let records = self.resolution.records(pair);
         let ids = records
@@ -370,8 +368,8 @@ impl<'a> AvroResolver<'a> {
         }
     }
 
-    /// Notes a field that only the writer's record has, at `index`. The reader skips it, which only
-    /// fails if its value never ends.
+    /// Records a writer-only field. The reader skips it, which fails only if the type has no finite
+    /// value.
     fn visit_writer_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
         self.resolution.pairs[pair].unmatched.writer.push(index);
 
@@ -384,8 +382,7 @@ impl<'a> AvroResolver<'a> {
         }
     }
 
-    /// Notes a field that only the reader's record has, at `index`. The data lacks the field, so it
-    /// is a fault if there is no valid default.
+    /// Records a reader-only field. It is absent from the data, so it needs a valid default.
     fn visit_reader_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
         self.resolution.pairs[pair].unmatched.reader.push(index);
 
@@ -394,8 +391,8 @@ impl<'a> AvroResolver<'a> {
         };
         let record_pair = &mut self.resolution.pairs[pair];
 
-        // Avro stops at the first field without a default. It never looks at the defaults of later
-        // fields, so an invalid one among them only counts as missing.
+        // Avro stops at the first field without a default and never inspects later defaults, so
+        // treat an invalid one as merely missing.
         if kind == ProblemKind::InvalidDefault && record_pair.lacks_default {
             kind = ProblemKind::MissingDefault;
         }
@@ -412,7 +409,7 @@ impl<'a> AvroResolver<'a> {
         self.add_fault(Fault::new(UseSite::field(pair, indices), kind));
     }
 
-    /// Returns why the reader cannot fill one of its fields with the default, or `None` if it can.
+    /// Returns the problem with a reader field's default, or `None` if the default is usable.
     fn default_problem(&mut self, field: &AvroField) -> Option<ProblemKind> {
         let Some(default) = &field.default else {
             return Some(ProblemKind::MissingDefault);
@@ -431,7 +428,6 @@ impl<'a> AvroResolver<'a> {
     }
 }
 
-/// Returns the index of each field, by its name.
 pub(super) fn indices_by_name(fields: &[AvroField]) -> HashMap<&str, usize> {
     fields
         .iter()

@@ -1,5 +1,4 @@
-//! Finds out how one version of a schema reads the other, by taking the steps of the other modules
-//! in order.
+//! Determines how one schema version reads the other by running each resolution stage in order.
 
 use foldhash::HashSet;
 
@@ -15,26 +14,26 @@ use crate::model::{Direction, OldNew, WriterReader};
 pub enum AvroEncoding {
     /// Avro's binary encoding.
     Binary,
-    /// JSON, whose readers know nothing about aliases and the defaults of enums.
+    /// JSON, whose readers ignore aliases and enum defaults.
     Json,
 }
 
-/// What happens when one version reads what the other wrote.
+/// The result of reading one version's data with the other version.
 #[derive(Default)]
 pub(in crate::lang::avro) struct AvroReading {
-    /// What Avro's own check rejects, and what it accepts although it does harm.
+    /// Changes rejected by Avro's own check, plus harmful changes that it accepts.
     pub problems: Vec<Problem>,
-    /// The fields of the writer that the reader skips, and those of the reader that the data lacks.
+    /// Writer fields that the reader skips, and reader fields that are absent from the data.
     unmatched_fields: WriterReader<HashSet<AvroDeclaration>>,
-    /// Whether a limit was reached, so that problems may be missing.
+    /// Whether a limit was reached, in which case `problems` may be incomplete.
     pub is_incomplete: bool,
 }
 
 impl AvroReading {
-    /// Finds everything that a reader does not get as it was written (sections 4 to 6 of the
-    /// contract). `direction` says which of the two versions reads.
+    /// Finds all values that are not read back as written (sections 4 to 6 of the contract).
+    /// `direction` determines which version is the reader.
     ///
-    /// This needs a [large stack](crate::lang::avro::stack).
+    /// Requires a [large stack](crate::lang::avro::stack).
     pub(in crate::lang::avro) fn new(
         versions: OldNew<&AvroSchema>,
         direction: Direction,
@@ -44,7 +43,7 @@ impl AvroReading {
         let WriterReader { writer, reader } = schemas;
         let mut reading = Self::default();
 
-        // Avro first renames the writer's types and fields, if the reader has aliases for them.
+        // Avro applies the reader's aliases to the writer before resolving.
         let renamed_writer = match aliases::apply(writer, reader) {
             Ok(renamed_writer) => renamed_writer,
             Err(AliasError::TooComplex) => {
@@ -62,8 +61,8 @@ impl AvroReading {
         reading.problems = rejected::problems(schemas, &resolution, direction);
         reading.is_incomplete = resolution.is_incomplete;
 
-        // A registry checks both encodings alike. But real readers of JSON know nothing about
-        // aliases, so what happens to their values has to be resolved again, without renaming.
+        // A registry checks both encodings the same way, but real JSON readers ignore aliases.
+        // Resolve again without renaming to see how they read the data.
         match encoding {
             AvroEncoding::Binary => reading.follow_values(&resolution, direction),
             AvroEncoding::Json => {
@@ -74,7 +73,7 @@ impl AvroReading {
         reading
     }
 
-    /// Returns whether the reader skips the writer's field, and gets no data for its own.
+    /// Returns whether the writer's field is skipped and the reader's field receives no data.
     pub(in crate::lang::avro) fn leaves_unmatched(
         &self,
         fields: WriterReader<AvroDeclaration>,
@@ -83,7 +82,7 @@ impl AvroReading {
         writer.contains(&fields.writer) && reader.contains(&fields.reader)
     }
 
-    /// Adds what happens to the values that are read with this resolution.
+    /// Collects the silent problems and unmatched fields in `resolution`.
     fn follow_values(&mut self, resolution: &Resolution<'_>, direction: Direction) {
         let silent = silent::problems(resolution, direction);
         self.problems.extend(silent.problems);

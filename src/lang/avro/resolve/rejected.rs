@@ -1,7 +1,7 @@
-//! Turns the failures of Avro's own check into problems.
+//! Turns failures of Avro's own check into problems.
 //!
-//! The walk only knows the ids of types and the indices of fields. A problem names the declaration
-//! that people have to edit, and says what each version has there.
+//! The walk records only type IDs and field indices. A problem names the declaration to edit and
+//! shows its old and new values.
 
 use itertools::Itertools;
 
@@ -13,10 +13,10 @@ use crate::lang::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::{shorten, shorten_value};
 
-/// Returns a problem for each declaration at which Avro's own check fails, in the order of the new
-/// version's text.
+/// Returns a problem for each declaration that fails Avro's own check, in the new version's source
+/// order.
 ///
-/// `schemas` are those from before aliases were applied, because people know the names in them.
+/// `schemas` must not have aliases applied, so that problems use the names from the source.
 pub(super) fn problems(
     schemas: WriterReader<&AvroSchema>,
     resolution: &Resolution<'_>,
@@ -36,7 +36,7 @@ pub(super) fn problems(
         .collect()
 }
 
-/// Returns the problem for a declaration of the writer that aliases cannot be applied to.
+/// Creates the problem for a writer declaration that was rejected while applying aliases.
 pub(super) fn alias_problem(
     writer: &AvroSchema,
     rejected: &RejectedDeclaration,
@@ -79,15 +79,15 @@ pub(super) fn alias_problem(
     }
 }
 
-/// The type or field that people have to edit to correct a fault.
+/// The type or field to edit in order to fix a fault.
 struct FaultyDeclaration {
-    /// Its full name, which is the same whichever version reads.
+    /// The full name, which does not depend on the direction.
     name: String,
-    /// Its byte offset in each schema that has it.
+    /// The byte offset in each schema that contains the declaration.
     offsets: WriterReader<Option<usize>>,
 }
 
-/// Tells the declarations with faults apart. It is small, however long their names are.
+/// Key for deduplicating faults by declaration. Its size is independent of name length.
 #[derive(PartialEq, Eq, Hash)]
 struct FaultPlace<'a> {
     /// The type in the new version.
@@ -95,17 +95,16 @@ struct FaultPlace<'a> {
     field_name: Option<&'a str>,
 }
 
-/// Describes the faults of a resolution in terms of the schemas as people wrote them.
+/// Describes resolution faults in terms of the original schemas.
 struct FaultDescriber<'a> {
-    /// The schemas before aliases were applied. Renaming keeps the ids of types, so the ids in the
-    /// resolution are valid for these schemas, too.
+    /// The schemas before aliases were applied. Renaming preserves type IDs, so the resolution's
+    /// IDs are also valid here.
     schemas: WriterReader<&'a AvroSchema>,
     resolution: &'a Resolution<'a>,
     direction: Direction,
 }
 
 impl<'a> FaultDescriber<'a> {
-    /// Returns what all faults of one declaration have in common.
     fn place(&self, fault: &Fault) -> FaultPlace<'a> {
         match fault.resized {
             Some(fixed_types) => FaultPlace {
@@ -119,7 +118,6 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Creates the problem for a fault.
     fn problem(&self, fault: &Fault) -> Problem {
         let declaration = self.declaration(fault);
         let values = self.values(fault).versions(self.direction);
@@ -149,10 +147,9 @@ impl<'a> FaultDescriber<'a> {
         Some(self.resolution.trigger(fault.node, value))
     }
 
-    /// Returns the kind of problem for a fault. That is its own kind, unless the type of the whole
-    /// schema has changed.
+    /// Returns the fault's kind, or `Root` if the root type changed.
     fn kind(&self, fault: &Fault) -> ProblemKind {
-        // A union at the top level is reported like a field that is called `top-level union`.
+        // A root union is reported like a field named `top-level union`.
         let has_union = self.schemas.writer.is_union() || self.schemas.reader.is_union();
         let is_root_type = fault.node.is_top_level() && fault.resized.is_none() && !has_union;
 
@@ -162,9 +159,8 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Returns the changes that can lead to a fault: the size of a fixed type, or else the type of
-    /// the field or the schema, and the names in that type. Other faults, such as a missing
-    /// default, have no such changes.
+    /// Returns the changes that could have caused a fault: a fixed type's size, or a field or root
+    /// type and the names within it. Returns nothing for other faults, such as a missing default.
     fn causes(&self, fault: &Fault) -> Vec<ChangeKey> {
         if let Some(fixed_types) = fault.resized {
             let fixed_type = AvroDeclaration::Type(fixed_types.in_new_version(self.direction));
@@ -181,7 +177,7 @@ impl<'a> FaultDescriber<'a> {
         let field = self.fields(fault).in_new_version(self.direction);
         let type_id = field.map_or(schema.root, |field| field.type_id);
 
-        // An enum or a fixed type can also stop fitting because it was renamed.
+        // Renaming an enum or fixed type also causes a mismatch.
         let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
         for id in schema.named_types_in(type_id) {
             causes.extend(ChangeKey::names_of(id));
@@ -189,8 +185,8 @@ impl<'a> FaultDescriber<'a> {
         causes
     }
 
-    /// Returns the declaration that people have to edit to correct a fault: a fixed type whose size
-    /// changed, the root type, or else a field.
+    /// Returns the declaration to blame for a fault: a resized fixed type, the root type or a
+    /// field.
     fn declaration(&self, fault: &Fault) -> FaultyDeclaration {
         if let Some(fixed_types) = fault.resized {
             return self.type_declaration(self.describe_new_type(fixed_types), fixed_types);
@@ -222,8 +218,8 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Describes what each schema has at a fault, such as `fixed(16)` or `null | int`. A side is
-    /// `None` if it lacks the field.
+    /// Describes the type on each side of a fault, such as `fixed(16)` or `null | int`. A side
+    /// without the field is `None`.
     fn values(&self, fault: &Fault) -> WriterReader<Option<String>> {
         if let Some(fixed_types) = fault.resized {
             let types = self.schemas.types(fixed_types);
@@ -242,31 +238,29 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Returns the records that a fault is in, or the root types if it is in none.
+    /// Returns the records enclosing a fault, or the root types if there are none.
     fn owner_ids(&self, fault: &Fault) -> WriterReader<TypeId> {
         self.resolution.pairs[fault.node.owner].ids
     }
 
-    /// Returns the field that a fault is in, for each schema that has it.
+    /// Returns the field enclosing a fault, in each schema that contains it.
     fn fields(&self, fault: &Fault) -> WriterReader<Option<&'a AvroField>> {
         let records = self.schemas.types(self.owner_ids(fault));
         fault.node.fields_in(records)
     }
 
-    /// Returns the name of the field that a fault is in, as in the new version if that has it.
+    /// Returns the name of the field enclosing a fault, preferring the new version.
     fn field_name(&self, fault: &Fault) -> Option<&'a str> {
         let OldNew { old, new } = self.fields(fault).versions(self.direction);
         Some(&new.or(old)?.name)
     }
 
-    /// Describes the one of two types that belongs to the new version.
     fn describe_new_type(&self, ids: WriterReader<TypeId>) -> String {
         let schema = self.schemas.in_new_version(self.direction);
         schema.describe(ids.in_new_version(self.direction))
     }
 }
 
-/// Describes the type of a field, if the schema has the field.
 fn describe_field_type(schema: &AvroSchema, field: Option<&AvroField>) -> Option<String> {
     Some(schema.describe(field?.type_id))
 }

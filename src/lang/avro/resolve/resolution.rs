@@ -1,6 +1,6 @@
-//! Which type of the writer is read as which type of the reader, and where that fails.
+//! The mapping from writer types to reader types, and any failures.
 //!
-//! [`super::read`] works that out, and the modules after it turn it into problems.
+//! [`super::read`] builds it, and later stages turn it into problems.
 
 use super::endless;
 use super::problem::ProblemKind;
@@ -11,35 +11,35 @@ use crate::model::{Direction, WriterReader};
 /// An index into [`Resolution::pairs`].
 pub(super) type RecordPairId = usize;
 
-/// The entry of [`Resolution::pairs`] that stands for the top level of the schemas. It is not
-/// really a pair of records: if the root types are records, they get an entry of their own.
+/// The synthetic entry in [`Resolution::pairs`] for the top level. If the root types are records,
+/// they get a separate entry.
 pub(super) const TOP_LEVEL: RecordPairId = 0;
 
 /// The problem with a record that has no finite value.
 pub(super) const ENDLESS: ProblemKind =
     ProblemKind::Unresolvable("a record always contains itself");
 
-/// The result of a walk through the schemas of a writer and a reader.
+/// The result of resolving a writer schema against a reader schema.
 pub(super) struct Resolution<'a> {
     pub(super) schemas: WriterReader<&'a AvroSchema>,
     /// All pairs of records that were compared, after the entry for [`TOP_LEVEL`].
     pub(super) pairs: Vec<RecordPair>,
-    /// The pairs that are used when data is read, including [`TOP_LEVEL`]. A pair is missing here
-    /// if it was only compared to choose the member of a union, and was not chosen.
+    /// The pairs used when reading data, including [`TOP_LEVEL`]. Excludes pairs that were only
+    /// tried as union members and not selected.
     pub(super) reached: Vec<RecordPairId>,
     /// Where each pair of records is used.
     pub(super) record_uses: Vec<RecordUse>,
-    /// The pairs of types without parts whose values may change silently: enums, fixed types, and
-    /// primitives that are promoted or have properties.
+    /// Leaf type pairs whose values can change silently: enums, fixed types, and primitives that
+    /// are promoted or have properties.
     pub(super) leaves: Vec<LeafUse>,
-    /// What Avro's own check rejects.
+    /// Failures of Avro's own check.
     pub(super) faults: Vec<Fault>,
-    /// Whether the walk exceeded a limit, and ended early.
+    /// Whether the walk hit a limit and stopped early.
     pub(super) is_incomplete: bool,
 }
 
 impl<'a> Resolution<'a> {
-    /// Creates a resolution that only has the entry for the top level.
+    /// Creates a resolution containing only the top-level entry.
     pub(super) fn new(schemas: WriterReader<&'a AvroSchema>) -> Self {
         let roots = schemas.map(|schema| schema.root);
         Self {
@@ -53,19 +53,18 @@ impl<'a> Resolution<'a> {
         }
     }
 
-    /// Returns the two records of a pair.
     pub(super) fn records(&self, pair: RecordPairId) -> WriterReader<&'a AvroType> {
         self.schemas.types(self.pairs[pair].ids)
     }
 
-    /// Returns the pairs of records that are used when data is read, without [`TOP_LEVEL`].
+    /// Returns the record pairs used when reading data, excluding [`TOP_LEVEL`].
     pub(super) fn reached_records(&self) -> impl Iterator<Item = RecordPairId> {
         let reached = self.reached.iter().copied();
         reached.filter(|&pair| pair != TOP_LEVEL)
     }
 
-    /// Returns the field of the new version at a node, or the schema at the top level. Returns
-    /// `None` if only the old version has the field.
+    /// Returns the new version's declaration at `node`: a field, or the schema itself at the top
+    /// level. Returns `None` for a removed field.
     pub(super) fn new_declaration(
         &self,
         node: UseSite,
@@ -80,7 +79,6 @@ impl<'a> Resolution<'a> {
         })
     }
 
-    /// Returns the trigger for a value at a node.
     pub(super) fn trigger(&self, node: UseSite, value: TriggerValue) -> Trigger {
         let field = FieldPair {
             records: self.pairs[node.owner].ids,
@@ -92,22 +90,22 @@ impl<'a> Resolution<'a> {
         }
     }
 
-    /// Takes the last steps, which are only possible once all pairs of records have been compared.
+    /// Finalizes the resolution after all record pairs have been compared.
     pub(super) fn finish(&mut self) {
         self.reject_endless_pairs();
         let is_reached = self.mark_reached();
         self.drop_unreached(&is_reached);
     }
 
-    /// Adds a fault for each field whose value can never end, because its type leads to a record
-    /// that contains itself in both schemas, with no union, array or map in between.
+    /// Adds a fault for each field with no finite value. This happens when its type reaches a
+    /// record that contains itself in both schemas, with no union, array or map in between.
     fn reject_endless_pairs(&mut self) {
         let direct_uses = self
             .record_uses
             .iter()
             .filter(|record_use| record_use.node.is_direct);
 
-        // For each pair of records, the pairs that are the types of its fields.
+        // Maps each record pair to the pairs used directly as its field types.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
         for RecordUse { node, pair } in direct_uses.clone() {
             inner_pairs[node.owner].push(*pair);
@@ -121,10 +119,10 @@ impl<'a> Resolution<'a> {
         }
     }
 
-    /// Fills `reached` with the pairs of records that the top level uses, directly or through other
-    /// records. Returns for each entry of `pairs` whether it is one of them.
+    /// Fills `reached` with the record pairs reachable from the top level. Returns a reachability
+    /// flag for each entry in `pairs`.
     fn mark_reached(&mut self) -> Vec<bool> {
-        // For each pair of records, the pairs that are used in its fields.
+        // Maps each record pair to the pairs used anywhere in its fields.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
         for RecordUse { node, pair } in &self.record_uses {
             inner_pairs[node.owner].push(*pair);
@@ -142,8 +140,8 @@ impl<'a> Resolution<'a> {
         is_reached
     }
 
-    /// Forgets what was found in the pairs of records that are never used to read data. They were
-    /// only compared to choose the member of a union.
+    /// Discards results for unreachable record pairs, which were only compared to select a union
+    /// member.
     fn drop_unreached(&mut self, is_reached: &[bool]) {
         // Avro rejects a default that cannot be written even if nothing uses its field.
         self.faults.retain(|fault| {
@@ -155,21 +153,20 @@ impl<'a> Resolution<'a> {
     }
 }
 
-/// A record of the writer, and one of the reader that it was compared with.
+/// A writer record and the reader record it was compared with.
 pub(super) struct RecordPair {
     pub(super) ids: WriterReader<TypeId>,
-    /// Whether the reader's record can read the writer's, judging only by their own fields and not
-    /// by what is nested in those. A union chooses among the records that fit in this way (section
-    /// 4 of the contract). This starts as `true`, and is cleared at the first field that fails.
+    /// Whether the records' immediate fields are compatible, ignoring nested types. Union member
+    /// selection uses this test (section 4 of the contract). Starts as `true` and is cleared at the
+    /// first failing field.
     pub(super) fits_at_a_glance: bool,
-    /// Whether the reader has a field without a default that the writer lacks.
+    /// Whether a reader-only field has no default.
     pub(super) lacks_default: bool,
-    /// The indices of the fields that the other record lacks.
+    /// The indices of the fields with no counterpart in the other record.
     pub(super) unmatched: WriterReader<Vec<usize>>,
 }
 
 impl RecordPair {
-    /// Creates a pair whose fields have not been compared yet. So far, it fits.
     pub(super) fn new(ids: WriterReader<TypeId>) -> Self {
         Self {
             ids,
@@ -183,23 +180,21 @@ impl RecordPair {
 /// Where a pair of types is used: in a field of a pair of records, or at the top level.
 #[derive(Clone, Copy)]
 pub(super) struct UseSite {
-    /// The pair of records that has the field, or [`TOP_LEVEL`].
+    /// The record pair that contains the field, or [`TOP_LEVEL`].
     pub(super) owner: RecordPairId,
-    /// The index of the field in each record that has it. At the top level, neither has one.
+    /// The field's index in each record that contains it. Both are `None` at the top level.
     pub(super) field_indices: WriterReader<Option<usize>>,
-    /// Whether the types are used as they are, rather than inside a union, array or map.
+    /// Whether the types are used directly, rather than inside a union, array or map.
     pub(super) is_direct: bool,
     /// The writer's union, if the reader has to choose a type for each of its members.
     pub(super) writer_union: Option<TypeId>,
 }
 
 impl UseSite {
-    /// Returns the node of the root types.
     pub(super) fn top_level() -> Self {
         Self::field(TOP_LEVEL, WriterReader::default())
     }
 
-    /// Returns the node of a field's own type.
     pub(super) fn field(owner: RecordPairId, field_indices: WriterReader<Option<usize>>) -> Self {
         Self {
             owner,
@@ -209,7 +204,7 @@ impl UseSite {
         }
     }
 
-    /// Returns the node of the contents of a union, array or map that is used here.
+    /// Returns the node for the contents of a union, array or map at this node.
     pub(super) fn nested(self) -> Self {
         Self {
             is_direct: false,
@@ -217,13 +212,12 @@ impl UseSite {
         }
     }
 
-    /// Returns whether the node is outside of all records.
+    /// Returns whether the node is outside any record.
     pub(super) fn is_top_level(self) -> bool {
         self.owner == TOP_LEVEL
     }
 
-    /// Looks up this node's field in the two records that `owner` stands for. A side is `None` if
-    /// its record lacks the field.
+    /// Looks up this node's field in the `owner` records. A side without the field is `None`.
     pub(super) fn fields_in(
         self,
         records: WriterReader<&AvroType>,
@@ -237,7 +231,6 @@ impl UseSite {
     }
 }
 
-/// A use of a pair of records.
 pub(super) struct RecordUse {
     pub(super) node: UseSite,
     pub(super) pair: RecordPairId,
@@ -249,11 +242,11 @@ pub(super) struct LeafUse {
     pub(super) ids: WriterReader<TypeId>,
 }
 
-/// A place at which Avro's own check fails.
+/// A failure of Avro's own check.
 pub(super) struct Fault {
     pub(super) node: UseSite,
     pub(super) kind: ProblemKind,
-    /// The two versions of a fixed type, if the fault is that its size changed.
+    /// The two versions of a fixed type, if the fault is a size change.
     pub(super) resized: Option<WriterReader<TypeId>>,
 }
 

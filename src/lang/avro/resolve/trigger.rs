@@ -37,19 +37,19 @@ impl Trigger {
 #[derive(Clone, Copy, Debug)]
 pub(in crate::lang::avro) struct FieldPair {
     pub records: TypeIds,
-    /// The index in each record that has the field.
+    /// The field's index in each record that contains it.
     pub indices: WriterReader<Option<usize>>,
 }
 
 impl FieldPair {
-    /// Returns the declared type in each record that has the field.
+    /// Returns the field's declared type in each record that contains it.
     pub fn types(self, schemas: WriterReader<&AvroSchema>) -> WriterReader<Option<TypeId>> {
         let fields = schemas.types(self.records).zip(self.indices);
         fields.map(|(record, index)| Some(record.kind.fields().get(index?)?.type_id))
     }
 }
 
-/// The affected value in a field. It may be inside of unions, arrays and maps.
+/// The affected value in a field, possibly nested in unions, arrays and maps.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::lang::avro) enum TriggerValue {
     Any,
@@ -57,7 +57,7 @@ pub(in crate::lang::avro) enum TriggerValue {
     Unreadable,
     /// Any value that is written and read with these types.
     Of(TypeIds),
-    /// A value that the reader's type cannot hold exactly.
+    /// A value that the reader's type cannot represent exactly.
     Inexact(TypeIds),
     /// The symbol at this index in the writer's enum.
     Symbol(TypeIds, usize),

@@ -1,35 +1,34 @@
-//! An Avro field is missing from the data, and has no default.
+//! An Avro field is missing from the data and has no default.
 //!
-//! `AVRO_DEFAULT_MISSING.md` explains it to users.
+//! See `AVRO_DEFAULT_MISSING.md` for the user documentation.
 
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, Direction, Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     AVRO_DEFAULT_MISSING,
     Break,
-    "an Avro field is missing from the data, and has no default"
+    "an Avro field is missing from the data and has no default"
 );
 
-/// Describes a field that only the reader has, and for which it has no valid default.
+/// Describes a reader-only field with no valid default.
 ///
-/// If the new version reads, the field was added. If the old one reads, it was removed.
+/// The field was added if the reader is the new version, and removed otherwise.
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     match (problem.direction, problem.kind) {
         (Direction::Backward, ProblemKind::InvalidDefault) => Description::new(
-            format!("the default of the new field `{element}` does not fit its type"),
-            "correct the `default`; `null` has no quotes, and needs a union with `\"null\"`",
+            format!("the default of the new field `{element}` does not match its type"),
+            "use a `default` of that type, such as an unquoted `null` for a nullable union",
         )
         .labels("", "new field"),
         (Direction::Backward, _) => describe_new_field(
             element,
-            "make the type a union that starts with `null`, and add the default `null`",
+            "make the type a union that starts with `null`, and default it to `null`",
         ),
         (Direction::Forward, _) => Description::new(
             format!("field `{element}` was removed, but old readers have no valid default for it"),
-            "keep the field as long as readers without a `default` exist",
+            "keep the field until all readers have a `default` for it",
         )
         .labels("no valid default", ""),
     }

@@ -1,34 +1,34 @@
 //! An Avro type changed, and readers cannot convert the writer's values.
 //!
-//! `AVRO_TYPE_NOT_READABLE.md` explains it to users.
+//! See `AVRO_TYPE_NOT_READABLE.md` for the user documentation.
 
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     AVRO_TYPE_NOT_READABLE,
     Break,
     "readers cannot convert a changed Avro type"
 );
 
-/// Describes a type that Avro cannot resolve at all, or the changed type of the schema or a field.
+/// Describes an unresolvable type, or a change to the root type or a field type.
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
     match problem.kind {
         ProblemKind::Unresolvable(reason) => Description::new(
             format!("`{element}` cannot be read ({reason})"),
-            "correct its definition or its aliases",
+            "fix its definition or aliases",
         ),
         ProblemKind::Root => Description::new(
             format!("the schema changed from {old} to {new}"),
-            "keep the type, or use a new topic",
+            "keep the type",
         )
+        .or("use a new topic")
         .label_values(problem.change.texts()),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            format!("keep the type, and add a new field of type {new}, with a default"),
+            format!("keep the type and add a new field of type {new} with a default"),
         )
         .label_values(problem.change.texts()),
     }

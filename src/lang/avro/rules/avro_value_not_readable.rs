@@ -1,21 +1,20 @@
 //! An Avro value is not read as it was written.
 //!
-//! `AVRO_VALUE_NOT_READABLE.md` explains it to users.
+//! See `AVRO_VALUE_NOT_READABLE.md` for the user documentation.
 
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, Direction, OldNew, Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     AVRO_VALUE_NOT_READABLE,
     Loss,
     "an Avro value is not read as it was written"
 );
 
-/// Describes a change that Avro's own check accepts, although readers fail on values or misread
-/// them.
+/// Describes a change that passes Avro's own check but causes readers to reject or misread values.
 ///
-/// What the reader lacks was removed if the new version reads, and added if the old one does.
+/// An element missing from the reader was removed if the reader is the new version, and added
+/// otherwise.
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
@@ -26,16 +25,15 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::UnknownSymbol, Direction::Forward) => Description::new(
             format!("symbol `{element}` was added, and old readers fail on it"),
-            "leave the symbol out until all readers have a `default` for the enum",
+            "do not add the symbol until all readers have a `default` for the enum",
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{new}`"),
-            "keep it as long as old data contains it; \
-             only new readers follow the `aliases` of a renamed record",
+            "keep it in the union as long as old data contains it",
         ),
         (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{old}`"),
-            "keep the union, and add a new field with a default",
+            "keep the union and add a new field with a default",
         ),
         (ProblemKind::AliasedField, _) => Description::new(
             format!("field `{old}` was renamed to `{element}`, so its values are lost"),
@@ -43,27 +41,27 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
-            "keep the name: only new readers follow `aliases`, which need the old namespace",
+            format!("restore the name `{old}`"),
         ),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(
-                "the default of the new field `{element}` does not fit its type, \
+                "the default of the new field `{element}` does not match its type \
                  or the first member of its union"
             ),
-            "correct the `default` (`null` has no quotes), or put its type first: `[\"null\", …]`",
-        ),
+            "use a `default` of that type (`null` must be unquoted)",
+        )
+        .or("put the default's type first in the union: `[\"null\", …]`"),
         (ProblemKind::UnusableDefault, Direction::Forward) => Description::new(
             format!(
                 "field `{element}` was removed, but common libraries cannot use its old default"
             ),
-            "keep the field until all readers have a default that fits the first member \
+            "keep the field until all readers have a default that matches the first member \
              of its union",
         ),
-        // What remains is another scale or unit.
+        // The only remaining case is a changed scale or unit.
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            "keep the type, and add a new field with a default: \
-             readers apply their own scale or unit",
+            "keep the type and add a new field with a default",
         ),
     }
 }

@@ -1,15 +1,14 @@
-//! Readers accept a change to an Avro schema, but get other values.
+//! Readers accept an Avro schema change but see different values.
 //!
-//! `AVRO_VALUES_AFFECTED.md` explains it to users.
+//! See `AVRO_VALUES_AFFECTED.md` for the user documentation.
 
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     AVRO_VALUES_AFFECTED,
     Risk,
-    "readers accept a change to an Avro schema, but get other values"
+    "readers accept an Avro schema change but see different values"
 );
 
 /// Describes a change after which readers get a default or a rounded value.
@@ -19,17 +18,17 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     match problem.kind {
         ProblemKind::ReplacedSymbol => Description::new(
             format!("symbol `{element}` was removed, so it is read as `{new}`"),
-            "keep it if readers have to tell the two apart",
+            "keep the symbol if readers need to distinguish the two",
         ),
         ProblemKind::RenamedField => Description::new(
             format!("field `{old}` was replaced by `{element}`, so its values are lost"),
             "",
         ),
-        // What remains is a promotion that is not exact.
+        // The only remaining case is a lossy promotion.
         _ => Description::new(
             format!(
                 "`{element}` changed from {old} to {new}, \
-                 so readers cannot hold every value exactly"
+                 so readers cannot represent every value exactly"
             ),
             "keep the type unless you know that all values fit",
         ),
@@ -40,16 +39,16 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
 pub(in crate::lang::avro) fn describe_unneeded_default(element: &str) -> Description {
     Description::new(
         format!(
-            "the default of `{element}` does not fit its type, or the first member of its union"
+            "the default of `{element}` does not match its type or the first member of its union"
         ),
-        "correct it before a reader needs it: a registry may also refuse the schema",
+        "fix the default before a reader needs it",
     )
 }
 
-/// Describes a field whose values go to the field `taker`, which has an alias for it.
+/// Describes a field whose values are redirected to `taker` by an alias.
 pub(in crate::lang::avro) fn describe_displaced(element: &str, taker: &str) -> Description {
     Description::new(
-        format!("`{element}` no longer gets old values, because `{taker}` has an alias for it"),
+        format!("`{element}` no longer receives old values because `{taker}` has an alias for it"),
         "remove the alias while the record has both fields",
     )
 }

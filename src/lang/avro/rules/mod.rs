@@ -1,6 +1,6 @@
-//! The rules for Avro, with one file and one page each.
+//! The Avro rules. Each has one source file and one documentation page.
 //!
-//! `claim/problems.rs` says which problem belongs to which of them.
+//! `violation/problems.rs` maps problems to rules.
 
 pub mod avro_default_missing;
 pub mod avro_type_not_readable;
@@ -10,7 +10,6 @@ pub mod avro_values_affected;
 
 use crate::model::Rule;
 
-/// All rules for Avro.
 pub static RULES: &[&Rule] = &[
     &avro_type_not_readable::RULE,
     &avro_union_not_readable::RULE,

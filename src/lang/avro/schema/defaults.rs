@@ -1,49 +1,50 @@
-//! Decides whether the default value of a field fits its type (section 6 of the contract).
+//! Checks whether a field's default matches its type (section 6 of the contract).
 //!
-//! There is more than one answer. Avro for Java accepts other values when a reader uses a default
-//! than when a schema is registered, and other libraries accept fewer. See [`DefaultCriterion`].
+//! The answer depends on the context. Avro for Java accepts different values when reading than when
+//! registering a schema, and other libraries accept fewer. See [`DefaultCriterion`].
 
 use std::collections::{HashMap, HashSet};
 
 use super::types::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
 use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
 
-/// The limit for nested values and types, including the default values of fields that the JSON
-/// text leaves out.
+/// The maximum nesting depth of values and types, including the defaults of omitted fields.
 const MAX_DEPTH: usize = 200;
 
-/// Limits the time for large unions and enums with many values.
+/// Bounds the time spent on large unions and enums.
 const MAX_WORK: usize = 50_000_000;
 
-/// Limits the memory for unions of many records with many values.
+/// Bounds memory use when checking many values against unions of many records.
 const MAX_RECORD_RESULTS: usize = 1_000_000;
 
-/// What a default value has to fulfill.
+/// The standard that a default value must meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::lang::avro) enum DefaultCriterion {
-    /// Avro for Java can encode it. A reader needs that for a field that the writer lacks.
+    /// Avro for Java can encode the value. Required for a reader field that is missing from the
+    /// writer.
     CanBeWritten,
-    /// It has the JSON type that its Avro type calls for. Registration and aliases need that.
+    /// The value's JSON type matches its Avro type. Required for registration and for applying
+    /// aliases.
     Strict,
-    /// All common libraries accept it: it is strict, a known symbol for an enum, and a value of
-    /// the first member for a union.
+    /// All common libraries accept the value. In addition to being strict, an enum default must be
+    /// a known symbol, and a union default must match the first member.
     Portable,
 }
 
-/// Checks the default values of one schema against one criterion.
+/// Checks a schema's default values against one criterion.
 ///
-/// The limits on time and memory apply to all checks together. Beyond them, nothing is valid.
+/// The time and memory limits are shared by all checks. Once they are exceeded, every default is
+/// invalid.
 pub(in crate::lang::avro) struct DefaultChecker<'a> {
     schema: &'a AvroSchema,
     criterion: DefaultCriterion,
-    /// Whether a JSON value is valid for a record, for each combination that has been checked.
+    /// Caches the validity of each JSON value and record combination.
     record_results: HashMap<RecordValueKey, bool>,
     depth: usize,
-    /// Roughly how many values, symbols and members of unions have been looked at.
+    /// The approximate number of values, symbols and union members visited.
     work: usize,
-    /// To apply aliases, Avro rebuilds a schema record by record (section 5 of the contract). These
-    /// are the records that it has started but not finished. A default cannot contain a value of
-    /// one of them.
+    /// Records that Avro is still rebuilding while it applies aliases (section 5 of the contract).
+    /// A default cannot contain a value of any of these records.
     pub unfinished_records: HashSet<TypeId>,
     /// Whether a default contained a value of one of the `unfinished_records`.
     pub found_unfinished_record: bool,
@@ -69,7 +70,6 @@ impl<'a> DefaultChecker<'a> {
         }
     }
 
-    /// Returns whether a field has a default, and that is not valid.
     pub fn has_invalid_default(&mut self, field: &AvroField) -> bool {
         match &field.default {
             Some(default) => !self.is_valid(default, field.type_id),
@@ -77,7 +77,7 @@ impl<'a> DefaultChecker<'a> {
         }
     }
 
-    /// Returns whether a type can have this default value, and `false` if a limit is exceeded.
+    /// Returns whether `default` is valid for the type. Returns `false` if a limit is exceeded.
     pub fn is_valid(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         self.work += 1;
         if self.is_over_limit() {
@@ -94,7 +94,6 @@ impl<'a> DefaultChecker<'a> {
         is_valid
     }
 
-    /// Returns whether the checks have become too deep, too slow, or too large for the memory.
     fn is_over_limit(&self) -> bool {
         self.depth == MAX_DEPTH
             || self.work > MAX_WORK
@@ -108,7 +107,7 @@ impl<'a> DefaultChecker<'a> {
             AvroKind::Enum { symbols, .. } => self.is_symbol(&default.value, symbols),
             AvroKind::Array(item_type) => match &default.value {
                 JsonValue::Array(items) => self.are_items_valid(items, *item_type),
-                // Avro takes the values of an object as the items.
+                // Avro treats an object's values as the array items.
                 JsonValue::Object(entries) => self.are_entries_valid(entries, *item_type),
                 // Anything else, such as `1`, is written as an empty array.
                 _ => true,
@@ -125,8 +124,8 @@ impl<'a> DefaultChecker<'a> {
         }
     }
 
-    /// Returns whether the first member of a union that accepts the JSON type of `default` can
-    /// write it. Later members get no chance.
+    /// Checks `default` against the first union member that accepts its JSON type. Later members
+    /// are never tried.
     fn can_be_written_by_union(&mut self, default: &JsonNode, members: &[TypeId]) -> bool {
         for &member in members {
             if accepts_json_type(&self.schema.types[member].kind, &default.value) {
@@ -137,8 +136,8 @@ impl<'a> DefaultChecker<'a> {
         false
     }
 
-    /// Returns whether `default` has the JSON type that the Avro type calls for, and integers are
-    /// in range. Any string will do for an enum, and any member of a union may match.
+    /// Returns whether `default` has the right JSON type and its integers are in range. An enum
+    /// accepts any string, and a union accepts a value of any member.
     fn is_strict(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         let kind = &self.schema.types[type_id].kind;
         match (kind, &default.value) {
@@ -166,10 +165,10 @@ impl<'a> DefaultChecker<'a> {
         }
     }
 
-    /// Returns whether the JSON object `default` is a valid value of a record.
+    /// Returns whether the JSON object `default` is a valid value of `record`.
     ///
-    /// If Avro has not finished rebuilding the record, this sets `found_unfinished_record`. From
-    /// then on, no value of any record is valid.
+    /// Sets `found_unfinished_record` if Avro is still rebuilding the record. After that, all
+    /// record values are invalid.
     fn is_strict_record(&mut self, default: &JsonNode, record: TypeId) -> bool {
         if self.unfinished_records.contains(&record) {
             self.found_unfinished_record = true;
@@ -188,7 +187,6 @@ impl<'a> DefaultChecker<'a> {
         }
     }
 
-    /// Returns whether a value is one of the symbols of an enum.
     fn is_symbol(&mut self, value: &JsonValue, symbols: &[Box<str>]) -> bool {
         let JsonValue::String(symbol) = value else {
             return false;
@@ -197,20 +195,18 @@ impl<'a> DefaultChecker<'a> {
         symbols.contains(symbol)
     }
 
-    /// Returns whether all items of a JSON array are valid for a type.
     fn are_items_valid(&mut self, items: &[JsonNode], type_id: TypeId) -> bool {
         items.iter().all(|item| self.is_valid(item, type_id))
     }
 
-    /// Returns whether all values of a JSON object are valid for a type.
     fn are_entries_valid(&mut self, entries: &[JsonMember], type_id: TypeId) -> bool {
         entries
             .iter()
             .all(|entry| self.is_valid(&entry.node, type_id))
     }
 
-    /// Returns whether `default` has a valid value for each field of a record. Where it has none,
-    /// the field's own default applies.
+    /// Returns whether `default` has a valid value for each field of a record. Omitted fields fall
+    /// back to their own defaults.
     fn are_fields_valid(&mut self, default: &JsonNode, record: TypeId) -> bool {
         let key = RecordValueKey {
             value_offset: default.offset,
@@ -220,8 +216,8 @@ impl<'a> DefaultChecker<'a> {
             return is_valid;
         }
 
-        // A field's own default can lead back to this same check. Such a value never ends, so the
-        // result is `false` until all fields are done.
+        // A field's own default can recurse into this same check. That value would be infinite, so
+        // cache `false` until all fields are done.
         self.record_results.insert(key, false);
 
         let fields = self.schema.types[record].kind.fields();
@@ -235,9 +231,8 @@ impl<'a> DefaultChecker<'a> {
     }
 }
 
-/// Returns whether a kind of type takes a JSON value, judging only by whether that is a string, a
-/// number and so on. This is how a default selects the member of a union. Records, enums, arrays
-/// and maps take anything.
+/// Returns whether `kind` accepts the JSON type of `value` (string, number and so on). This is how
+/// a default selects a union member. Records, enums, arrays and maps accept anything.
 fn accepts_json_type(kind: &AvroKind, value: &JsonValue) -> bool {
     match kind {
         AvroKind::Primitive(Primitive::Null) => matches!(value, JsonValue::Null),

@@ -1,16 +1,16 @@
-//! Compares types by their structure.
+//! Structural comparison of types.
 //!
-//! Avro has two notions of "the same". *Equal* schemas (section 3 of the contract) are one schema
-//! to a registry. *Alike* types (section 4) only need the same shape and the same short names; a
-//! reader matches the members of two alike unions by position.
+//! Avro has two notions of sameness. *Equal* schemas (section 3 of the contract) are the same
+//! schema to a registry. *Alike* types (section 4) only need the same shape and short names; a
+//! reader matches the members of alike unions by position.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use super::types::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 
-/// Limits the memory for records that contain each other in many combinations. Beyond this many
-/// pairs, types count as different.
+/// Bounds memory use for mutually recursive records. Beyond this many pairs, types are treated as
+/// different.
 const MAX_PAIRS: usize = 1_000_000;
 
 impl AvroSchema {
@@ -25,46 +25,42 @@ impl AvroSchema {
     }
 }
 
-/// Decides which types of two schemas are *related*: either equal or alike, depending on the
-/// constructor. Two types are only related if their parts, such as the types of fields, are too.
+/// Determines whether types from two schemas are *related*: equal or alike, depending on the
+/// constructor. Two types are related only if their parts, such as field types, are also related.
 ///
-/// Types can contain themselves, so a pair is assumed to be related until a difference is found.
-/// Each pair is examined once, however often it is asked about.
+/// Types can be recursive, so a pair is assumed to be related until a difference is found. Results
+/// are cached, so each pair is examined once.
 pub(in crate::lang::avro) struct TypeRelation<'a> {
     left_schema: &'a AvroSchema,
     right_schema: &'a AvroSchema,
-    /// Compares two types, apart from the types that they are made of.
+    /// Compares two types, ignoring their parts.
     compare_shallowly: fn(&AvroType, &AvroType) -> bool,
     /// The result for each pair that has been seen.
     verdicts: HashMap<TypeIdPair, PairVerdict>,
 }
 
-/// What is known about a pair of types.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum PairVerdict {
-    /// No difference has been found, at least so far.
+    /// No difference has been found so far.
     Related,
     Different,
 }
 
-/// A type of the left schema and a type of the right one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct TypeIdPair {
     left: TypeId,
     right: TypeId,
 }
 
-/// What was learned from examining a pair of types and all the pairs inside it.
+/// The result of examining a pair of types and all nested pairs.
 #[derive(Default)]
 struct ExaminedPairs {
-    /// The pairs that were found to differ.
     different: Vec<TypeIdPair>,
     /// For each pair, the pairs that directly contain it.
     containers: HashMap<TypeIdPair, Vec<TypeIdPair>>,
 }
 
 impl<'a> TypeRelation<'a> {
-    /// Creates the relation that holds for equal types.
     fn equal(left_schema: &'a AvroSchema, right_schema: &'a AvroSchema) -> Self {
         Self {
             left_schema,
@@ -74,7 +70,6 @@ impl<'a> TypeRelation<'a> {
         }
     }
 
-    /// Creates the relation that holds for alike types.
     pub fn alike(left_schema: &'a AvroSchema, right_schema: &'a AvroSchema) -> Self {
         Self {
             left_schema,
@@ -84,9 +79,9 @@ impl<'a> TypeRelation<'a> {
         }
     }
 
-    /// Returns whether a type of the left schema and one of the right are related.
+    /// Returns whether a type in the left schema is related to a type in the right schema.
     ///
-    /// Once more than [`MAX_PAIRS`] pairs have been seen, the answer is always `false`.
+    /// Always returns `false` once more than [`MAX_PAIRS`] pairs have been seen.
     pub fn are_related(&mut self, left: TypeId, right: TypeId) -> bool {
         if self.verdicts.len() > MAX_PAIRS {
             return false;
@@ -110,11 +105,11 @@ impl<'a> TypeRelation<'a> {
         self.verdicts[&start] == PairVerdict::Related
     }
 
-    /// Compares the two types in `start`, then their parts, and so on, and lists the pairs that
-    /// differ. Returns `None` if there are too many pairs.
+    /// Compares `start` and all nested pairs, collecting the pairs that differ. Returns `None` if
+    /// there are too many pairs.
     ///
-    /// Each new pair gets the verdict `Related`, so that a recursive type is not examined twice.
-    /// The caller corrects that for the pairs that differ, and for those that contain them.
+    /// Each new pair is provisionally marked `Related`, so that recursive types are examined only
+    /// once. The caller corrects the verdict for differing pairs and their containers.
     fn examine(&mut self, start: TypeIdPair) -> Option<ExaminedPairs> {
         let is_same_schema = std::ptr::eq(self.left_schema, self.right_schema);
         let mut examined = ExaminedPairs::default();
@@ -151,20 +146,20 @@ impl<'a> TypeRelation<'a> {
         Some(examined)
     }
 
-    /// Returns whether two types are related, provided that each pair of their parts is.
+    /// Returns whether two types are related, assuming that their parts are.
     fn match_apart_from_parts(&self, left: &AvroType, right: &AvroType) -> bool {
         (self.compare_shallowly)(left, right)
             && left.kind.parts().count() == right.kind.parts().count()
     }
 }
 
-/// Pairs the first part of one type with the first part of the other, and so on.
+/// Pairs the parts of two types by position.
 fn pair_up_parts(left_type: &AvroType, right_type: &AvroType) -> impl Iterator<Item = TypeIdPair> {
     let parts = left_type.kind.parts().zip(right_type.kind.parts());
     parts.map(|(left, right)| TypeIdPair { left, right })
 }
 
-/// Returns whether two types are equal, apart from the number and the types of their parts.
+/// Returns whether two types are equal, ignoring the number and types of their parts.
 fn is_shallowly_equal(left: &AvroType, right: &AvroType) -> bool {
     // Nothing is known about the type behind a reference yet.
     if matches!(left.kind, AvroKind::Reference(_)) && !left.is_unresolved() {
@@ -178,14 +173,14 @@ fn is_shallowly_equal(left: &AvroType, right: &AvroType) -> bool {
         && left.properties == right.properties
 }
 
-/// Returns whether two fields are equal, apart from their names and types. Aliases do not count.
+/// Returns whether two fields are equal, ignoring their names, types and aliases.
 fn has_equal_attributes(left: &AvroField, right: &AvroField) -> bool {
     left.default == right.default
         && left.order == right.order
         && left.properties == right.properties
 }
 
-/// Returns whether two types are alike, apart from the number and the types of their parts.
+/// Returns whether two types are alike, ignoring the number and types of their parts.
 fn is_shallowly_alike(left: &AvroType, right: &AvroType) -> bool {
     let mut fields = left.kind.fields().iter().zip(right.kind.fields());
     fields.all(|(left_field, right_field)| left_field.name == right_field.name)

@@ -1,7 +1,7 @@
-//! Makes one of the named types in a schema a schema of its own.
+//! Extracts a named type into a standalone schema.
 //!
-//! The types in a directory are compared one by one, even if a file has hundreds. So the new schema
-//! only gets copies of the types that it needs.
+//! The types in a directory are compared individually, and one file can contain hundreds, so only
+//! the type's dependencies are copied.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +11,8 @@ use strum::VariantArray as _;
 use super::types::{AvroSchema, Primitive, TypeId};
 
 impl AvroSchema {
-    /// Returns the schema that has the type with this full name at its top level, if there is one.
-    /// Its offsets stay the same.
+    /// Returns a schema rooted at the type with this full name, if it exists. Offsets are
+    /// preserved.
     pub(in crate::lang::avro) fn extract(&self, name: &str) -> Option<Self> {
         let mut types = self.types.iter();
         let root = types.position(|avro_type| avro_type.full_name() == Some(name))?;
@@ -20,9 +20,9 @@ impl AvroSchema {
         Some(self.rooted_at(root))
     }
 
-    /// Returns the schema that has any of these types at its top level.
+    /// Returns a schema rooted at `root`, which need not be a named type.
     pub(in crate::lang::avro) fn rooted_at(&self, root: TypeId) -> Self {
-        // The primitives have the same ids in all schemas.
+        // Primitives have the same IDs in every schema.
         let mut needed: BTreeSet<TypeId> = (0..Primitive::VARIANTS.len()).collect();
         let mut pending = vec![root];
         while let Some(id) = pending.pop() {
@@ -42,7 +42,7 @@ impl AvroSchema {
         extracted
     }
 
-    /// Returns how many types and members it has, which is a measure of its memory.
+    /// Returns the number of types and members, as a proxy for memory use.
     pub fn size(&self) -> usize {
         let kinds = self.types.iter().map(|avro_type| &avro_type.kind);
         kinds.map(|kind| 1 + kind.member_names().count()).sum()

@@ -1,15 +1,15 @@
-//! The parsed form of an Avro schema, and what can be said about it without reading any data.
+//! The parsed form of an Avro schema, and static checks on it.
 //!
 //! Start at [`AvroSchema`], in `types`.
 //!
-//! | file | job |
+//! | module | purpose |
 //! |---|---|
 //! | `types` | the schema, its types and their fields |
-//! | `equality` | whether two types are the same |
-//! | `defaults` | whether a default value fits its type |
-//! | `validity` | the names and defaults that not every registry takes |
-//! | `extract` | makes one of the types a schema of its own |
-//! | `write` | writes types as JSON |
+//! | `equality` | structural type comparison |
+//! | `defaults` | default value validation |
+//! | `validity` | names and defaults that some registries reject |
+//! | `extract` | extraction of a type into a standalone schema |
+//! | `write` | JSON serialization |
 
 mod types;
 mod equality;

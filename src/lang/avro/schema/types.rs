@@ -1,7 +1,7 @@
 //! A schema, its types and their fields.
 //!
-//! A record can contain itself, so the types of a schema form a graph rather than a tree. They are
-//! kept in one list, and refer to each other by index.
+//! Records can be recursive, so the types form a graph rather than a tree. They are stored in one
+//! list and refer to each other by index.
 
 use std::sync::Arc;
 
@@ -13,15 +13,15 @@ use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
 use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 
-/// A parsed schema. It remembers the position of each declaration in its text.
+/// A parsed schema, including the source offset of each declaration.
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
     pub(in crate::lang::avro) types: Vec<AvroType>,
-    /// The type at the top level.
     pub(in crate::lang::avro) root: TypeId,
-    /// Whether this is the schema as readers of JSON use it. See [`Self::for_json`].
+    /// Whether this is a JSON reader's view of the schema. See [`Self::for_json`].
     pub(in crate::lang::avro) is_json: bool,
-    /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
+    /// The error that Avro for Java raises if a name contains a hyphen. Some registries allow
+    /// hyphens.
     pub hyphen_error: Option<ParseError>,
 }
 
@@ -29,8 +29,7 @@ pub struct AvroSchema {
 pub(in crate::lang::avro) type TypeId = usize;
 
 impl AvroSchema {
-    /// Returns the schema as readers of JSON use it: they know neither aliases nor the defaults of
-    /// enums.
+    /// Returns the schema as seen by JSON readers, which ignore aliases and enum defaults.
     #[must_use]
     pub(in crate::lang::avro) fn for_json(&self) -> Self {
         let mut schema = self.clone();
@@ -43,17 +42,17 @@ impl AvroSchema {
         schema
     }
 
-    /// Returns whether the type at the top level is a union.
+    /// Returns whether the root type is a union.
     pub fn is_union(&self) -> bool {
         self.types[self.root].kind.is_union()
     }
 
-    /// Returns the full name of the type at the top level, if it is a record, enum or fixed type.
+    /// Returns the full name of the root type, if it is a record, enum or fixed type.
     pub fn name(&self) -> Option<&str> {
         self.types[self.root].full_name()
     }
 
-    /// Describes a type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
+    /// Formats a type for display: `int`, `shop.Money`, `null | string` or `array<int>`.
     pub(in crate::lang::avro) fn describe(&self, id: TypeId) -> String {
         let avro_type = &self.types[id];
         match &avro_type.kind {
@@ -80,7 +79,7 @@ impl AvroSchema {
             .chain((!kind.is_union()).then_some(id))
     }
 
-    /// Returns the named types that a type is or contains, without looking into records.
+    /// Returns the named types in a type, including itself, without descending into records.
     pub(in crate::lang::avro) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
         let mut named = Vec::new();
         let mut pending = vec![id];
@@ -93,7 +92,7 @@ impl AvroSchema {
         named
     }
 
-    /// Replaces the root and each part of a type with the id that `new_id` returns for it.
+    /// Remaps every type ID, including the root, through `new_id`.
     pub(in crate::lang::avro) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
         self.root = new_id(self.root);
         for avro_type in &mut self.types {
@@ -121,7 +120,7 @@ impl<'a> OldNew<&'a AvroSchema> {
         self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 
-    /// Returns the name under which a change of the type at the top level is reported.
+    /// Returns the element name for a change to the root type.
     pub(in crate::lang::avro) fn top_level_name(self) -> String {
         if self.old.is_union() || self.new.is_union() {
             return "top-level union".to_owned();
@@ -140,30 +139,31 @@ impl<'a> WriterReader<&'a AvroSchema> {
     }
 }
 
-/// Something in one version of a schema that can be edited.
+/// An editable element in one version of a schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::lang::avro) enum AvroDeclaration {
-    /// The schema as a whole. It has a type, as a field does.
+    /// The schema as a whole. Like a field, it has a type.
     Schema,
     /// A record, an enum or a fixed type.
     Type(TypeId),
-    /// The field of a record with this index.
-    Field { record: TypeId, index: usize },
-    /// One of the symbols of an enum.
+    Field {
+        record: TypeId,
+        index: usize,
+    },
+    /// An enum symbol.
     Symbol,
 }
 
-/// One of the types in a schema.
 #[derive(Clone, Debug)]
 pub(in crate::lang::avro) struct AvroType {
     /// The byte offset of the type's name or, if it has none, of the type itself.
     pub offset: usize,
-    /// The keys that mean nothing to the parser, including those of logical types.
+    /// Keys that the parser does not interpret, including logical type attributes.
     pub properties: Box<[JsonMember]>,
-    /// The keys that Avro reserves, but does not compare: `doc`, and those that this kind of type
-    /// has no use for. Two types are equal whatever they have here.
+    /// Keys that Avro reserves but ignores for equality: `doc`, and any reserved key that this kind
+    /// of type does not use.
     pub annotations: Box<[JsonMember]>,
-    /// Whether it is a record that is written as `error`. Equal types can differ in that, too.
+    /// Whether this is a record declared as `error`. Ignored for equality.
     pub is_error: bool,
     /// Only records, enums and fixed types have a name.
     pub name: Option<DeclaredName>,
@@ -181,7 +181,6 @@ impl AvroType {
         self.full_name().map(simple_name)
     }
 
-    /// Returns whether the type has this full name as an alias.
     pub fn has_alias(&self, full_name: &str) -> bool {
         let Some(name) = &self.name else {
             return false;
@@ -189,12 +188,13 @@ impl AvroType {
         name.aliases.iter().any(|alias| alias.as_ref() == full_name)
     }
 
-    /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
+    /// Returns the label that identifies a union member: its full name, or its keyword if unnamed.
     pub fn label(&self) -> &str {
         self.full_name().unwrap_or(self.kind.keyword())
     }
 
-    /// Returns whether the two are different primitives, and a reader converts this one to its own.
+    /// Returns whether this is a primitive that can be promoted to the different primitive
+    /// `reader`.
     pub fn promotes_to(&self, reader: &Self) -> bool {
         match (&self.kind, &reader.kind) {
             (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => {
@@ -232,7 +232,7 @@ pub(in crate::lang::avro) struct DeclaredName {
     pub aliases: Box<[Box<str>]>,
 }
 
-/// What kind of type it is, and what it is made of.
+/// The kind of a type and its contents.
 #[derive(Clone, Debug, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub(in crate::lang::avro) enum AvroKind {
@@ -242,21 +242,21 @@ pub(in crate::lang::avro) enum AvroKind {
     /// A map, with the type of its values. Keys are always strings.
     Map(TypeId),
     Union(Box<[TypeId]>),
-    /// This many bytes.
+    /// A fixed type, with its size in bytes.
     Fixed(u32),
     Enum {
         symbols: Box<[Box<str>]>,
-        /// The symbol that a reader uses in place of one that it does not know.
+        /// The symbol that a reader substitutes for an unknown symbol.
         default: Option<Box<str>>,
     },
     Record(Box<[AvroField]>),
-    /// The full name of a type that was not complete where it was used. Once the schema is linked,
-    /// only [unresolved](AvroType::is_unresolved) references are still in use.
+    /// A forward or recursive reference, by full name. After linking, only
+    /// [unresolved](AvroType::is_unresolved) references remain in use.
     Reference(Box<str>),
 }
 
 impl AvroKind {
-    /// Returns the word for this kind in a schema, such as `int`, `array` or `record`.
+    /// Returns the schema keyword for this kind, such as `int`, `array` or `record`.
     pub fn keyword(&self) -> &'static str {
         match self {
             Self::Primitive(primitive) => primitive.name(),
@@ -284,13 +284,13 @@ impl AvroKind {
         matches!(self, Self::Union(_))
     }
 
-    /// Returns the names of the fields of a record, or the symbols of an enum.
+    /// Returns a record's field names or an enum's symbols.
     pub fn member_names(&self) -> impl Iterator<Item = &str> {
         let fields = self.fields().iter().map(|field| &*field.name);
         fields.chain(self.symbols().iter().map(|symbol| &**symbol))
     }
 
-    /// Returns the fields of a record. Other kinds have none.
+    /// Returns a record's fields, or an empty slice for other kinds.
     pub fn fields(&self) -> &[AvroField] {
         match self {
             Self::Record(fields) => fields,
@@ -298,7 +298,7 @@ impl AvroKind {
         }
     }
 
-    /// Returns the members of a union. Other kinds have none.
+    /// Returns a union's members, or an empty slice for other kinds.
     pub fn members(&self) -> &[TypeId] {
         match self {
             Self::Union(members) => members,
@@ -306,7 +306,7 @@ impl AvroKind {
         }
     }
 
-    /// Returns the symbols of an enum. Other kinds have none.
+    /// Returns an enum's symbols, or an empty slice for other kinds.
     pub fn symbols(&self) -> &[Box<str>] {
         match self {
             Self::Enum { symbols, .. } => symbols,
@@ -314,7 +314,6 @@ impl AvroKind {
         }
     }
 
-    /// Returns the default of an enum, if this is an enum and has one.
     pub fn default_symbol(&self) -> Option<&str> {
         match self {
             Self::Enum { default, .. } => default.as_deref(),
@@ -335,8 +334,8 @@ impl AvroKind {
         format!("fixed({})", self.fixed_size().unwrap_or_default())
     }
 
-    /// Returns the types that this one directly contains, in text order: the contents of an array
-    /// or map, the members of a union, or the types of a record's fields.
+    /// Returns the direct child types in source order: array items, map values, union members or
+    /// field types.
     pub fn parts(&self) -> impl Iterator<Item = TypeId> {
         let contents = match self {
             Self::Array(part) | Self::Map(part) => std::slice::from_ref(part),
@@ -347,7 +346,6 @@ impl AvroKind {
     }
 }
 
-/// A type that is built into Avro, and is not made of others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub(in crate::lang::avro) enum Primitive {
@@ -366,7 +364,7 @@ impl Primitive {
         self.into()
     }
 
-    /// Returns whether a reader with a different type converts values of this type to its own.
+    /// Returns whether this type can be promoted to `reader`. A type does not promote to itself.
     pub fn promotes_to(self, reader: Self) -> bool {
         match self {
             Self::Int => matches!(reader, Self::Long | Self::Float | Self::Double),
@@ -379,7 +377,6 @@ impl Primitive {
     }
 }
 
-/// A field of a record.
 #[derive(Clone, Debug)]
 pub(in crate::lang::avro) struct AvroField {
     /// The byte offset of the field's name.
@@ -387,12 +384,12 @@ pub(in crate::lang::avro) struct AvroField {
     pub name: Arc<str>,
     pub aliases: Box<[Box<str>]>,
     pub type_id: TypeId,
-    /// The value that a reader uses if the writer lacks the field. It may not fit the type.
+    /// The value used when the field is missing from the writer. Not guaranteed to match the type.
     pub default: Option<JsonNode>,
     pub order: FieldOrder,
-    /// The keys that mean nothing to the parser.
+    /// Keys that the parser does not interpret.
     pub properties: Box<[JsonMember]>,
-    /// Its `doc`, if it has one. Two fields are equal whatever they have here.
+    /// The field's `doc`, if any. Ignored for equality.
     pub annotations: Box<[JsonMember]>,
 }
 
@@ -405,7 +402,7 @@ pub(in crate::lang::avro) enum FieldOrder {
     Ignore,
 }
 
-/// Returns what precedes the last dot of a full name. That is empty if there is no dot.
+/// Returns everything before the last dot, or an empty string if there is no dot.
 pub(in crate::lang::avro) fn namespace_of(full_name: &str) -> &str {
     match full_name.rsplit_once('.') {
         Some((namespace, _)) => namespace,

@@ -19,7 +19,8 @@ impl AvroType {
         }
     }
 
-    /// Whether linking found no definition. Unlike a placeholder, such a reference has a `name`.
+    /// Whether linking found no definition. Unlike a placeholder, an unresolved reference has a
+    /// `name`.
     pub fn is_unresolved(&self) -> bool {
         matches!(self.kind, AvroKind::Reference(_)) && self.name.is_some()
     }
@@ -33,7 +34,8 @@ impl AvroSchema {
             .map(AvroType::label)
     }
 
-    /// Returns a copy without the definitions that `other` lacks, or `None` if it lacks none.
+    /// Returns a copy without the definitions that are unresolved in `other`, or `None` if `other`
+    /// is fully resolved.
     pub(in crate::lang::avro) fn unresolved_like(&self, other: &Self) -> Option<Self> {
         let names: HashSet<_> = other.unresolved_names().collect();
         if names.is_empty() {

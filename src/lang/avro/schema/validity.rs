@@ -1,39 +1,38 @@
-//! What our parser lets pass, but Avro for Java rejects if it is asked to validate a new schema.
+//! Finds names and defaults that our parser accepts but Avro for Java rejects when validating a new
+//! schema.
 //!
-//! Such schemas exist, and have data. So they can be compared, but not registered everywhere.
+//! Such schemas exist and have data, so they can be compared even though some registries reject
+//! them.
 
 use super::defaults::{DefaultChecker, DefaultCriterion};
 use super::types::AvroSchema;
 use crate::wording::{shorten, shorten_value};
 
-/// Limits the memory. One is enough to make a schema invalid.
+/// Bounds memory use. A single invalid part is enough to reject the schema.
 const MAX_PARTS: usize = 1_000;
 
-/// A name or a default that is not valid.
+/// An invalid name or default.
 #[derive(Debug)]
 pub struct InvalidPart {
-    /// Which of the two it is.
     pub kind: InvalidPartKind,
-    /// The full name of its type, field or symbol.
+    /// The full name of the affected type, field or symbol.
     pub element: String,
     /// The name, or the default in JSON.
     pub value: String,
-    /// Its byte offset in the text. A symbol has that of its enum.
+    /// The byte offset in the source. A symbol uses its enum's offset.
     pub offset: usize,
 }
 
-/// What can be invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvalidPartKind {
-    /// A name or a namespace has a `-` or a `$`.
+    /// A name or namespace contains `-` or `$`.
     Name,
-    /// The default of a field does not fit its type.
+    /// A field's default does not match its type.
     Default,
 }
 
 impl AvroSchema {
-    /// Returns the names and defaults that are not valid. Once there are very many, the remaining
-    /// types are skipped.
+    /// Returns the invalid names and defaults. Skips the remaining types after `MAX_PARTS` results.
     pub fn invalid_parts(&self) -> Vec<InvalidPart> {
         let mut defaults = DefaultChecker::new(self, DefaultCriterion::Strict);
         let mut parts = Vec::new();

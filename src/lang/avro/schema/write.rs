@@ -1,5 +1,5 @@
-//! Writes types as the JSON of a schema, for those that have no such text: registries do not read
-//! IDL, and know only one schema at a time.
+//! Serializes types as schema JSON. Registries need this because they do not read IDL and accept
+//! only one schema at a time.
 
 use foldhash::HashSet;
 
@@ -8,26 +8,25 @@ use crate::lang::avro::json::{JsonMember, JsonValue};
 use crate::wording::simple_name;
 
 impl AvroSchema {
-    /// Returns the schema as JSON that needs no other text. Each named type is defined where it is
-    /// first used.
+    /// Returns the schema as self-contained JSON. Each named type is defined at its first use.
     pub fn to_json(&self) -> String {
         let mut defined = HashSet::default();
         self.write(JsonPiece::Type(self.root), |id| defined.insert(id))
     }
 
-    /// Returns a type as JSON that has only the full names of the named types.
+    /// Returns a type as JSON, referring to named types by full name.
     pub(in crate::lang::avro) fn type_to_json(&self, id: TypeId) -> String {
         self.write(JsonPiece::Type(id), |_| false)
     }
 
-    /// Does the same for a field.
+    /// Returns a field as JSON, referring to named types by full name.
     pub(in crate::lang::avro) fn field_to_json(&self, field: &AvroField) -> String {
         self.write(JsonPiece::Field(field), |_| false)
     }
 
-    /// Writes a piece, with the definition of each named type for which `defines` returns true.
+    /// Serializes `start`, inlining each named type for which `defines` returns true.
     ///
-    /// This does not recurse, because a chain of records can be as long as its text allows.
+    /// This is iterative, because a chain of records is limited only by the input size.
     fn write(&self, start: JsonPiece<'_>, mut defines: impl FnMut(TypeId) -> bool) -> String {
         let mut json = String::new();
         let mut pending = vec![start];
@@ -49,15 +48,15 @@ impl AvroSchema {
     }
 }
 
-/// Something that is still to be written.
+/// A pending piece of output.
 enum JsonPiece<'a> {
     Text(String),
     Type(TypeId),
     Field(&'a AvroField),
 }
 
-/// Splits the JSON that defines a type into text, and the types and fields that are still to be
-/// written in between. Only a reference, a union and a plain primitive are no JSON objects.
+/// Splits a type's definition into literal text and nested types and fields. Everything except a
+/// reference, union or plain primitive is written as an object.
 fn type_pieces(avro_type: &AvroType) -> Vec<JsonPiece<'_>> {
     let contents = match &avro_type.kind {
         AvroKind::Reference(name) => return vec![text(quoted(name))],
@@ -101,7 +100,7 @@ fn opening(avro_type: &AvroType) -> String {
         return json;
     };
 
-    // Even an empty namespace is written, or that of the enclosing record would apply.
+    // Write the namespace even if it is empty, or the enclosing record's would be inherited.
     json += &member("name", quoted(simple_name(&name.full)));
     json += &member("namespace", quoted(namespace_of(&name.full)));
     if !name.aliases.is_empty() {
@@ -111,7 +110,7 @@ fn opening(avro_type: &AvroType) -> String {
     json
 }
 
-/// Returns a full name so that it does not take the namespace around it.
+/// Formats a full name so that it does not inherit the enclosing namespace.
 fn absolute_name(full_name: &str) -> String {
     if full_name.contains('.') {
         full_name.to_owned()
@@ -137,7 +136,7 @@ fn field_pieces(field: &AvroField) -> Vec<JsonPiece<'_>> {
     vec![text(opening), JsonPiece::Type(field.type_id), text(rest)]
 }
 
-/// Writes a default value. The numbers that JSON lacks become strings.
+/// Serializes a default value. Non-finite numbers become strings.
 fn default_json(value: &JsonValue) -> String {
     let JsonValue::Float(bits) = value else {
         return value.to_string();
@@ -150,7 +149,7 @@ fn default_json(value: &JsonValue) -> String {
     }
 }
 
-/// Returns the end of an object: the members that mean nothing to the parser.
+/// Returns the end of an object: its uninterpreted members and closing brace.
 fn closing(annotations: &[JsonMember], properties: &[JsonMember]) -> String {
     let mut json = String::new();
     for JsonMember { key, node } in annotations.iter().chain(properties) {
@@ -172,7 +171,7 @@ fn list<'a>(prefix: &str, items: impl Iterator<Item = JsonPiece<'a>>) -> Vec<Jso
     pieces
 }
 
-/// Writes a member that is not the first of its object.
+/// Formats an object member with a leading comma.
 fn member(key: &str, value: impl std::fmt::Display) -> String {
     format!(",{}:{value}", quoted(key))
 }

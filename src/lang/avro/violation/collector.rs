@@ -1,4 +1,4 @@
-//! Hands the changes of a diff to the rules, so that each is handled and none is dropped.
+//! Assigns the changes in a diff to rules, ensuring that none is dropped.
 
 use std::mem;
 
@@ -16,17 +16,17 @@ use crate::lang::avro::resolve::{
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 
-/// Makes violations, and remembers which changes they cover.
+/// Creates violations and tracks which changes they cover.
 pub(in crate::lang::avro) struct AvroCollector<'a> {
     schemas: OldNew<&'a AvroSchema>,
     diff: &'a AvroDiff,
-    /// The changes of declarations that both versions have, until their key is handled. A key has
-    /// several changes if a type took the place of several others.
+    /// Unhandled changes to declarations that exist in both versions. A key maps to several changes
+    /// if one type replaced several others.
     by_key: HashMap<ChangeKey, Vec<AvroChangeId>>,
     handled: HashSet<AvroChangeId>,
 }
 
-/// The index of an edit in the diff, and that of one of its changes.
+/// Identifies a change by its edit index and its index within that edit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct AvroChangeId {
     edit: usize,
@@ -57,10 +57,10 @@ impl<'a> AvroCollector<'a> {
         }
     }
 
-    /// Turns the problems of a reader into violations, and gives each the changes that cause it.
+    /// Turns read problems into violations and attaches the changes that caused them.
     ///
-    /// What Avro's own check rejects comes first, and then the rest. Both groups are in the order
-    /// of the new version's text.
+    /// Problems rejected by Avro's own check come first. Within each group, violations follow the
+    /// new version's source order.
     pub(in crate::lang::avro) fn handle_reading(
         &mut self,
         reading: AvroReading,
@@ -83,7 +83,8 @@ impl<'a> AvroCollector<'a> {
         violations
     }
 
-    /// Returns the problems of a reader, including lost values, each with the rename that causes it.
+    /// Returns all read problems, including lost values, each with the rename that caused it, if
+    /// any.
     fn problems_with_renames(
         &mut self,
         reading: AvroReading,
@@ -121,8 +122,8 @@ impl<'a> AvroCollector<'a> {
         problems
     }
 
-    /// Returns the violations that are not about reading, in the order of the new version's text.
-    /// After them, no change is left without a violation.
+    /// Returns the violations unrelated to reading, in the new version's source order. These cover
+    /// all remaining changes.
     pub(in crate::lang::avro) fn handle_rest(
         mut self,
         matching: &AvroMatching<'_>,
@@ -138,7 +139,7 @@ impl<'a> AvroCollector<'a> {
         violations
     }
 
-    /// Returns one violation for each change that no other violation has.
+    /// Returns one violation for each unhandled change.
     fn handle_leftovers(&self) -> Vec<Violation<AvroNode>> {
         let mut violations = Vec::new();
         let mut leftovers = AvroLeftovers::new(self.schemas);
@@ -158,14 +159,14 @@ impl<'a> AvroCollector<'a> {
         violations
     }
 
-    /// Keeps the old and the new name of a renamed field from being reported once more.
+    /// Prevents a renamed field's old and new names from being reported again.
     fn mark_names_as_handled(&mut self, rename: &AvroFieldRename) {
-        // If the name of a field changes, comes or goes, that is the first change of its edit.
+        // A field's rename, addition or removal is always the first change in its edit.
         let OldNew { old, new } = rename.edits.map(|edit| AvroChangeId { edit, change: 0 });
         self.handled.extend([old, new]);
     }
 
-    /// Returns the problem that the values of a renamed field are lost.
+    /// Creates the problem for a renamed field whose values are lost.
     fn lost_values_problem(&self, rename: &AvroFieldRename, direction: Direction) -> Problem {
         let edits = rename.edits.map(|index| &self.diff.edits[index]);
         Problem {
@@ -186,7 +187,7 @@ impl<'a> AvroCollector<'a> {
         }
     }
 
-    /// Gives the changes with this key to a violation, unless an earlier violation has them.
+    /// Attaches the changes for `key` to a violation, unless they were already handled.
     fn give_changes(&mut self, key: &ChangeKey, violation: &mut Violation<AvroNode>) {
         for id in self.by_key.remove(key).unwrap_or_default() {
             self.handled.insert(id);
@@ -194,8 +195,7 @@ impl<'a> AvroCollector<'a> {
             let edit = &self.diff.edits[id.edit];
             let change = &edit.changes[id.change];
 
-            // The violation may have been made with this very change, which it should not list
-            // twice.
+            // Avoid a duplicate if the violation was created from this same change.
             let own_change = violation.changes.first();
             if own_change.is_some_and(|own_change| own_change.values == change.values) {
                 continue;
@@ -211,7 +211,7 @@ impl<'a> AvroCollector<'a> {
     }
 }
 
-/// Returns the offset of the reader's field, if the problem is that it has no usable default.
+/// Returns the offset of the reader's field if the problem is a missing or unusable default.
 fn field_without_default(problem: &Problem) -> Option<usize> {
     match problem.kind {
         ProblemKind::MissingDefault

@@ -1,7 +1,7 @@
-//! Finds the fields whose values go to another field, because that has an alias for them.
+//! Finds fields whose values are redirected to another field by an alias.
 //!
-//! Avro applies aliases before it looks at names. So a field that a record keeps gets nothing from
-//! old data, as soon as another field has its name as an alias.
+//! Avro applies aliases before matching names. An existing field therefore receives nothing from
+//! old data once another field lists its name as an alias.
 
 use foldhash::HashMap;
 
@@ -10,13 +10,12 @@ use crate::lang::avro::matching::AvroMatching;
 use crate::lang::avro::schema::{AvroField, AvroSchema, AvroType};
 use crate::model::{Change, DedupKey, Impact, OldNew, Property, Violation};
 
-/// The fields of a record, by their aliases.
 type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;
 
-/// Returns a violation for each field that both versions have, but whose old name is now an alias
-/// of another field. That other field then takes its old values.
+/// Returns a violation for each retained field whose old name is now an alias of a different field,
+/// which receives its old values.
 pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
-    // A record can be in many pairs, so its aliases are only collected once.
+    // A record can appear in many pairs, so collect its aliases up front.
     let aliases = matching.schemas.map(aliases_of_each_type);
 
     let mut violations = Vec::new();
@@ -29,7 +28,7 @@ pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
             let Some(taker) = aliases.new[pair.ids.new].get(&*old.name) else {
                 continue;
             };
-            // A field that was renamed has an alias for its own old name, and keeps its values.
+            // A renamed field with an alias for its own old name keeps its values.
             let is_own_alias = taker.name == new.name;
             let was_already_displaced = aliases.old[pair.ids.old].contains_key(&*old.name);
             if !is_own_alias && !was_already_displaced {
@@ -40,7 +39,7 @@ pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
     violations
 }
 
-/// Reports that `taker` gets the old values of another field of a `record`.
+/// Reports that `taker` receives the old values of `field`.
 fn violation(
     record: &AvroType,
     field: OldNew<&AvroField>,
@@ -58,7 +57,7 @@ fn violation(
         changes,
         OldNew::only_new(taker.offset),
     );
-    // If the field has no default either, that is the same finding.
+    // Merge with the missing default finding for this field, if there is one.
     violation.dedup_key = DedupKey::Identity;
     violation.impact = Some(Impact::Lost);
     violation
@@ -68,7 +67,7 @@ fn aliases_of_each_type(schema: &AvroSchema) -> Vec<FieldsByAlias<'_>> {
     schema.types.iter().map(fields_by_alias).collect()
 }
 
-/// If several fields have the same alias, Avro takes the last.
+/// If several fields share an alias, Avro uses the last.
 fn fields_by_alias(record: &AvroType) -> FieldsByAlias<'_> {
     let mut by_alias = HashMap::default();
     for field in record.kind.fields() {

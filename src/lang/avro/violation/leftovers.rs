@@ -1,7 +1,7 @@
-//! Chooses the rule for a change that affects no reader in the directions that were asked about.
+//! Chooses the rule for a change that affects no reader in the requested directions.
 //!
-//! What is known to hurt nobody is `EDITED`. Of any other attribute, we cannot know what it means
-//! to the programs that use the schema, so it is `OPTION_CHANGED`.
+//! Changes known to be harmless are `EDITED`. Any other attribute could matter to programs that use
+//! the schema, so it is `OPTION_CHANGED`.
 
 use super::node::AvroCause;
 use crate::lang::avro::diff::AvroEdit;
@@ -10,8 +10,8 @@ use crate::lang::avro::schema::{
 };
 use crate::model::{Change, OldNew, Property};
 
-/// The attributes that change neither a value nor its meaning. Readers find a symbol by its name,
-/// so the order of `symbols` is one of them.
+/// Attributes that affect neither a value nor its meaning. This includes the order of `symbols`,
+/// because readers match symbols by name.
 const HARMLESS_ATTRIBUTES: [&str; 5] = [
     "aliases",
     "avro.java.string",
@@ -20,7 +20,7 @@ const HARMLESS_ATTRIBUTES: [&str; 5] = [
     "symbols",
 ];
 
-/// Knows what the changes between two schemas are reported as.
+/// Classifies unhandled changes.
 pub(super) struct AvroLeftovers<'a> {
     schemas: OldNew<&'a AvroSchema>,
     old_defaults: DefaultChecker<'a>,
@@ -34,7 +34,6 @@ impl<'a> AvroLeftovers<'a> {
         }
     }
 
-    /// Returns what one of the changes of an edit is reported as.
     pub(super) fn cause(&mut self, edit: &AvroEdit, change: &Change) -> AvroCause {
         match (edit.declarations.old, edit.declarations.new) {
             (None, Some(AvroDeclaration::Symbol)) => AvroCause::SymbolAdded,
@@ -54,10 +53,10 @@ impl<'a> AvroLeftovers<'a> {
         }
     }
 
-    /// Returns whether a change of a declaration that both versions have is known to hurt nobody.
+    /// Returns whether a change to an existing declaration is known to be harmless.
     fn is_harmless(&mut self, edit: &AvroEdit, change: &Change) -> bool {
         match &change.property {
-            // Resolution has shown that readers cope with these.
+            // Resolution has already shown that readers handle these.
             Property::Name | Property::Package | Property::Type => true,
             Property::Default => change.values.old.is_none() || self.keeps_meaning_of_default(edit),
             Property::Option(name) => HARMLESS_ATTRIBUTES.contains(&&**name),
@@ -65,11 +64,11 @@ impl<'a> AvroLeftovers<'a> {
         }
     }
 
-    /// Returns whether the edit of a default takes no value away from readers: it was not valid
-    /// before, or it is the same number.
+    /// Returns whether a changed default is harmless: the old default was invalid, or both are the
+    /// same number.
     ///
-    /// Otherwise, resolution accepts it all the same. But data from before the field was added now
-    /// has another value or none, and so do the records that programs build without setting it.
+    /// Resolution accepts any other change as well, but it alters or removes the value seen in data
+    /// that predates the field, and in records built without setting it.
     fn keeps_meaning_of_default(&mut self, edit: &AvroEdit) -> bool {
         let declarations = self.schemas.zip(edit.declarations);
         let fields = declarations.map(|(schema, declaration)| field(schema, declaration?));
@@ -87,7 +86,6 @@ impl<'a> AvroLeftovers<'a> {
     }
 }
 
-/// Returns the field that a declaration is, if it is one.
 fn field(schema: &AvroSchema, declaration: AvroDeclaration) -> Option<&AvroField> {
     let AvroDeclaration::Field { record, index } = declaration else {
         return None;
@@ -95,7 +93,7 @@ fn field(schema: &AvroSchema, declaration: AvroDeclaration) -> Option<&AvroField
     schema.types[record].kind.fields().get(index)
 }
 
-/// Returns the word for a declaration, such as `field` or `record`.
+/// Returns the noun for a declaration, such as `field` or `record`.
 fn noun(schema: &AvroSchema, declaration: AvroDeclaration) -> &'static str {
     match declaration {
         AvroDeclaration::Schema => "schema",

@@ -1,9 +1,7 @@
-//! Turns the problems of readers and the changes of a diff into violations. Start at
-//! [`AvroCollector`].
+//! Turns read problems and diff changes into violations. Start at [`AvroCollector`].
 //!
-//! Every kind of problem with reading belongs to one rule, and `problems` says which. `collector`
-//! gives each such violation the changes that cause it, and `leftovers` has the rules for all
-//! others.
+//! `problems` maps each kind of read problem to a rule. `collector` attaches the changes that
+//! caused each violation, and `leftovers` classifies the remaining changes.
 
 mod problems;
 mod properties;

@@ -1,4 +1,4 @@
-//! Says for each kind of problem which rule reports it, and what it does to values.
+//! Maps each kind of problem to its rule and impact.
 
 use crate::lang::avro::resolve::{Problem, ProblemKind};
 use crate::lang::avro::rules::{
@@ -8,13 +8,12 @@ use crate::lang::avro::rules::{
 use crate::model::rules::package_renamed;
 use crate::model::{DedupKey, Description, Impact, Property, Rule};
 
-/// The rule for a kind of problem, and the function that puts such a problem into words.
+/// The rule that reports a kind of problem, and the function that describes it.
 pub(super) struct ProblemRule {
     pub(super) rule: &'static Rule,
     pub(super) describe: fn(&Problem) -> Description,
 }
 
-/// Returns the rule that reports a kind of problem.
 pub(super) fn rule_for(kind: ProblemKind) -> ProblemRule {
     match kind {
         ProblemKind::Type | ProblemKind::Root | ProblemKind::Unresolvable(_) => ProblemRule {
@@ -51,8 +50,7 @@ pub(super) fn rule_for(kind: ProblemKind) -> ProblemRule {
     }
 }
 
-/// Returns what was done to the element. A check later merges the violations with the same element
-/// and the same deduplication key into one finding.
+/// Violations with the same element and deduplication key are later merged into one finding.
 pub(super) fn dedup_key_for(kind: ProblemKind, rule: &Rule) -> DedupKey {
     match kind {
         ProblemKind::Type
@@ -65,7 +63,7 @@ pub(super) fn dedup_key_for(kind: ProblemKind, rule: &Rule) -> DedupKey {
     }
 }
 
-/// Returns what happens to a value in the worst case, if that is known.
+/// Returns the worst-case impact on a value, if known.
 pub(super) fn impact_for(kind: ProblemKind) -> Option<Impact> {
     match kind {
         ProblemKind::RenamedNamespace => None,

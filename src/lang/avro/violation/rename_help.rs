@@ -1,6 +1,6 @@
-//! The help for a renamed field.
+//! Help text for a renamed field.
 //!
-//! A rename can cause several violations. They share one help, which resolves all of them.
+//! A rename can cause several violations. They share one suggestion that resolves all of them.
 
 use crate::lang::avro::diff::AvroFieldRename;
 use crate::lang::avro::resolve::AvroEncoding;
@@ -24,7 +24,7 @@ impl RenameHelp {
         }
     }
 
-    /// Replaces the help of a rule.
+    /// Overrides the rule's help text.
     pub(super) fn apply(&self, mut description: Description) -> Description {
         description.alternatives.clear();
         description.help = match self {

@@ -1,7 +1,7 @@
-//! Finds the defaults that common libraries cannot use, whether a reader needs them yet or not.
+//! Finds defaults that common libraries cannot use, even if no reader needs them yet.
 //!
-//! This looks at all fields, and not only at edited ones: a default also stops fitting if its enum
-//! loses a symbol, or its record gains a field.
+//! Unedited fields are also checked, because a default can become invalid when its enum loses a
+//! symbol or its record gains a field.
 
 use foldhash::HashSet;
 
@@ -13,10 +13,10 @@ use crate::lang::avro::schema::{
 use crate::model::{DedupKey, OldNew, Property, Violation};
 use crate::wording::simple_name;
 
-/// A field whose default does not fit its type, or the first member of its union.
+/// A field whose default does not match its type or first union member.
 struct UnusableField<'a> {
     declaration: AvroDeclaration,
-    /// The full name of its record.
+    /// The full name of the enclosing record.
     record: &'a str,
     field: &'a AvroField,
 }
@@ -27,12 +27,12 @@ impl UnusableField<'_> {
         format!("{}.{}", simple_name(self.record), self.field.name)
     }
 
-    /// Returns the key under which the diff lists an edit of this default, if there was one.
+    /// Returns the diff key for a change to this default.
     fn key_of_default(&self) -> ChangeKey {
         ChangeKey::new(self.declaration, Property::Default)
     }
 
-    /// Returns the violation about this field of the new version. It points at the default.
+    /// Creates a violation that points at the default in the new version.
     fn violation(&self) -> Violation<AvroNode> {
         let element = format!("{}.{}", self.record, self.field.name);
         let offsets = OldNew {
@@ -41,14 +41,14 @@ impl UnusableField<'_> {
         };
         let mut violation = AvroCause::UnneededDefault.violation(element, Vec::new(), offsets);
 
-        // If the field is new, this and its addition are one finding.
+        // If the field is new, merge with the finding for its addition.
         violation.dedup_key = DedupKey::Identity;
         violation
     }
 }
 
-/// Returns a violation for each unusable default in the new version, unless the same field had one
-/// in the old version already. Each comes with the key of the change that it explains.
+/// Returns a violation for each unusable default in the new version, unless the field's default was
+/// already unusable. Each is paired with the key of the change it explains.
 pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Violation<AvroNode>)> {
     let new_fields = unusable_fields(schemas.new);
     if new_fields.is_empty() {

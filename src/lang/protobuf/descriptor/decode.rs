@@ -1,7 +1,7 @@
-//! Decodes `google.protobuf.FileDescriptorSet` into the structs of `types.rs`.
+//! Decodes a `google.protobuf.FileDescriptorSet` into the structs in `types.rs`.
 //!
-//! This reads what protobuf-java reads: a message field that occurs twice is merged, a known field
-//! with another wire type is ignored, and an unknown enum value counts as missing.
+//! Decoding matches protobuf-java: duplicate message fields are merged, fields with an unexpected
+//! wire type are ignored, and unknown enum values are treated as unset.
 
 use std::borrow::Cow;
 
@@ -19,20 +19,20 @@ use super::types::{
 use super::wire::WireValue::{self, Bytes, Varint};
 use super::wire::{WireError, WireReader, WireRecord, bytes_fields, to_int32};
 
-/// How many files, messages, fields and other elements a schema may declare, with everything that
-/// it imports.
+/// The maximum number of files, messages, fields and other declarations in a schema, including its
+/// imports.
 pub const MAX_DECLARED: usize = 2_000_000;
 
 /// The error for schemas that declare more than [`MAX_DECLARED`] elements.
 pub const TOO_MANY: &str =
     "more than 2000000 messages, fields and values (long names count several times)";
 
-/// Decodes all files of a `FileDescriptorSet`, in order.
+/// Decodes all files in a `FileDescriptorSet`, in order.
 ///
 /// # Errors
 ///
-/// If the bytes are not an encoded set, or if it declares more than [`MAX_DECLARED`] elements. The
-/// position in the error counts from the start of the message that contains it.
+/// Fails if the input is malformed or declares more than [`MAX_DECLARED`] elements. Error offsets
+/// are relative to the enclosing message.
 pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
     let mut budget = MAX_DECLARED;
     let mut decoder = DescriptorDecoder::new(bytes, &mut budget);
@@ -48,12 +48,11 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
     Ok(files)
 }
 
-/// Decodes a single `FileDescriptorProto`. Also returns how much it counts towards
-/// [`MAX_DECLARED`].
+/// Decodes a single `FileDescriptorProto`, and returns it with its cost toward [`MAX_DECLARED`].
 ///
 /// # Errors
 ///
-/// As for [`decode_set`].
+/// See [`decode_set`].
 pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize), WireError> {
     let mut budget = MAX_DECLARED;
     let file = read_file(DescriptorDecoder::new(bytes, &mut budget))?;
@@ -63,10 +62,10 @@ pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize), WireErro
     Ok((file, declared))
 }
 
-/// Reads the fields of one message of `descriptor.proto`, and counts the elements that it declares.
+/// Decodes one `descriptor.proto` message while enforcing the declaration limit.
 struct DescriptorDecoder<'a, 'budget> {
     wire: WireReader<'a>,
-    /// How many more elements may be declared. The decoders of all nested messages share this.
+    /// The remaining declaration budget, shared with nested decoders.
     budget: &'budget mut usize,
 }
 
@@ -78,7 +77,6 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         }
     }
 
-    /// Returns a decoder for a message that is the value of a field of this one.
     fn nested(&mut self, bytes: &'a [u8]) -> Result<DescriptorDecoder<'a, '_>, WireError> {
         Ok(DescriptorDecoder {
             wire: self.wire.nested(bytes)?,
@@ -86,7 +84,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         })
     }
 
-    /// Takes `count` elements from the budget. Fails if fewer are left.
+    /// Deducts `count` from the budget, failing if it would be exceeded.
     fn spend(&mut self, count: usize) -> Result<(), WireError> {
         if count > *self.budget {
             return Err(self.wire.error(TOO_MANY));
@@ -95,14 +93,13 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         Ok(())
     }
 
-    /// Adds the element that was just read to `list`, which collects the values of the repeated
-    /// field `number`.
+    /// Appends `element` to `list`, which holds the values of the repeated field `number`.
     ///
-    /// When the first element is added, all elements of that field are counted and taken from the
-    /// budget at once. Fails if they exceed it.
+    /// The first call charges all of the field's elements to the budget up front, and fails if they
+    /// exceed it.
     fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<(), WireError> {
-        // Two bytes of input can take up hundreds of bytes in memory. So count the elements first,
-        // and only reserve memory if they are within the limit.
+        // Two bytes of input can expand to hundreds of bytes in memory, so check the limit before
+        // allocating.
         if list.is_empty() {
             let later_records = self.wire.clone().well_formed_records();
             let count = 1 + later_records.filter(|later| later.number == number).count();
@@ -114,7 +111,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         Ok(())
     }
 
-    /// Decodes the nested message in `bytes` with `read`, and then calls [`Self::push`] with it.
+    /// Decodes the nested message in `bytes` using `read`, and passes the result to [`Self::push`].
     fn read_and_push<T>(
         &mut self,
         list: &mut Vec<T>,
@@ -127,7 +124,6 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
     }
 }
 
-/// Reads a `FileDescriptorProto`, with everything that it declares.
 fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescriptor<'a>, WireError> {
     let mut file = FileDescriptor::default();
     while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
@@ -171,7 +167,6 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
     Ok(file)
 }
 
-/// Reads a `DescriptorProto`, which describes a message and the declarations inside it.
 fn read_message<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<MessageDescriptor<'a>, WireError> {
@@ -213,8 +208,8 @@ fn read_message<'a>(
         }
     }
 
-    // Compilers copy the features of a map field to the key and the value of its entry message.
-    // Nobody wrote these options, so they are not kept.
+    // Compilers copy a map field's features to the key and value of its entry message. Discard
+    // them, since the user did not write them.
     if message.map_entry {
         for field in &mut message.fields {
             field.options = WrittenOptions::NONE;
@@ -223,7 +218,7 @@ fn read_message<'a>(
     Ok(message)
 }
 
-/// Reads the start and the end of a range of reserved or extension numbers.
+/// Reads a reserved or extension range as `(start, end)`.
 fn read_range(mut decoder: DescriptorDecoder<'_, '_>) -> Result<(i32, i32), WireError> {
     let mut start = 0;
     let mut end = 0;
@@ -257,7 +252,7 @@ fn read_field<'a>(
                 read_field_options(decoder.wire.nested(bytes)?, &mut field)?;
             }
 
-            // An unknown enum value counts as missing, so it does not replace an earlier one.
+            // An unknown enum value is treated as unset and does not overwrite an earlier value.
             (field::LABEL, Varint(label)) => {
                 field.label = Label::from_repr(discriminant(to_int32(label))).or(field.label);
             }
@@ -268,12 +263,11 @@ fn read_field<'a>(
         }
     }
 
-    // Setting the JSON name needs the name and the extendee, whose records may come later.
+    // The JSON name depends on `name` and `extendee`, and records can appear in any order.
     field.set_json_name(json_name);
     Ok(field)
 }
 
-/// Reads a `OneofDescriptorProto`.
 fn read_oneof<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<OneofDescriptor<'a>, WireError> {
@@ -290,7 +284,6 @@ fn read_oneof<'a>(
     Ok(oneof)
 }
 
-/// Reads an `EnumDescriptorProto`, with its values.
 fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescriptor<'a>, WireError> {
     let mut enumeration = EnumDescriptor::default();
     while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
@@ -323,7 +316,6 @@ fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescripto
     Ok(enumeration)
 }
 
-/// Reads an `EnumValueDescriptorProto`.
 fn read_enum_value<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<EnumValueDescriptor<'a>, WireError> {
@@ -341,7 +333,6 @@ fn read_enum_value<'a>(
     Ok(value)
 }
 
-/// Reads a `ServiceDescriptorProto`, with its methods.
 fn read_service<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<ServiceDescriptor<'a>, WireError> {
@@ -362,7 +353,6 @@ fn read_service<'a>(
     Ok(service)
 }
 
-/// Reads a `MethodDescriptorProto`.
 fn read_method<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<MethodDescriptor<'a>, WireError> {
@@ -383,7 +373,7 @@ fn read_method<'a>(
     Ok(method)
 }
 
-/// Reads an encoded `FileOptions` message, and merges its options into `file`.
+/// Merges an encoded `FileOptions` message into `file`.
 fn read_file_options(
     mut options: WireReader<'_>,
     file: &mut FileDescriptor<'_>,
@@ -409,7 +399,7 @@ fn read_file_options(
     Ok(())
 }
 
-/// Reads an encoded `MessageOptions` message, and merges its options into `message`.
+/// Merges an encoded `MessageOptions` message into `message`.
 fn read_message_options(
     mut options: WireReader<'_>,
     message: &mut MessageDescriptor<'_>,
@@ -436,7 +426,7 @@ fn read_message_options(
     Ok(())
 }
 
-/// Reads an encoded `FieldOptions` message, and merges its options into `field`.
+/// Merges an encoded `FieldOptions` message into `field`.
 fn read_field_options(
     mut options: WireReader<'_>,
     field: &mut FieldDescriptor<'_>,
@@ -449,7 +439,7 @@ fn read_field_options(
                 read_features(options.nested(bytes)?, &mut field.features)?;
             }
             (Behaviors::OPTION_NUMBER, value) => {
-                // If some are unknown, `keep_options` keeps the whole value.
+                // If any behavior is unknown, `keep_options` preserves the raw value.
                 add_behaviors(value, &mut field.behaviors);
             }
             _ => {}
@@ -464,7 +454,7 @@ fn read_field_options(
     Ok(())
 }
 
-/// Reads an encoded `OneofOptions` message, and merges its options into `oneof`.
+/// Merges an encoded `OneofOptions` message into `oneof`.
 fn read_oneof_options(
     mut options: WireReader<'_>,
     oneof: &mut OneofDescriptor<'_>,
@@ -483,7 +473,7 @@ fn read_oneof_options(
     Ok(())
 }
 
-/// Reads an encoded `EnumOptions` message, and merges its options into `enumeration`.
+/// Merges an encoded `EnumOptions` message into `enumeration`.
 fn read_enum_options(
     mut options: WireReader<'_>,
     enumeration: &mut EnumDescriptor<'_>,
@@ -507,7 +497,7 @@ fn read_enum_options(
     Ok(())
 }
 
-/// Reads an encoded `EnumValueOptions` message, and merges its options into `value`.
+/// Merges an encoded `EnumValueOptions` message into `value`.
 fn read_enum_value_options(
     mut options: WireReader<'_>,
     value: &mut EnumValueDescriptor<'_>,
@@ -530,7 +520,7 @@ fn read_enum_value_options(
     Ok(())
 }
 
-/// Merges an encoded `ServiceOptions` message into `service`. It is no error if it is malformed.
+/// Merges an encoded `ServiceOptions` message into `service`, tolerating malformed input.
 fn read_service_options(options: &[u8], service: &mut ServiceDescriptor<'_>) {
     for option in WireReader::new(options).well_formed_records() {
         if let (service_options::DEPRECATED, Varint(flag)) = (option.number, option.value) {
@@ -540,7 +530,7 @@ fn read_service_options(options: &[u8], service: &mut ServiceDescriptor<'_>) {
     keep_options(options, OptionTarget::Service, &mut service.options);
 }
 
-/// Merges an encoded `MethodOptions` message into `method`. It is no error if it is malformed.
+/// Merges an encoded `MethodOptions` message into `method`, tolerating malformed input.
 fn read_method_options(options: &[u8], method: &mut MethodDescriptor<'_>) {
     for option in WireReader::new(options).well_formed_records() {
         if let (method_options::DEPRECATED, Varint(flag)) = (option.number, option.value) {
@@ -550,7 +540,8 @@ fn read_method_options(options: &[u8], method: &mut MethodDescriptor<'_>) {
     keep_options(options, OptionTarget::Method, &mut method.options);
 }
 
-/// Adds the options of an encoded `ExtensionRange` to those of `message`, whose last range it is.
+/// Stores the options of `encoded_range` in `message`. It must be the most recently added extension
+/// range.
 fn keep_options_of_last_range(encoded_range: &[u8], message: &mut MessageDescriptor<'_>) {
     let mut options = WrittenOptions::NONE;
     for encoded in bytes_fields(encoded_range, range::OPTIONS) {
@@ -561,8 +552,7 @@ fn keep_options_of_last_range(encoded_range: &[u8], message: &mut MessageDescrip
     }
 }
 
-/// Appends a `FeatureSet` to `features`, without decoding it. Fails if it is malformed, or if the
-/// Java features in it are.
+/// Appends a raw `FeatureSet` to `features`. Fails if the set or its Java features are malformed.
 fn read_features(
     mut feature_set: WireReader<'_>,
     features: &mut EncodedFeatures,
@@ -577,7 +567,6 @@ fn read_features(
     Ok(())
 }
 
-/// Reads all records of a message, only to find out whether one is malformed.
 fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
     while !message.is_at_end() {
         message.next_record()?;
@@ -585,8 +574,8 @@ fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
     Ok(())
 }
 
-/// Copies the options of an encoded options message to `kept`, each with its tag, except those that
-/// declarations have as attributes. All from the first malformed byte on counts as one option.
+/// Copies each encoded option to `kept`, including its tag, unless it has a dedicated descriptor
+/// field. Malformed trailing data is stored as a single option.
 fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut WrittenOptions) {
     let mut options = WireReader::new(encoded);
     while !options.is_at_end() {
@@ -604,7 +593,8 @@ fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut WrittenOptions)
     }
 }
 
-/// Whether all that an option says is in an attribute of its declaration, such as `is_deprecated`.
+/// Whether the option is fully represented by a dedicated descriptor field, such as
+/// `is_deprecated`.
 fn is_attribute(target: OptionTarget, option: WireRecord<'_>) -> bool {
     if target == OptionTarget::Field && option.number == Behaviors::OPTION_NUMBER {
         return add_behaviors(option.value, &mut Behaviors::default());
@@ -627,8 +617,8 @@ fn is_attribute(target: OptionTarget, option: WireRecord<'_>) -> bool {
     matches!(option.value, Varint(_)) && flags.contains(&option.number)
 }
 
-/// Adds the behaviors in one value of the option `google.api.field_behavior`, which may be a packed
-/// list. Returns whether the value consists of nothing but known behaviors.
+/// Adds the behaviors from a possibly packed `google.api.field_behavior` value. Returns `true` if
+/// all of them were recognized.
 fn add_behaviors(value: WireValue<'_>, behaviors: &mut Behaviors) -> bool {
     let mut are_all_known = matches!(value, Varint(_) | Bytes(_));
     for number in value.int32_values() {
@@ -655,8 +645,7 @@ fn append_int32s(list: &mut Vec<i32>, value: WireValue<'_>) -> Result<(), WireEr
     Ok(())
 }
 
-/// Converts the number of an enum value for `from_repr`. A negative number becomes one that is too
-/// large for any variant.
+/// Converts an enum number for `from_repr`. Negative numbers wrap around and match no variant.
 fn discriminant(number: i32) -> usize {
     number.cast_unsigned() as usize
 }

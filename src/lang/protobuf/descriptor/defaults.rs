@@ -1,7 +1,7 @@
-//! Default values of fields, which descriptors contain as text.
+//! Parses and formats field defaults, which descriptors store as text.
 //!
-//! The broker compares and prints them, so they are read as protobuf-java reads them, and printed
-//! as Java prints them (contract, sections 3 and 6).
+//! The broker compares and prints default values, so parsing matches protobuf-java and formatting
+//! matches Java (contract, sections 3 and 6).
 
 use std::fmt;
 use std::ops::Range;
@@ -15,27 +15,22 @@ const HEXADECIMAL: u32 = 16;
 /// The value that readers see if a singular scalar or enum field is not set.
 #[derive(Clone, Debug)]
 pub enum DefaultValue {
-    /// A 32-bit integer. Unsigned ones are kept as the signed integer with the same bits, which is
-    /// how Java prints them.
+    /// A 32-bit integer. Unsigned values are reinterpreted as signed, which is how Java prints
+    /// them.
     Int32(i32),
     /// A 64-bit integer, signed or unsigned.
     Int64(i64),
-    /// `float`.
     Float(f32),
-    /// `double`.
     Double(f64),
-    /// `bool`.
     Bool(bool),
-    /// `string`.
     String(String),
-    /// `bytes`.
     Bytes(Vec<u8>),
     /// The number of an enum value.
     Enum(i32),
 }
 
 impl DefaultValue {
-    /// Returns the zero or empty value of a type. Messages have none.
+    /// Returns the zero value for `kind`, or `None` for messages and groups.
     pub fn zero(kind: Kind) -> Option<&'static Self> {
         let zero = match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 | Kind::Uint32 | Kind::Fixed32 => {
@@ -55,8 +50,8 @@ impl DefaultValue {
         Some(zero)
     }
 
-    /// Parses the default value of a scalar type. Returns `None` if the text is not a value of that
-    /// type, or if the type is not a scalar.
+    /// Parses a scalar default. Returns `None` if `kind` is not a scalar or `text` is not a valid
+    /// value for it.
     pub fn parse(kind: Kind, text: &str) -> Option<Self> {
         let value = match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => {
@@ -118,8 +113,8 @@ impl fmt::Display for DefaultValue {
     }
 }
 
-/// Prints a float like Java 21: with the fewest digits that read back as the same value, but at
-/// least two, and without an exponent from 10⁻³ to 10⁷.
+/// Formats a float like Java 21: the shortest representation that round-trips, with at least two
+/// digits and no exponent between 10⁻³ and 10⁷.
 fn format_like_java<F>(value: F) -> String
 where
     F: Copy + PartialEq + Into<f64> + FromStr + fmt::Display + fmt::UpperExp,
@@ -142,8 +137,8 @@ where
         format!("{value:E}")
     };
 
-    // Java always prints a digit after the point. And of two numbers that are equally near, it
-    // takes the even one, which Rust only does if it is told how many digits to print.
+    // Java always prints a digit after the decimal point. It also rounds ties to even, which Rust
+    // only does when given an explicit precision.
     let decimals = count_decimals(&shortest).max(1);
     let nearest = if is_plain {
         format!("{value:.decimals$}")
@@ -151,7 +146,7 @@ where
         format!("{value:.decimals$E}")
     };
 
-    // Floats are denser below a power of two, so the nearest number may stand for another one.
+    // Floats are denser just below a power of two, so the nearest decimal might not round-trip.
     if nearest.parse::<F>().is_ok_and(|parsed| parsed == value) {
         nearest
     } else {
@@ -159,7 +154,7 @@ where
     }
 }
 
-/// Counts the digits after the point of a number such as `1.25E10`.
+/// Counts the fractional digits in a number such as `1.25E10`.
 fn count_decimals(number: &str) -> usize {
     let Some((_, fraction)) = number.split_once('.') else {
         return 0;
@@ -183,8 +178,7 @@ fn parse_uint32(text: &str) -> Option<u32> {
     u32::try_from(parse_digits(text)?).ok()
 }
 
-/// Parses a `uint64`. Java rejects `-1`, but accepts `0x-1`. Such a negative number becomes its
-/// two's complement.
+/// Parses a `uint64`. Java rejects `-1` but accepts `0x-1`, which wraps to its two's complement.
 fn parse_uint64(text: &str) -> Option<u64> {
     if text.starts_with('-') {
         return None;
@@ -198,8 +192,8 @@ fn parse_uint64(text: &str) -> Option<u64> {
     }
 }
 
-/// Parses what follows the sign of an integer: decimal digits, hexadecimal ones after `0x`, or
-/// octal ones after `0`. As in Java, the digits may have a second sign, so `--1` is 1.
+/// Parses the decimal, hexadecimal (`0x`) or octal (`0`) digits after an integer's sign. As in
+/// Java, a second sign is accepted, so `--1` is 1.
 fn parse_digits(text: &str) -> Option<i128> {
     let parsed = match text.strip_prefix("0x") {
         Some(digits) => i128::from_str_radix(digits, HEXADECIMAL),
@@ -209,7 +203,7 @@ fn parse_digits(text: &str) -> Option<i128> {
     parsed.ok()
 }
 
-/// A number, rounded to each of the two precisions.
+/// A number rounded to both single and double precision.
 struct RoundedFloat {
     double: f64,
     float: f32,
@@ -237,8 +231,7 @@ fn parse_float(text: &str) -> Option<RoundedFloat> {
     Some(magnitude)
 }
 
-/// Parses what follows the sign of a float in Java: `NaN`, `Infinity`, or a decimal or hexadecimal
-/// number.
+/// Parses a Java float after its sign: `NaN`, `Infinity`, or a decimal or hexadecimal number.
 fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
     if text == "NaN" {
         return Some(RoundedFloat {
@@ -253,7 +246,7 @@ fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
         });
     }
 
-    // A number may end with its type, as in `1.0d`.
+    // Java allows a type suffix, as in `1.0d`.
     let number = text.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(text);
     if let Some(digits) = number.strip_prefix("0x").or(number.strip_prefix("0X")) {
         let double = parse_hexadecimal_float(digits)?;
@@ -275,10 +268,10 @@ fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
     })
 }
 
-/// Parses a hexadecimal float after its `0x`: `1.8p1` is 1.5 × 2¹.
+/// Parses a hexadecimal float after the `0x` prefix: `1.8p1` is 1.5 × 2¹.
 ///
-/// If it has more than 53 bits, it may be rounded twice. That does not matter, because no compiler
-/// writes such defaults.
+/// A mantissa wider than 53 bits may be rounded twice. This is harmless because no compiler emits
+/// such defaults.
 fn parse_hexadecimal_float(text: &str) -> Option<f64> {
     const MAX_EXPONENT: i32 = 9_999;
     const BITS_PER_DIGIT: i32 = 4;
@@ -289,7 +282,7 @@ fn parse_hexadecimal_float(text: &str) -> Option<f64> {
         return None;
     }
 
-    // Read the digits as if there were no point, and make up for that in the exponent.
+    // Parse the mantissa as an integer and adjust the exponent to compensate.
     let mut value = 0.0;
     for digit in whole.chars().chain(fraction.chars()) {
         value = value * 16.0 + f64::from(digit.to_digit(HEXADECIMAL)?);
@@ -301,8 +294,8 @@ fn parse_hexadecimal_float(text: &str) -> Option<f64> {
     Some(times_power_of_two(value, exponent))
 }
 
-/// Returns `value` × 2^`exponent`. It multiplies in steps, because the power alone may not fit into
-/// an `f64` even if the result does.
+/// Returns `value` × 2^`exponent`. Multiplies in steps, because the power alone can be out of range
+/// for `f64` even if the result is not.
 fn times_power_of_two(mut value: f64, mut exponent: i32) -> f64 {
     const MAX_STEP: i32 = 1_000;
 
@@ -314,19 +307,18 @@ fn times_power_of_two(mut value: f64, mut exponent: i32) -> f64 {
     value
 }
 
-/// Where a text with escape sequences comes from.
+/// Selects which escape sequences are accepted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum EscapeSyntax {
-    /// A string in a `.proto` file. It may also contain `\X41` and surrogates.
+    /// A string literal in a `.proto` file. Also allows `\X41` and surrogates.
     Source,
     /// The default value of a `bytes` field in a descriptor.
     Descriptor,
 }
 
-/// UTF-16 writes a character above U+FFFF as a pair of surrogates. The first is in this range.
+/// UTF-16 encodes characters above U+FFFF as a high surrogate followed by a low surrogate.
 const HIGH_SURROGATES: Range<u32> = 0xd800..0xdc00;
 
-/// The second surrogate of a pair is in this range.
 const LOW_SURROGATES: Range<u32> = 0xdc00..0xe000;
 
 /// The number of digits in an escape such as `\u00e9`.
@@ -335,8 +327,7 @@ const SHORT_UNICODE_DIGITS: usize = 4;
 /// The number of digits in an escape such as `\U0001f600`.
 const LONG_UNICODE_DIGITS: usize = 8;
 
-/// Replaces C escape sequences with the bytes that they stand for. Returns `None` if one is
-/// invalid.
+/// Decodes C-style escape sequences. Returns `None` if any of them is invalid.
 pub fn unescape(text: &[u8], syntax: EscapeSyntax) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -371,27 +362,27 @@ pub fn unescape(text: &[u8], syntax: EscapeSyntax) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Takes one to three octal digits from `rest`. Of a value above 255, the lowest byte counts.
+/// Consumes one to three octal digits. Values above 255 are truncated to the low byte.
 fn take_octal_byte(rest: &mut &[u8]) -> Option<u8> {
     take_digits(rest, OCTAL, 3).map(lowest_byte)
 }
 
-/// Takes one or two hexadecimal digits from `rest`.
+/// Consumes one or two hexadecimal digits.
 fn take_hexadecimal_byte(rest: &mut &[u8]) -> Option<u8> {
     take_digits(rest, HEXADECIMAL, 2).map(lowest_byte)
 }
 
-/// Takes the `length` hexadecimal digits after `\u` or `\U` from `rest`, and returns their value.
-/// Returns `None` if digits are missing.
+/// Consumes the `length` hexadecimal digits after `\u` or `\U` and returns the code point, or
+/// `None` if there are too few digits.
 fn take_code_point(rest: &mut &[u8], length: usize, syntax: EscapeSyntax) -> Option<u32> {
     let code_point = take_hexadecimal(rest, length)?;
 
-    // In a source, this escape and the next may be the halves of one character: `\ud83d\ude00`.
+    // Source files can contain surrogate pairs, such as `\ud83d\ude00`.
     if syntax == EscapeSyntax::Source
         && HIGH_SURROGATES.contains(&code_point)
         && let Some(low) = take_low_surrogate(rest)
     {
-        // Each half has ten bits of the character's distance from U+10000.
+        // Each surrogate holds ten bits of the offset from U+10000.
         let high_bits = (code_point - HIGH_SURROGATES.start) << 10;
         let low_bits = low - LOW_SURROGATES.start;
         return Some(0x1_0000 + high_bits + low_bits);
@@ -399,9 +390,9 @@ fn take_code_point(rest: &mut &[u8], length: usize, syntax: EscapeSyntax) -> Opt
     Some(code_point)
 }
 
-/// Appends a code point to `bytes` in UTF-8. Returns `None` if it is not a character.
+/// Appends `code_point` to `bytes` as UTF-8. Returns `None` if it is invalid.
 fn push_as_utf8(bytes: &mut Vec<u8>, code_point: u32, syntax: EscapeSyntax) -> Option<()> {
-    // A surrogate without its other half is not a character, but `protoc` encodes it like one.
+    // A lone surrogate is not a valid character, but `protoc` encodes it anyway.
     let is_surrogate =
         HIGH_SURROGATES.contains(&code_point) || LOW_SURROGATES.contains(&code_point);
     if is_surrogate && syntax == EscapeSyntax::Source {
@@ -413,7 +404,7 @@ fn push_as_utf8(bytes: &mut Vec<u8>, code_point: u32, syntax: EscapeSyntax) -> O
     Some(())
 }
 
-/// Takes an escape such as `\ude00` from `rest`, but only if it is a low surrogate.
+/// Consumes the next escape if it is a low surrogate, such as `\ude00`.
 fn take_low_surrogate(rest: &mut &[u8]) -> Option<u32> {
     let mut ahead = rest.strip_prefix(b"\\u")?;
     let code_point = take_hexadecimal(&mut ahead, SHORT_UNICODE_DIGITS)?;
@@ -424,8 +415,8 @@ fn take_low_surrogate(rest: &mut &[u8]) -> Option<u32> {
     Some(code_point)
 }
 
-/// Encodes a surrogate with the three bytes that UTF-8 has for the characters around it. Rust's
-/// `char` cannot hold one.
+/// Encodes a surrogate as a three-byte UTF-8 sequence by hand, since `char` cannot represent
+/// surrogates.
 fn encode_surrogate(code_point: u32) -> [u8; 3] {
     [
         0xe0 | lowest_byte(code_point >> 12),
@@ -434,8 +425,8 @@ fn encode_surrogate(code_point: u32) -> [u8; 3] {
     ]
 }
 
-/// Takes exactly `length` hexadecimal digits from `rest`, and returns their value. Returns `None`
-/// if there are fewer.
+/// Consumes exactly `length` hexadecimal digits and returns their value, or `None` if there are too
+/// few.
 fn take_hexadecimal(rest: &mut &[u8], length: usize) -> Option<u32> {
     let length_before = rest.len();
     let value = take_digits(rest, HEXADECIMAL, length)?;
@@ -445,8 +436,7 @@ fn take_hexadecimal(rest: &mut &[u8], length: usize) -> Option<u32> {
     Some(value)
 }
 
-/// Takes up to `max_length` digits from `rest`, and returns their value. Returns `None` if it does
-/// not start with a digit.
+/// Consumes up to `max_length` digits and returns their value, or `None` if there are no digits.
 fn take_digits(rest: &mut &[u8], radix: u32, max_length: usize) -> Option<u32> {
     let length = rest
         .iter()
@@ -461,7 +451,7 @@ fn lowest_byte(value: u32) -> u8 {
     value.to_le_bytes()[0]
 }
 
-/// Returns the byte that a backslash and a letter stand for, or `None` if there is no such escape.
+/// Decodes a single-character escape, given the character after the backslash.
 pub fn simple_escape(letter: u8) -> Option<u8> {
     match letter {
         b'a' => Some(0x07),

@@ -1,51 +1,49 @@
-//! Syntaxes, editions and features: how they affect the way values are read, and which of them the
-//! contract does not cover.
+//! Resolves the syntaxes, editions and features that affect decoding, and detects those outside the
+//! contract.
 //!
-//! See sections 4 and 6 of the contract, and "Feature Settings for Editions" in the specification
-//! of Protobuf.
+//! See sections 4 and 6 of the contract, and "Feature Settings for Editions" in the Protobuf
+//! specification.
 
 use super::numbers::{feature_set, java_features};
 use super::types::{FileDescriptor, Visibility};
 use super::wire::{WireReader, WireRecord, WireValue, to_int32};
 
-/// The number of proto2 in `google.protobuf.Edition`.
+/// The `google.protobuf.Edition` value for proto2.
 pub const PROTO2: i32 = 998;
-/// The number of proto3.
 pub const PROTO3: i32 = 999;
 /// The first edition, which replaced labels and groups with features.
 pub const EDITION_2023: i32 = 1000;
-/// The second edition.
 pub const EDITION_2024: i32 = 1001;
-/// The latest edition. `protoc` and the reference runtime build it, but the contract does not cover
-/// it.
+/// The latest edition. Accepted by `protoc` and the reference runtime, but not covered by the
+/// contract.
 pub const EDITION_2026: i32 = 1002;
-/// What a file without an edition has.
+/// The default for files with no edition.
 const EDITION_UNKNOWN: i32 = 0;
-/// The edition in development. The reference runtime builds it, but the contract does not cover it.
+/// The in-development edition. Accepted by the reference runtime, but not covered by the contract.
 const EDITION_UNSTABLE: i32 = 9999;
 
-/// The syntaxes and editions that the contract covers, as [`dialect`] names them.
+/// The syntaxes and editions covered by the contract, in the format returned by [`dialect`].
 pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
 
 /// A construct that the contract does not cover. It leaves a comparison undecided.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {
-    /// The syntax of a file as written, which may be empty, and the number of its
-    /// `google.protobuf.Edition`, or 0.
+    /// An unsupported syntax or edition. `syntax` is as written and can be empty. `edition` is a
+    /// `google.protobuf.Edition` value, or 0 if unset.
     #[error("syntax={syntax}, edition={}", edition_name(*edition))]
     Language { syntax: Box<str>, edition: i32 },
     /// A message with extension ranges or the MessageSet wire format.
     #[error("extension range or MessageSet")]
     Extensible,
-    /// A feature or a value that the reference runtime does not know, in the broker's words.
+    /// A feature or value unknown to the reference runtime. Contains the broker's error message.
     #[error("{0}")]
     Feature(String),
-    /// An enum that is open, although the Java runtime treats it as closed in this field.
+    /// An open enum that the Java runtime treats as closed for this field.
     #[error("Java legacy closed-enum behavior differs from enum openness")]
     LegacyClosedEnum,
 }
 
-/// The values of `google.protobuf.Edition` that the reference runtime knows.
+/// The `google.protobuf.Edition` values known to the reference runtime.
 const EDITIONS: [(i32, &str); 14] = [
     (EDITION_UNKNOWN, "EDITION_UNKNOWN"),
     (1, "EDITION_1_TEST_ONLY"),
@@ -63,7 +61,6 @@ const EDITIONS: [(i32, &str); 14] = [
     (i32::MAX, "EDITION_MAX"),
 ];
 
-/// Whether the reference runtime knows a value of `google.protobuf.Edition` with this number.
 pub fn is_known_edition(number: i32) -> bool {
     EDITIONS.iter().any(|(known, _)| *known == number)
 }
@@ -76,8 +73,8 @@ fn edition_name(number: i32) -> &'static str {
     }
 }
 
-/// Returns the edition whose defaults apply to a file: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`].
-/// For every feature that matters to readers, later editions have the defaults of 2023.
+/// Returns the edition whose defaults apply to `file`: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`].
+/// Later editions keep the 2023 defaults for every feature that affects decoding.
 pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
     match (&*file.syntax, file.edition) {
         ("editions", Some(PROTO2)) => PROTO2,
@@ -87,7 +84,7 @@ pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
     }
 }
 
-/// Returns the number of the file's syntax or edition in `google.protobuf.Edition`.
+/// Returns the `google.protobuf.Edition` value for the file's syntax or edition.
 pub fn exact_edition_of(file: &FileDescriptor<'_>) -> i32 {
     match file.edition {
         Some(edition) if file.syntax == "editions" => edition,
@@ -95,8 +92,8 @@ pub fn exact_edition_of(file: &FileDescriptor<'_>) -> i32 {
     }
 }
 
-/// Returns the name of the file's edition if the reference runtime refuses to build it (contract,
-/// section 4).
+/// Returns the name of the file's edition if the reference runtime rejects it (contract, section
+/// 4).
 pub fn rejected_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
     if file.syntax != "editions" {
         return None;
@@ -118,7 +115,7 @@ pub fn unsupported_language(file: &FileDescriptor<'_>) -> Option<Unsupported> {
     }
 }
 
-/// Returns the usual name of the file's syntax or edition, such as `proto3` or `edition 2023`.
+/// Returns the display name of the file's syntax or edition, such as `proto3` or `edition 2023`.
 pub fn dialect(file: &FileDescriptor<'_>) -> String {
     match (&*file.syntax, file.edition) {
         ("editions", Some(edition)) => edition_name(edition).replace("EDITION_", "edition "),
@@ -130,16 +127,15 @@ pub fn dialect(file: &FileDescriptor<'_>) -> String {
     }
 }
 
-/// A feature that the reference runtime knows.
+/// A feature known to the reference runtime.
 #[derive(Clone, Copy)]
 pub struct FeatureDefinition {
-    /// Its name in a source.
     pub name: &'static str,
-    /// The names of its values, starting with 0. An empty name is a gap in the numbers.
+    /// Value names, indexed by number. Unused numbers have an empty name.
     pub values: &'static [&'static str],
 }
 
-/// The features of `google.protobuf.FeatureSet`, in the order of their numbers, starting with 1.
+/// The fields of `google.protobuf.FeatureSet`, ordered by number starting at 1.
 pub static FEATURES: [FeatureDefinition; 9] = [
     FeatureDefinition {
         name: "field_presence",
@@ -199,10 +195,9 @@ pub static FEATURES: [FeatureDefinition; 9] = [
     },
 ];
 
-/// The values of a feature that is a `bool`.
 const BOOLEAN: &[&str] = &["false", "true"];
 
-/// The features of `pb.JavaFeatures`, in the order of their numbers, starting with 1.
+/// The fields of `pb.JavaFeatures`, ordered by number starting at 1.
 pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
     FeatureDefinition {
         name: "legacy_closed_enum",
@@ -229,8 +224,8 @@ pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
 /// The field of `google.protobuf.FeatureSet` that contains the Java features.
 pub const JAVA: u32 = 1001;
 
-// The numbers of the values that matter to readers, which are indices in the tables above.
-// `PLACEHOLDER` stands for `FIELD_PRESENCE_UNKNOWN`, `ENUM_TYPE_UNKNOWN` and so on.
+// Feature values, as indices into the `values` lists above. `PLACEHOLDER` is the zero value of each
+// enum, such as `FIELD_PRESENCE_UNKNOWN` or `ENUM_TYPE_UNKNOWN`.
 const PLACEHOLDER: usize = 0;
 const IMPLICIT: usize = 2;
 const LEGACY_REQUIRED: usize = 3;
@@ -244,7 +239,7 @@ const STRICT: usize = 4;
 const FALSE: usize = 0;
 const TRUE: usize = 1;
 
-/// The features that apply to an element.
+/// An element's resolved features.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -285,8 +280,8 @@ impl Features {
         }
     }
 
-    /// Returns these inherited features, overridden with those that an element sets in its encoded
-    /// `FeatureSet`. Features and values that the reference runtime does not know change nothing.
+    /// Applies an element's encoded `FeatureSet` on top of the inherited features in `self`.
+    /// Ignores features and values unknown to the reference runtime.
     #[must_use]
     pub fn merge(mut self, encoded: &[u8]) -> Self {
         use FeatureFamily::{Core, Java};
@@ -315,7 +310,7 @@ impl Features {
     }
 }
 
-/// The visibility of the messages and enums of a file that have neither `export` nor `local`.
+/// The visibility of messages and enums declared without `export` or `local`.
 #[derive(Clone, Copy)]
 pub struct DefaultVisibility {
     pub top_level: Visibility,
@@ -323,7 +318,8 @@ pub struct DefaultVisibility {
 }
 
 impl DefaultVisibility {
-    /// Returns what the feature `default_symbol_visibility` of a file says, or else its edition.
+    /// Resolves the file's `default_symbol_visibility` feature, falling back to the edition's
+    /// default.
     pub fn of(file: &FileDescriptor<'_>) -> Self {
         use Visibility::{Exported, Local};
 
@@ -347,8 +343,7 @@ impl DefaultVisibility {
     }
 }
 
-/// Returns the first feature in an encoded feature set that the contract does not cover, or `None`
-/// if it covers all of them.
+/// Returns the first feature in `encoded` that the contract does not cover, if any.
 pub fn unsupported(encoded: &[u8]) -> Option<Box<Unsupported>> {
     let settings = read_feature_set(encoded);
     if settings.is_empty() {
@@ -358,8 +353,8 @@ pub fn unsupported(encoded: &[u8]) -> Option<Box<Unsupported>> {
     Some(Box::new(Unsupported::Feature(detail)))
 }
 
-/// Returns the broker's message for the first of the settings that the contract does not cover, or
-/// `None` if it covers all. The order of the checks is part of the contract ("Feature sets").
+/// Returns the broker's error message for the first unsupported setting, if any. The order of the
+/// checks is part of the contract ("Feature sets").
 fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
     use FeatureFamily::{Core, Java};
 
@@ -367,8 +362,8 @@ fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
         return Some(format!("unknown FeatureSet field {number}"));
     }
 
-    // A feature that affects readers must not be set to its placeholder value, such as
-    // `ENUM_TYPE_UNKNOWN`. These features are the first ones in `FEATURES`.
+    // Features that affect decoding, which come first in `FEATURES`, must not be set to a
+    // placeholder such as `ENUM_TYPE_UNKNOWN`.
     let affecting_readers = feature_set::FIELD_PRESENCE..=feature_set::MESSAGE_ENCODING;
     for (number, feature) in affecting_readers.zip(&FEATURES) {
         if last_value(settings, Core, number) == Some(PLACEHOLDER) {
@@ -385,8 +380,7 @@ fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
     None
 }
 
-/// Returns the smallest number of a feature that the reference runtime does not know, or that has a
-/// value that it does not know.
+/// Returns the lowest field number whose feature or value is unknown to the reference runtime.
 fn smallest_unrecognized(settings: &[FeatureSetting], family: FeatureFamily) -> Option<u32> {
     settings
         .iter()
@@ -395,7 +389,7 @@ fn smallest_unrecognized(settings: &[FeatureSetting], family: FeatureFamily) -> 
         .min()
 }
 
-/// Returns the value that counts for a feature: the last one that the reference runtime knows.
+/// Returns a feature's effective value: the last one recognized by the reference runtime.
 fn last_value(settings: &[FeatureSetting], family: FeatureFamily, number: u32) -> Option<usize> {
     settings
         .iter()
@@ -404,18 +398,16 @@ fn last_value(settings: &[FeatureSetting], family: FeatureFamily, number: u32) -
         .find_map(|setting| setting.value)
 }
 
-/// One feature that is set in an encoded feature set.
+/// A single entry in an encoded feature set.
 struct FeatureSetting {
     family: FeatureFamily,
-    /// The field number of the feature in the message of its family.
+    /// The feature's field number within `family`.
     number: u32,
-    /// The number of the value. `None` if the reference runtime does not know the feature or the
-    /// value.
+    /// `None` if the reference runtime does not recognize the feature or its value.
     value: Option<usize>,
 }
 
 impl FeatureSetting {
-    /// Decodes a record of the message that declares the features of `family`.
     fn decode(family: FeatureFamily, record: WireRecord<'_>) -> Self {
         let definition = family.feature(record.number);
         Self {
@@ -436,7 +428,7 @@ pub enum FeatureFamily {
 }
 
 impl FeatureFamily {
-    /// Returns the feature with a field number, if the reference runtime knows it.
+    /// Looks up a known feature by field number.
     fn feature(self, number: u32) -> Option<&'static FeatureDefinition> {
         let index = number.checked_sub(1)? as usize;
         match self {
@@ -447,7 +439,8 @@ impl FeatureFamily {
 }
 
 impl FeatureDefinition {
-    /// Returns the number of an encoded value of this feature, if the reference runtime knows it.
+    /// Decodes a value of this feature. Returns `None` if the reference runtime does not recognize
+    /// it.
     fn known_value(&self, encoded: WireValue<'_>) -> Option<usize> {
         let WireValue::Varint(varint) = encoded else {
             return None;
@@ -462,11 +455,10 @@ impl FeatureDefinition {
     }
 }
 
-/// Lists the features that are set in an encoded `FeatureSet`, in order, including those in the
-/// message of Java features that is nested in it.
+/// Decodes the settings in a `FeatureSet` in order, including nested Java features.
 fn read_feature_set(encoded: &[u8]) -> Vec<FeatureSetting> {
     let mut settings = Vec::new();
-    // Reading stops at malformed bytes, which no compiler writes.
+    // Stop at malformed data, which compilers never emit.
     for record in WireReader::new(encoded).well_formed_records() {
         if let (JAVA, WireValue::Bytes(java_message)) = (record.number, record.value) {
             for java_record in WireReader::new(java_message).well_formed_records() {

@@ -1,12 +1,12 @@
-//! Descriptors: what one file declares, before any name is resolved.
+//! Descriptors, which hold a single file's declarations before name resolution.
 //!
-//! Sources are parsed into descriptors, and descriptor sets are decoded into them, so the linker
-//! treats both alike. Features and default values stay as they are encoded. [`features`] and
-//! [`defaults`] say what they mean.
+//! Both source files and descriptor sets are converted to descriptors, so the linker handles them
+//! identically. Features and default values remain encoded, and are interpreted by [`features`] and
+//! [`defaults`].
 //!
-//! Three terms are used throughout. The *broker* is Pulsar's broker, whose verdicts we reproduce.
-//! The *reference runtime* is protobuf-java, the library that the broker reads descriptors with.
-//! The *contract* is `docs/contributing/contract.md`, which specifies what the broker does.
+//! Three terms are used throughout. The *broker* is the Pulsar broker, whose verdicts we reproduce.
+//! The *reference runtime* is protobuf-java, which the broker uses to read descriptors. The
+//! *contract* is `docs/contributing/contract.md`, which specifies the broker's behavior.
 
 pub mod wire;
 pub mod numbers;

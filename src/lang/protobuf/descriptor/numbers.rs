@@ -1,6 +1,6 @@
-//! The field numbers of `google/protobuf/descriptor.proto`, with a module for each message.
+//! Field numbers from `google/protobuf/descriptor.proto`, with one module per message.
 //!
-//! The constants are named like the fields in that file. Only those that are used are listed.
+//! Constants are named after their fields. Unused fields are omitted.
 
 /// `FileDescriptorSet`.
 pub mod set {
@@ -44,7 +44,7 @@ pub mod message {
 pub mod range {
     pub const START: u32 = 1;
     pub const END: u32 = 2;
-    /// Only an `ExtensionRange` has it.
+    /// `ExtensionRange` only.
     pub const OPTIONS: u32 = 3;
 }
 

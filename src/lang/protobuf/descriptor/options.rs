@@ -1,8 +1,8 @@
-//! The options of declarations, as they were written.
+//! Compact storage for uninterpreted options.
 //!
-//! There are many of them, and few ever change. So they stay bytes, and `protobuf::options` only
-//! reads them where two versions differ. The files that define them are often not at hand. The
-//! options that rules understand are recognized by name in sources, and by number in descriptors.
+//! Options are numerous and rarely change, so they are stored as raw bytes and `protobuf::options`
+//! decodes them only where two versions differ. Their definitions are often unavailable, so the
+//! options used by rules are recognized by name in source files and by number in descriptors.
 
 use std::fmt;
 use std::hash::BuildHasher as _;
@@ -15,8 +15,8 @@ use super::wire::{WireReader, WireRecord, to_int32};
 use crate::model::to_u32;
 use crate::wording;
 
-/// A kind of declaration that has options. `File` stands for `FileOptions` in `descriptor.proto`,
-/// and so on.
+/// The kind of declaration an option applies to. `File` corresponds to `FileOptions` in
+/// `descriptor.proto`, and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, FromRepr, IntoStaticStr)]
 #[repr(u8)]
 pub enum OptionTarget {
@@ -31,20 +31,18 @@ pub enum OptionTarget {
     ExtensionRange,
 }
 
-/// The option with the HTTP routes of a method.
+/// The option that defines a method's HTTP routes.
 pub const HTTP: &str = "(google.api.http)";
 
-/// A custom option that rules understand, and how to recognize it.
+/// A custom option that rules can interpret.
 pub struct KnownOption {
-    /// The kind of declaration that can have the option.
     pub target: OptionTarget,
-    /// Its full name in parentheses.
+    /// The full name, in parentheses.
     pub name: &'static str,
-    /// Its field number in the options message of the target, such as `FieldOptions`.
+    /// The field number in the target's options message, such as `FieldOptions`.
     pub number: u32,
 }
 
-/// Makes a row of [`KNOWN_OPTIONS`].
 const fn known(target: OptionTarget, name: &'static str, number: u32) -> KnownOption {
     KnownOption {
         target,
@@ -53,8 +51,8 @@ const fn known(target: OptionTarget, name: &'static str, number: u32) -> KnownOp
     }
 }
 
-/// The custom options that rules understand. However a source spells their names, they are stored
-/// under these.
+/// The custom options that rules can interpret. They are always stored under these canonical names,
+/// regardless of their spelling in the source.
 pub static KNOWN_OPTIONS: [KnownOption; 10] = [
     known(OptionTarget::Method, HTTP, 72_295_728),
     known(OptionTarget::Field, "(buf.validate.field)", 1159),
@@ -73,10 +71,11 @@ pub fn without_parentheses(option: &str) -> Option<&str> {
     option.strip_prefix('(')?.strip_suffix(')')
 }
 
-/// Returns the last step of the path that leads to the position of a file's option.
+/// Returns the last component of a file option's descriptor path.
 ///
-/// That is its number in `FileOptions`. A source does not tell the number of a custom option, so a
-/// hash of its simple name stands in for it. A collision would only point at the wrong line.
+/// This is normally its field number in `FileOptions`. Source text does not include the number of a
+/// custom option, so a hash of its simple name is used instead. At worst, a collision points at the
+/// wrong line.
 pub fn file_option_tag(name: &str) -> i32 {
     match name {
         "java_package" => 1,
@@ -110,23 +109,22 @@ pub fn file_option_tag(name: &str) -> i32 {
     }
 }
 
-/// The options of one declaration, except those that it has as attributes, such as `deprecated`.
-/// `==` compares how they are written, not what they mean.
+/// A declaration's raw options, excluding those with a dedicated descriptor field, such as
+/// `deprecated`. Equality is syntactic, not semantic.
 ///
-/// To save memory, they share one buffer. Its first byte is the [`OptionTarget`]. Then each option
-/// has a byte for its [`OptionForm`], its length as four bytes in little-endian order, and its
-/// content.
+/// To save memory, all options share one buffer, whose first byte is the [`OptionTarget`]. Each
+/// entry consists of an [`OptionForm`] byte, a little-endian `u32` length and the content.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
 pub struct WrittenOptions(Option<Box<Vec<u8>>>);
 
-/// The size of what comes before the content of an option in [`WrittenOptions`].
+/// The size of an entry header in [`WrittenOptions`].
 const HEADER_SIZE: usize = 5;
 
-/// Ends the name of an option or of a range in [`WrittenOptions`]. No name contains it.
+/// Terminates an option or range name in [`WrittenOptions`]. Cannot occur within a name.
 const END_OF_NAME: u8 = 0;
 
-/// Which variant of [`WrittenOption`] is stored.
+/// The stored discriminant of a [`WrittenOption`].
 #[derive(Clone, Copy, FromRepr)]
 #[repr(u8)]
 enum OptionForm {
@@ -135,28 +133,28 @@ enum OptionForm {
     InRange,
 }
 
-/// One statement of a source that sets an option, or one record of a descriptor that does.
+/// A single option assignment from a source file or descriptor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WrittenOption<'a> {
-    /// An option of a source.
+    /// An option from a source file.
     Text {
         /// `go_package`, or `(google.api.http)`.
         name: &'a str,
-        /// What follows the name: `.get = "/v1/orders"`.
+        /// The text after the name, such as `.get = "/v1/orders"`.
         rest: &'a [u8],
     },
-    /// A field of an options message, with its tag. It may be malformed.
+    /// An encoded field of an options message, including its tag. May be malformed.
     Encoded(&'a [u8]),
-    /// The options of extension ranges, which are kept with those of their message.
+    /// Extension range options, which are stored on the enclosing message.
     InRange {
-        /// The first number of each of the ranges: `100, 500`.
+        /// The start of each range, such as `100, 500`.
         starts: &'a str,
         options: OptionList<'a>,
     },
 }
 
 impl<'a> WrittenOption<'a> {
-    /// Returns the number and the value of an encoded option, unless it is malformed.
+    /// Decodes an `Encoded` option. Returns `None` for malformed data and other variants.
     pub fn record(self) -> Option<WireRecord<'a>> {
         match self {
             Self::Encoded(bytes) => WireReader::new(bytes).next_record().ok()?,
@@ -166,11 +164,9 @@ impl<'a> WrittenOption<'a> {
 }
 
 impl WrittenOptions {
-    /// No options.
     pub const NONE: Self = Self(None);
 
-    /// Appends an option of a declaration of the kind `target` to the buffer: its form, its length,
-    /// its name and its content. The first byte of the whole buffer is the target.
+    /// Appends an entry for `option`. `target` is written only once, at the start of the buffer.
     pub fn add(&mut self, target: OptionTarget, option: WrittenOption<'_>) {
         let (form, name, content) = match option {
             WrittenOption::Text { name, rest } => (OptionForm::Text, name, rest),
@@ -185,7 +181,7 @@ impl WrittenOptions {
             buffer.push(target as u8);
         }
 
-        // The length is filled in at the end, because text is copied without its indentation.
+        // Backpatch the length, since it is not known until indentation has been stripped.
         buffer.push(form as u8);
         let length_start = buffer.len();
         buffer.extend(0u32.to_le_bytes());
@@ -194,7 +190,7 @@ impl WrittenOptions {
         buffer.extend(name.as_bytes());
         buffer.push(END_OF_NAME);
         if let OptionForm::Text = form {
-            // Strings do not span lines, so indentation means nothing.
+            // Strings cannot span lines, so indentation is never significant.
             for line in content.split_inclusive(|byte| *byte == b'\n') {
                 buffer.extend(line.trim_ascii_start());
             }
@@ -206,7 +202,7 @@ impl WrittenOptions {
         buffer[length_start..name_start].copy_from_slice(&length.to_le_bytes());
     }
 
-    /// Adds the `options` of some extension ranges to these, which belong to their message.
+    /// Adds the `options` of the extension `ranges` to the enclosing message's options.
     pub fn add_in_ranges(&mut self, ranges: &[(i32, i32)], options: &Self) {
         if options.is_empty() {
             return;
@@ -219,7 +215,7 @@ impl WrittenOptions {
         self.add(OptionTarget::Message, option);
     }
 
-    /// Returns the options in the order in which they were written.
+    /// Returns the options in source order.
     pub fn list(&self) -> OptionList<'_> {
         match self.as_written() {
             Some([_target, options @ ..]) => OptionList(options),
@@ -227,7 +223,7 @@ impl WrittenOptions {
         }
     }
 
-    /// Whether one of the [`KNOWN_OPTIONS`] is among them. This does not read any value.
+    /// Whether the [`KNOWN_OPTIONS`] entry `known_name` is set. Does not parse any values.
     pub fn contains(&self, known_name: &str) -> bool {
         self.list().iter().any(|option| match option {
             WrittenOption::Text { name, .. } => name == known_name,
@@ -241,18 +237,17 @@ impl WrittenOptions {
         })
     }
 
-    /// Whether there are no options.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Returns the kind of declaration that has these options, or `None` if there are no options.
+    /// Returns the kind of declaration the options belong to, or `None` if empty.
     pub fn target(&self) -> Option<OptionTarget> {
         OptionTarget::from_repr(*self.as_written()?.first()?)
     }
 
-    /// Returns the raw buffer, or `None` if there are no options. Declarations with the same buffer
-    /// have the same options, which is much cheaper to check than what the options mean.
+    /// Returns the raw buffer, or `None` if empty. Equal buffers imply equal options, and are much
+    /// cheaper to compare than parsed values.
     pub fn as_written(&self) -> Option<&[u8]> {
         self.0.as_deref().map(Vec::as_slice)
     }
@@ -263,7 +258,7 @@ impl WrittenOptions {
 pub struct OptionList<'a>(&'a [u8]);
 
 impl<'a> OptionList<'a> {
-    /// Returns the options in the order in which they were written.
+    /// Iterates over the options in source order.
     pub fn iter(self) -> impl Iterator<Item = WrittenOption<'a>> {
         let mut remaining = self.0;
         std::iter::from_fn(move || {
@@ -291,18 +286,19 @@ impl<'a> OptionList<'a> {
     }
 }
 
-/// The value of an option, or of a field in one.
+/// The value of an option or one of its subfields.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OptionValue {
     /// A number, `true`, `false`, or the name of an enum value.
     Word(String),
     /// A string or bytes.
     Text(Vec<u8>),
-    /// Fields by name. Extensions have parentheses, and a list has an entry for each item.
+    /// Named fields. Extension names are parenthesized, and lists are flattened to one entry per
+    /// item.
     Message(Vec<(String, OptionValue)>),
 }
 
-/// A value of `google.api.field_behavior` (AIP-203) that says something about a field.
+/// A non-default value of `google.api.field_behavior` (AIP-203).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, FromRepr, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum Behavior {
@@ -316,28 +312,27 @@ pub enum Behavior {
 }
 
 impl Behavior {
-    /// Returns the bit that stands for this behavior in [`Behaviors`].
+    /// Returns this behavior's mask in [`Behaviors`].
     fn bit(self) -> u8 {
         1 << (self as u8 - 1)
     }
 }
 
-/// The behaviors of a field. Some APIs have them on most fields, so they are kept as bits, and not
-/// as text.
+/// A field's behaviors. Stored as a bit set rather than text, because some APIs annotate most of
+/// their fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Behaviors(u8);
 
 impl Behaviors {
-    /// The name of the option in a source.
     pub const OPTION_NAME: &str = "(google.api.field_behavior)";
 
     /// The number of the option in `google.protobuf.FieldOptions`.
     pub const OPTION_NUMBER: u32 = 1052;
 
-    /// The values that only spell out what is implied, in the order of their numbers.
+    /// The values equivalent to the default, indexed by number.
     const IMPLIED: [&str; 2] = ["FIELD_BEHAVIOR_UNSPECIFIED", "OPTIONAL"];
 
-    /// Adds the behavior with this name. Returns whether there is one.
+    /// Adds a behavior by name. Returns `false` if the name is unknown.
     pub fn add_by_name(&mut self, name: &str) -> bool {
         let Ok(behavior) = name.parse::<Behavior>() else {
             return Self::IMPLIED.contains(&name);
@@ -346,7 +341,7 @@ impl Behaviors {
         true
     }
 
-    /// Adds the behavior with this number. Returns whether there is one.
+    /// Adds a behavior by number. Returns `false` if the number is unknown.
     pub fn add_by_number(&mut self, number: i32) -> bool {
         let Ok(number) = usize::try_from(number) else {
             return false;
@@ -358,7 +353,6 @@ impl Behaviors {
         true
     }
 
-    /// Whether the field has a behavior.
     pub fn has(self, behavior: Behavior) -> bool {
         self.0 & behavior.bit() != 0
     }

@@ -1,8 +1,9 @@
-//! The messages of `descriptor.proto` that describe a schema, before any name is resolved.
+//! Rust equivalents of the `descriptor.proto` messages, with names still unresolved.
 //!
-//! Parsed sources and decoded descriptor sets both become these structs. They keep everything but
-//! comments and positions, and borrow from the input. A schema may have millions of them, so rarely
-//! used parts are boxed. Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
+//! The parser and the descriptor set decoder both produce these structs. They borrow from the input
+//! and retain everything except comments and spans. A schema can contain millions of them, so
+//! rarely used fields are boxed. Invalid UTF-8 is replaced with U+FFFD, as in the reference
+//! runtime.
 
 use std::borrow::Cow;
 
@@ -29,45 +30,37 @@ pub struct FileDescriptor<'a> {
     pub messages: Vec<MessageDescriptor<'a>>,
     /// Top-level enums.
     pub enums: Vec<EnumDescriptor<'a>>,
-    /// Services.
     pub services: Vec<ServiceDescriptor<'a>>,
     /// Top-level extension fields.
     pub extensions: Vec<FieldDescriptor<'a>>,
-    /// The option `java_string_check_utf8`.
     pub java_string_check_utf8: Option<bool>,
-    /// The feature set of the file.
     pub features: EncodedFeatures,
     /// As written: empty, `proto2`, `proto3`, `editions` or an unknown word.
     pub syntax: Cow<'a, str>,
-    /// The number of the `google.protobuf.Edition`.
+    /// The `google.protobuf.Edition` value.
     pub edition: Option<i32>,
-    /// What it was read from.
     pub format: FileFormat,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
-/// What a file was read from.
+/// The input format of a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FileFormat {
-    /// An encoded `FileDescriptorProto`. Its options have numbers, and compilers leave out those
-    /// that only they need.
+    /// An encoded `FileDescriptorProto`. Options are identified by number, and compile-time options
+    /// have been stripped.
     #[default]
     Descriptor,
-    /// The text of a `.proto` file. Its options have names.
+    /// `.proto` source text. Options are identified by name.
     Source,
 }
 
 /// Whether other files can use a message or enum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, strum::Display)]
 pub enum Visibility {
-    /// They can.
     #[default]
     #[strum(to_string = "export")]
     Exported,
-    /// Only its own file can.
     #[strum(to_string = "local")]
     Local,
 }
@@ -75,7 +68,6 @@ pub enum Visibility {
 /// `google.protobuf.DescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// Fields in declaration order.
     pub fields: Vec<FieldDescriptor<'a>>,
@@ -85,29 +77,24 @@ pub struct MessageDescriptor<'a> {
     pub messages: Vec<MessageDescriptor<'a>>,
     /// Nested enums.
     pub enums: Vec<EnumDescriptor<'a>>,
-    /// The start and end of each range of extension numbers. The end is not part of the range.
+    /// Half-open `(start, end)` ranges.
     pub extension_ranges: Vec<(i32, i32)>,
-    /// Oneofs, including the synthetic ones of proto3 `optional` fields.
+    /// Oneofs, including synthetic oneofs for proto3 `optional` fields.
     pub oneofs: Vec<OneofDescriptor<'a>>,
-    /// The start and end of each range of reserved numbers. The end is not part of the range.
+    /// Half-open `(start, end)` ranges.
     pub reserved_ranges: Vec<(i32, i32)>,
-    /// Reserved field names.
     pub reserved_names: Vec<Cow<'a, str>>,
-    /// The option `message_set_wire_format`.
     pub message_set_wire_format: bool,
-    /// The option `map_entry`, which compilers set on the message of a map field.
+    /// Set by the compiler on the entry message of a map field.
     pub map_entry: bool,
-    /// The feature set of the message.
     pub features: EncodedFeatures,
-    /// The keyword `export` or `local`, if it has one.
+    /// The explicit `export` or `local` modifier, if any.
     pub visibility: Option<Visibility>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
-/// Converts the ranges of a [`MessageDescriptor`], which exclude their end, to inclusive ones.
+/// Converts the half-open ranges of a [`MessageDescriptor`] to inclusive ranges.
 pub fn to_inclusive(ranges: &[(i32, i32)]) -> impl Iterator<Item = (i32, i32)> {
     ranges
         .iter()
@@ -117,14 +104,12 @@ pub fn to_inclusive(ranges: &[(i32, i32)]) -> impl Iterator<Item = (i32, i32)> {
 /// `google.protobuf.FieldDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FieldDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// The field number, or 0 if it is not set.
     pub number: i32,
-    /// `optional`, `required` or `repeated`.
     pub label: Option<Label>,
-    /// The type. Sources do not say whether a type name is a message or an enum, and unknown
-    /// types count as missing.
+    /// `None` for unknown types, and for named types in source files, which could be either
+    /// messages or enums.
     pub kind: Option<Kind>,
     /// The name of a message or enum. Absolute names start with a dot.
     pub type_name: Option<Cow<'a, str>>,
@@ -132,27 +117,23 @@ pub struct FieldDescriptor<'a> {
     pub extendee: Option<Box<Cow<'a, str>>>,
     /// The default value as text.
     pub default: Option<Box<Cow<'a, str>>>,
-    /// The name in JSON, unless it is the default.
+    /// The JSON name, if it differs from the default.
     pub json_name: Option<Box<Cow<'a, str>>>,
-    /// The index of its oneof in the message.
+    /// The index of the containing oneof within the message.
     pub oneof_index: Option<i32>,
     /// Whether this is an `optional` field in proto3, the only member of a synthetic oneof.
     pub proto3_optional: bool,
-    /// The option `packed`.
     pub packed: Option<bool>,
-    /// The feature set of the field.
     pub features: EncodedFeatures,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
-    /// The option `google.api.field_behavior`.
+    /// The `google.api.field_behavior` option.
     pub behaviors: Behaviors,
 }
 
 impl<'a> FieldDescriptor<'a> {
-    /// Sets the JSON name, unless it is the default one or the field is an extension, which cannot
-    /// have a custom JSON name. Call this after `name` and `extendee` are set.
+    /// Sets a custom JSON name. Ignores names that match the default, and names on extensions,
+    /// which cannot have one. Call this after setting `name` and `extendee`.
     pub fn set_json_name(&mut self, json_name: Option<Cow<'a, str>>) {
         self.json_name = match json_name {
             None => None,
@@ -163,7 +144,7 @@ impl<'a> FieldDescriptor<'a> {
     }
 }
 
-/// Returns the JSON name of a field that does not declare one: `unitPrice` for `unit_price`.
+/// Derives a field's default JSON name: `unitPrice` for `unit_price`.
 pub fn default_json_name(name: &str) -> impl Iterator<Item = char> {
     let mut follows_underscore = false;
     name.chars().filter_map(move |letter| {
@@ -182,93 +163,68 @@ pub fn default_json_name(name: &str) -> impl Iterator<Item = char> {
 /// `google.protobuf.OneofDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OneofDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
-    /// The feature set of the oneof.
     pub features: EncodedFeatures,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
 /// `google.protobuf.EnumDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EnumDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// Values in declaration order.
     pub values: Vec<EnumValueDescriptor<'a>>,
-    /// The start and end of each range of reserved numbers. Unlike in messages, the end is part of
-    /// the range.
+    /// Inclusive `(start, end)` ranges, unlike the half-open ranges in messages.
     pub reserved_ranges: Vec<(i32, i32)>,
-    /// Reserved value names.
     pub reserved_names: Vec<Cow<'a, str>>,
-    /// The option `allow_alias`.
     pub allow_alias: bool,
-    /// The feature set of the enum.
     pub features: EncodedFeatures,
-    /// The keyword `export` or `local`, if it has one.
+    /// The explicit `export` or `local` modifier, if any.
     pub visibility: Option<Visibility>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
 /// `google.protobuf.EnumValueDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EnumValueDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// The number, or 0 if it is not set.
     pub number: i32,
-    /// The feature set of the value.
     pub features: EncodedFeatures,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
 /// `google.protobuf.ServiceDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ServiceDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// Methods in declaration order.
     pub methods: Vec<MethodDescriptor<'a>>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
 /// `google.protobuf.MethodDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MethodDescriptor<'a> {
-    /// The simple name.
     pub name: Cow<'a, str>,
     /// The name of the request message.
     pub input: Cow<'a, str>,
     /// The name of the response message.
     pub output: Cow<'a, str>,
-    /// Whether there is a stream of requests.
     pub client_streaming: bool,
-    /// Whether there is a stream of responses.
     pub server_streaming: bool,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
 /// `google.protobuf.FieldDescriptorProto.Label`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, FromRepr)]
 pub enum Label {
-    /// At most one value.
     Optional = 1,
-    /// Exactly one value.
     Required = 2,
-    /// Any number of values.
     Repeated = 3,
 }
 
@@ -309,7 +265,7 @@ impl Kind {
         matches!(self, Self::Message | Self::Group)
     }
 
-    /// How a value is encoded, unless it is in a packed list.
+    /// Returns the wire type of an unpacked value.
     pub fn wire_type(self) -> WireType {
         match self {
             Self::Double | Self::Fixed64 | Self::Sfixed64 => WireType::Fixed64,
@@ -320,7 +276,7 @@ impl Kind {
         }
     }
 
-    /// Whether repeated values may be packed.
+    /// Whether repeated fields of this type can be packed.
     pub fn is_packable(self) -> bool {
         !matches!(
             self,
@@ -329,18 +285,15 @@ impl Kind {
     }
 }
 
-/// How a value is encoded.
+/// A value's encoding on the wire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WireType {
-    /// A number of variable length.
     Varint,
-    /// Eight bytes.
     Fixed64,
-    /// A length, and that many bytes.
+    /// Length-prefixed bytes.
     Length,
-    /// Fields between a start and an end.
+    /// Fields delimited by start and end tags.
     Group,
-    /// Four bytes.
     Fixed32,
 }
 
@@ -350,8 +303,8 @@ pub enum WireType {
 pub struct EncodedFeatures(Option<Box<Vec<u8>>>);
 
 impl EncodedFeatures {
-    /// Merges another encoded feature set into this one. In the wire format, joining the bytes of
-    /// two messages merges them.
+    /// Merges `encoded` into this feature set. In the wire format, concatenating two messages
+    /// merges them.
     pub fn extend(&mut self, encoded: &[u8]) {
         if !encoded.is_empty() {
             self.0.get_or_insert_default().extend_from_slice(encoded);
@@ -367,18 +320,18 @@ impl EncodedFeatures {
     }
 }
 
-/// A declaration in a scope whose full name has this many bytes counts one extra time.
+/// The scope name length, in bytes, at which each declaration in the scope counts twice.
 const LONG_SCOPE: usize = 128;
 
-/// A package whose name has this many bytes counts as one extra declaration.
+/// The package name length, in bytes, that costs one extra declaration.
 const LONG_PACKAGE: usize = 32;
 
 impl FileDescriptor<'_> {
-    /// Returns how many extra declarations the long names in this file count as, towards the limit
-    /// on declarations. It is 0 for names of a usual length.
+    /// Returns the extra cost of long names toward the declaration limit. This is 0 for typical
+    /// files.
     ///
-    /// Long names are expensive: each full name repeats the names of all enclosing scopes, and each
-    /// use of a name is looked up in all of them.
+    /// Long names are expensive because every full name repeats its enclosing scopes, and every
+    /// reference is looked up in each of those scopes.
     pub fn cost_of_long_names(&self) -> usize {
         let package_length = self.package.len();
 
@@ -394,8 +347,8 @@ impl FileDescriptor<'_> {
     }
 }
 
-/// Returns the cost of the long names of some messages and enums, and of everything inside them.
-/// They are declared in a scope whose full name has `scope_length` bytes.
+/// Recursively sums the long-name cost of `messages` and `enums`. `scope_length` is the byte length
+/// of the enclosing scope's full name.
 fn cost_of_types(
     messages: &[MessageDescriptor<'_>],
     enums: &[EnumDescriptor<'_>],
@@ -420,8 +373,8 @@ fn cost_of_types(
     cost
 }
 
-/// Returns the cost of a number of declarations in a scope whose full name has `scope_length`
-/// bytes. It grows with the square of that length.
+/// Returns the extra cost of a scope's declarations, which is quadratic in the length of its full
+/// name.
 fn cost_in_scope(declarations: usize, scope_length: usize) -> usize {
     let cost_of_each = (scope_length / LONG_SCOPE).saturating_pow(2);
     cost_of_each.saturating_mul(declarations)

@@ -1,16 +1,16 @@
-//! The Protobuf wire format, read as protobuf-java reads it.
+//! A Protobuf wire format reader that matches protobuf-java.
 //!
-//! An encoded message is a sequence of records, each with a field number and a value.
-//! [`WireReader`] yields them in order. It exists because generated decoders behave differently
-//! from protobuf-java, which ignores known fields with an unexpected wire type, and rejects
-//! messages and groups that are nested more than 100 levels deep.
+//! An encoded message is a sequence of records, each with a field number and a value, which
+//! [`WireReader`] yields in order. Generated decoders are unsuitable because they differ from
+//! protobuf-java, which ignores known fields with an unexpected wire type and rejects nesting
+//! deeper than 100 levels.
 
 use crate::model::Result;
 
-/// How deep messages and groups may nest. This is the default limit of protobuf-java.
+/// The maximum nesting depth of messages and groups, matching protobuf-java's default.
 const MAX_DEPTH: u32 = 100;
 
-/// A varint has seven bits in each byte, so 64 bits need ten bytes.
+/// A varint stores seven bits per byte, so 64 bits take ten bytes.
 const MAX_VARINT_BYTES: u32 = 10;
 
 /// The bit that is set in all bytes of a varint except the last.
@@ -24,15 +24,15 @@ const START_GROUP: u32 = 3;
 const END_GROUP: u32 = 4;
 const FIXED32: u32 = 5;
 
-const TRUNCATED_NUMBER: &str = "the bytes end inside a number";
+const TRUNCATED_NUMBER: &str = "truncated number";
 
 /// Reads the records of one encoded message, in order.
 #[derive(Clone)]
 pub struct WireReader<'a> {
     bytes: &'a [u8],
-    /// How many of the bytes were read.
+    /// The number of bytes consumed.
     offset: usize,
-    /// How many messages and groups are around the next record, not counting the outermost.
+    /// The current nesting depth, which is 0 in the top-level message.
     depth: u32,
 }
 
@@ -48,24 +48,23 @@ pub struct WireRecord<'a> {
 pub enum WireValue<'a> {
     Varint(u64),
     Fixed64(u64),
-    /// A string, bytes, a message or a packed list, without its length.
+    /// A string, bytes, message or packed list, without the length prefix.
     Bytes(&'a [u8]),
     /// The contents of a group, without its end tag.
     Group(&'a [u8]),
     Fixed32(u64),
 }
 
-/// Why bytes are not an encoded message.
+/// An error caused by malformed wire data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{problem} at byte {offset}")]
 pub struct WireError {
-    /// What is wrong with the bytes.
     pub problem: &'static str,
-    /// The position of the error in the innermost message that contains it.
+    /// The byte offset, relative to the innermost enclosing message.
     pub offset: usize,
 }
 
-/// What comes before the value of a field.
+/// The decoded tag that precedes each value.
 #[derive(Clone, Copy)]
 struct WireTag {
     number: u32,
@@ -73,7 +72,6 @@ struct WireTag {
 }
 
 impl<'a> WireReader<'a> {
-    /// Starts to read a top-level message.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self {
             bytes,
@@ -82,8 +80,7 @@ impl<'a> WireReader<'a> {
         }
     }
 
-    /// Starts to read a message that is the value of a field of this one. Fails if that is nested
-    /// too deeply.
+    /// Creates a reader for a nested message. Fails if the depth limit is exceeded.
     pub fn nested(&self, bytes: &'a [u8]) -> Result<Self, WireError> {
         if self.depth >= MAX_DEPTH {
             return Err(self.error("messages nested more than 100 deep"));
@@ -113,7 +110,7 @@ impl<'a> WireReader<'a> {
             LENGTH_DELIMITED => WireValue::Bytes(self.read_length_delimited()?),
             START_GROUP => WireValue::Group(self.read_group(tag.number)?),
             FIXED32 => WireValue::Fixed32(self.read_fixed(4)?),
-            END_GROUP => return Err(self.error("a group ends without a start")),
+            END_GROUP => return Err(self.error("unmatched end-group tag")),
             _ => return Err(self.error("bad wire type")),
         };
         Ok(Some(WireRecord {
@@ -127,17 +124,15 @@ impl<'a> WireReader<'a> {
         std::iter::from_fn(move || self.next_record().ok().flatten())
     }
 
-    /// Whether all bytes were read.
     pub fn is_at_end(&self) -> bool {
         self.offset == self.bytes.len()
     }
 
-    /// Returns all bytes of the message, including those that were already read.
+    /// Returns the entire message, including bytes already consumed.
     pub fn whole_message(&self) -> &'a [u8] {
         self.bytes
     }
 
-    /// How many bytes were read.
     pub fn position(&self) -> usize {
         self.offset
     }
@@ -163,16 +158,16 @@ impl<'a> WireReader<'a> {
             wire_type: bits & 0b111,
         };
         if tag.number == 0 {
-            return Err(self.error("a field has the number 0"));
+            return Err(self.error("invalid field number 0"));
         }
         Ok(tag)
     }
 
-    /// Reads a number of variable length that has no tag before it.
+    /// Reads a bare varint, with no tag.
     #[inline]
     pub fn read_varint(&mut self) -> Result<u64, WireError> {
         match self.bytes.get(self.offset) {
-            // Most numbers have one byte.
+            // Fast path: most varints are a single byte.
             Some(&byte) if byte < CONTINUATION_BIT => {
                 self.offset += 1;
                 Ok(u64::from(byte))
@@ -181,7 +176,7 @@ impl<'a> WireReader<'a> {
         }
     }
 
-    /// Reads a varint of any length. Each byte has seven bits of it, the lowest ones first.
+    /// Reads a varint of any length, seven bits at a time, least significant first.
     fn read_long_varint(&mut self) -> Result<u64, WireError> {
         let mut value = 0;
         for index in 0..MAX_VARINT_BYTES {
@@ -191,7 +186,7 @@ impl<'a> WireReader<'a> {
                 return Ok(value);
             }
         }
-        Err(self.error("a number has more than ten bytes"))
+        Err(self.error("varint longer than ten bytes"))
     }
 
     /// Reads a little-endian number of `length` bytes.
@@ -204,16 +199,15 @@ impl<'a> WireReader<'a> {
         Ok(value)
     }
 
-    /// Reads a length, and then that many bytes.
     #[inline]
     fn read_length_delimited(&mut self) -> Result<&'a [u8], WireError> {
-        // The reference runtime reads lengths as 32-bit integers and rejects negative ones. Read
-        // as unsigned numbers, such lengths go past the end, so they are rejected here, too.
+        // The reference runtime reads lengths as `int32` and rejects negative values. As unsigned
+        // values they exceed the input size, so we reject them as well.
         let length = self.read_varint()?;
-        self.read_bytes(length, "a length goes past the end")
+        self.read_bytes(length, "length exceeds the remaining input")
     }
 
-    /// Reads `length` bytes. If there are fewer, `problem` is the error.
+    /// Reads `length` bytes, failing with `problem` if the input is truncated.
     #[inline]
     fn read_bytes(&mut self, length: u64, problem: &'static str) -> Result<&'a [u8], WireError> {
         let length = usize::try_from(length).unwrap_or(usize::MAX);
@@ -224,14 +218,14 @@ impl<'a> WireReader<'a> {
         Ok(bytes)
     }
 
-    /// Reads the rest of the group with the field number `number`, whose start tag was just read.
-    /// Returns its contents without the end tag.
+    /// Reads the group with field number `number`, after its start tag. Returns the contents
+    /// without the end tag.
     fn read_group(&mut self, number: u32) -> Result<&'a [u8], WireError> {
         if self.depth >= MAX_DEPTH {
             return Err(self.error("groups nested more than 100 deep"));
         }
 
-        // A group has no length, so its end is only found by reading all records in it.
+        // Groups have no length prefix, so finding the end requires reading every record.
         let group_start = self.offset;
         self.depth += 1;
         while !self.is_at_end() {
@@ -242,17 +236,17 @@ impl<'a> WireReader<'a> {
                 return Ok(&self.bytes[group_start..tag_start]);
             }
 
-            // The tag starts a record inside the group. Go back, and skip that whole record.
+            // Not the end tag, so rewind and skip the whole record.
             self.offset = tag_start;
             self.next_record()?;
         }
-        Err(self.error("the bytes end inside a group"))
+        Err(self.error("truncated group"))
     }
 }
 
 impl WireValue<'_> {
-    /// Returns the numbers in one record of a repeated `int32` field: a single one, or a packed
-    /// list. Records of other wire types have none.
+    /// Decodes one record of a repeated `int32` field, either packed or unpacked. Yields nothing
+    /// for other wire types.
     pub fn int32_values(self) -> impl Iterator<Item = Result<i32, WireError>> {
         // At most one of these two yields anything.
         let mut single = None;
@@ -275,7 +269,7 @@ impl WireValue<'_> {
     }
 }
 
-/// Returns the value that a varint has in a field of the type `int32`, or of an enum.
+/// Interprets a varint as an `int32` or enum value.
 #[expect(
     clippy::cast_possible_truncation,
     reason = "an int32 is the low 32 bits of its varint"
@@ -284,8 +278,8 @@ pub fn to_int32(varint: u64) -> i32 {
     varint as i32
 }
 
-/// Returns the strings or messages that an encoded message has in the field with the number
-/// `wanted`, up to the first malformed byte.
+/// Iterates over the length-delimited values of field `wanted`, stopping at the first malformed
+/// record.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
     let records = WireReader::new(message).well_formed_records();
     records.filter_map(move |record| match record.value {
@@ -336,19 +330,19 @@ mod tests {
     #[test]
     fn malformed_bytes_have_distinct_errors() {
         for (bytes, problem) in [
-            (&[0x08][..], "the bytes end inside a number"),
+            (&[0x08][..], "truncated number"),
             (
                 &[
                     0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff,
                 ],
-                "a number has more than ten bytes",
+                "varint longer than ten bytes",
             ),
-            (&[0x12, 0x05, b'h'], "a length goes past the end"),
-            (&[0x0c], "a group ends without a start"),
-            (&[0x0b, 0x14], "a group ends without a start"),
-            (&[0x0b], "the bytes end inside a group"),
+            (&[0x12, 0x05, b'h'], "length exceeds the remaining input"),
+            (&[0x0c], "unmatched end-group tag"),
+            (&[0x0b, 0x14], "unmatched end-group tag"),
+            (&[0x0b], "truncated group"),
             (&[0x0e], "bad wire type"),
-            (&[0x00], "a field has the number 0"),
+            (&[0x00], "invalid field number 0"),
         ] {
             assert_eq!(read_all(bytes).expect_err("malformed").problem, problem);
         }

@@ -1,7 +1,7 @@
-//! Names for messages and enums that stay valid outside of their pool.
+//! Pool-independent identifiers for messages and enums.
 //!
-//! Ids change whenever a file is linked with other files, as it is in each commit that git
-//! remembers. An address does not, and it tells the copies of a type apart.
+//! Ids change whenever a file is linked with a different set of files, as happens for each commit
+//! in a history search. An address is stable, and still distinguishes copies of a type.
 
 use std::sync::Arc;
 
@@ -12,9 +12,9 @@ use crate::lang::protobuf::schema::{ElementId, Pool, Target};
 /// Where a message or enum is declared.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TypeAddress {
-    /// The name of its file in the pool.
+    /// The file's name in the pool.
     pub file: Arc<str>,
-    /// Its full name.
+    /// The type's full name.
     pub name: Arc<str>,
 }
 
@@ -35,7 +35,7 @@ impl TypeAddress {
 }
 
 impl Pool {
-    /// Returns all messages and enums by their addresses.
+    /// Indexes all messages and enums by address.
     pub fn types_by_address(&self) -> HashMap<TypeAddress, Target> {
         self.types()
             .filter_map(|target| Some((TypeAddress::of(self, target)?, target)))

@@ -1,4 +1,4 @@
-//! Compares everything that a matching has paired, and lists what it has not.
+//! Builds a diff by comparing matched declarations and listing unmatched ones.
 
 use std::collections::VecDeque;
 
@@ -14,15 +14,15 @@ use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
 use crate::model::{Change, OldNew, Property};
 use crate::parallel;
 
-/// How many types one thread compares at a time.
+/// The number of types compared in each parallel task.
 const TYPES_PER_TASK: usize = 1_000;
 
-/// How many members of replaced types are compared. Each type can be in many pairs. Beyond that,
-/// the replacement is still reported, with what readers get.
+/// The maximum number of members compared across replaced types, since one type can appear in many
+/// pairs. Past this limit, the replacement and its impact on readers are still reported.
 const MAX_SUBSTITUTED_MEMBERS: usize = 100_000;
 
 impl<'a> Diff<'a> {
-    /// Compares all declarations of a matching.
+    /// Compares all declarations in `matching`.
     pub fn new(matching: &'a Matching<'a>) -> Self {
         let comparer = TypeComparer::new(matching);
         let types = type_diffs(matching, &comparer);
@@ -47,8 +47,8 @@ impl<'a> Diff<'a> {
     }
 }
 
-/// Compares all matched messages and enums, and returns those that differ. The ones that the
-/// schemas declare are many, so they are compared in parallel.
+/// Compares all matched messages and enums and returns the ones that differ. Declared types are
+/// numerous, so they are compared in parallel.
 fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
     let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
     let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
@@ -65,14 +65,14 @@ fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Ve
     });
 
     let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
-    // These have the same full name, and where they are declared is no change of the schema.
+    // Used types have the same full name, and their location is not part of the schema.
     for &ids in matching.used_types() {
         diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
     }
     diffs
 }
 
-/// Compares two types. Returns `None` if nothing differs that can matter.
+/// Compares two types, returning `None` if there are no relevant differences.
 fn type_diff<'a>(
     matching: &'a Matching<'a>,
     comparer: &TypeComparer<'a>,
@@ -86,8 +86,8 @@ fn type_diff<'a>(
         return None;
     }
 
-    // A third party's type that differs is returned without edits, because only the rules about
-    // reading look at it.
+    // A changed third-party type is returned without edits, because only the readability rules
+    // apply to it.
     edits.retain(|edit| is_reported(matching, edit));
     Some(TypeDiff {
         ids,
@@ -100,7 +100,7 @@ fn is_reported(matching: &Matching<'_>, edit: &Edit) -> bool {
     matching.coverage(edit.node.declarations) == Coverage::Everything
 }
 
-/// Returns the edits of the files, services and methods that both versions have.
+/// Returns the edits to files, services and methods present in both versions.
 fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit> {
     let mut edits = Vec::new();
     for &ids in &matching.files {
@@ -119,7 +119,7 @@ fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit>
     edits
 }
 
-/// Returns the edits of the declarations that only one version has, except the members of types.
+/// Returns the edits for added and removed declarations, excluding members of types.
 fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
     let removed = matching.removed.iter().map(|removal| NodePair {
         declarations: OldNew::only_old(removal.declaration),
@@ -140,7 +140,7 @@ fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
     removed.chain(added).map(edit).collect()
 }
 
-/// Returns the one change of a declaration that is added or removed.
+/// Returns the change that represents adding or removing a declaration.
 fn existence_change(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> Change {
     let sides = pools.zip(declarations);
     let numbers = sides.map(|(pool, id)| Some(Member::of(pool, id?)?.number));
@@ -151,8 +151,7 @@ fn existence_change(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>
     Change::optional(Property::Name, names)
 }
 
-/// Finds the edits after which a message is used instead of another message, or an enum instead of
-/// another enum.
+/// Finds the edits that replace a message or enum with an unrelated type of the same kind.
 fn replacements<'e>(
     matching: &Matching<'_>,
     edits: impl Iterator<Item = &'e Edit>,
@@ -175,7 +174,7 @@ fn replacements<'e>(
     replacements
 }
 
-/// Returns the old and the new type, if a change is that of the type of a field or method.
+/// Returns the old and new types if `change` affects a field, request or response type.
 pub fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
     let ids = edit.kept()?;
     match change.property {
@@ -186,14 +185,14 @@ pub fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Opti
     }
 }
 
-/// Two types that are yet to become a [`Substitute`].
+/// A pair of types queued to be compared as a [`Substitute`].
 struct PendingSubstitute {
     types: OldNew<Target>,
     outermost: OldNew<Target>,
 }
 
-/// Compares the old and the new type of each replacement, and then those of the replacements inside
-/// them. Each pair is compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
+/// Compares the old and new types of each replacement, including nested replacements. Each pair is
+/// compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
 fn substitutes<'a>(
     matching: &'a Matching<'a>,
     comparer: &TypeComparer<'a>,
@@ -236,7 +235,7 @@ fn substitutes<'a>(
     substitutes
 }
 
-/// Compares each file that declarations have left with the one that they are in now.
+/// Compares the source and destination files of moved declarations.
 fn file_substitutes<'e>(
     matching: &Matching<'_>,
     edits: impl Iterator<Item = &'e Edit>,
@@ -252,7 +251,7 @@ fn file_substitutes<'e>(
     substitutes
 }
 
-/// Returns the messages with a field whose enum differs.
+/// Returns the messages that use a changed enum.
 fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<MessageId>> {
     let mut edited_enums = HashSet::default();
     for type_diff in types {
@@ -275,7 +274,7 @@ fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<Mes
     users
 }
 
-/// Whether a field of a message, or one of its extension fields, uses one of these `types`.
+/// Whether any field of `message`, including extensions, uses one of `types`.
 fn uses_any(pool: &Pool, message: MessageId, types: &HashSet<Target>) -> bool {
     let fields = &pool[pool.with_extensions(message)].fields;
     fields

@@ -1,4 +1,4 @@
-//! Collects the changes of one declaration.
+//! Collects the changes to a single declaration.
 
 use std::fmt::Display;
 
@@ -6,8 +6,7 @@ use crate::lang::protobuf::options;
 use crate::lang::protobuf::schema::{ElementId, Pool, WrittenOptions};
 use crate::model::{Change, OldNew, Property};
 
-/// The changes that were found so far. This runs for every declaration, so it does not allocate
-/// unless there are some.
+/// A list of changes. One is created for every declaration, so it must not allocate while empty.
 #[derive(Default)]
 pub(super) struct ChangeList(pub(super) Vec<Change>);
 
@@ -19,12 +18,12 @@ impl ChangeList {
         }
     }
 
-    /// Adds a change that is known to be one.
+    /// Adds a change unconditionally.
     pub(super) fn add(&mut self, property: Property, values: OldNew<Option<impl Display>>) {
         self.0.push(Change::optional(property, values));
     }
 
-    /// Adds a change for each option of two declarations that has another value.
+    /// Adds a change for each option whose value differs.
     pub(super) fn compare_options(
         &mut self,
         pools: OldNew<&Pool>,
@@ -32,7 +31,7 @@ impl ChangeList {
         old: &WrittenOptions,
         new: &WrittenOptions,
     ) {
-        // Options are many, so they are only parsed where their bytes differ.
+        // Options are numerous, so only parse them if their raw bytes differ.
         if old.as_written() != new.as_written() {
             self.0.extend(options::changes(pools, declarations));
         }

@@ -1,4 +1,4 @@
-//! One declaration in two versions, and what changed about it.
+//! A declaration and its changes between two versions.
 
 use crate::lang::protobuf::options::{self, OptionMeaning, file_option_element};
 use crate::lang::protobuf::schema::{Aspect, ElementId, Pool};
@@ -7,9 +7,8 @@ use crate::model::{Change, ElementKind, OldNew, Property};
 /// A declaration that differs between two versions.
 #[derive(Debug)]
 pub struct Edit {
-    /// The declaration.
     pub node: NodePair,
-    /// What differs. There is at least one change, and at most one for each attribute.
+    /// Never empty. Contains at most one change per attribute.
     pub changes: Vec<Change>,
 }
 
@@ -22,30 +21,29 @@ impl Edit {
         Some(Self { node, changes })
     }
 
-    /// Returns the change of a property, if it has one.
+    /// Returns the change to `property`, if any.
     pub fn change(&self, property: &Property) -> Option<&Change> {
         self.changes
             .iter()
             .find(|change| change.property == *property)
     }
 
-    /// Whether a property has changed.
     pub fn has(&self, property: &Property) -> bool {
         self.change(property).is_some()
     }
 
-    /// Returns the changes of some properties, in the order of these.
+    /// Returns the changes to `properties`, in the order given.
     pub fn changes_among(&self, properties: &[Property]) -> Vec<Change> {
         let changes = properties.iter().filter_map(|wanted| self.change(wanted));
         changes.cloned().collect()
     }
 
-    /// Returns all changes, each with the node of the edit.
+    /// Returns all changes, each paired with this edit's node.
     pub fn located_changes(&self) -> impl Iterator<Item = LocatedChange<'_>> {
         self.changes.iter().map(|change| (self.node, change))
     }
 
-    /// Returns the node of one of its changes. The option of a file has a line of its own.
+    /// Returns the node to report `change` at. File options point at their own line.
     pub fn node_of(&self, change: &Change) -> NodePair {
         let Property::Option(name) = &change.property else {
             return self.node;
@@ -61,7 +59,7 @@ impl Edit {
         }
     }
 
-    /// Returns the changes of options, each with what the option means.
+    /// Returns each option change along with the option's meaning.
     pub fn option_changes(&self) -> impl Iterator<Item = (&Change, OptionMeaning)> {
         self.changes
             .iter()
@@ -76,7 +74,7 @@ impl Edit {
         self.node.declarations.both()
     }
 
-    /// Returns the declaration if only the new version has it.
+    /// Returns the declaration if it was added.
     pub fn added(&self) -> Option<ElementId> {
         match self.node.declarations {
             OldNew { old: None, new } => new,
@@ -84,12 +82,12 @@ impl Edit {
         }
     }
 
-    /// Whether it adds a declaration. A new oneof around existing fields is more than that.
+    /// Whether this is a pure addition. Wrapping existing fields in a new oneof is not.
     pub fn is_addition(&self) -> bool {
         self.added().is_some() && !self.has(&Property::Oneof)
     }
 
-    /// Returns the declaration if only the old version has it.
+    /// Returns the declaration if it was removed.
     pub fn removed(&self) -> Option<ElementId> {
         match self.node.declarations {
             OldNew { old, new: None } => old,
@@ -98,21 +96,21 @@ impl Edit {
     }
 }
 
-/// A change, and the declaration that has it.
+/// A change and the declaration it applies to.
 pub type LocatedChange<'e> = (NodePair, &'e Change);
 
-/// Where a declaration is in both versions.
+/// The location of a declaration in both versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodePair {
-    /// The declaration, in each version that has it.
+    /// The declaration in each version where it exists.
     pub declarations: OldNew<Option<ElementId>>,
-    /// What a report points at in a version that lacks it: usually the message, enum, service or
-    /// file that would contain it.
+    /// The fallback location for a version without the declaration: usually the message, enum,
+    /// service or file that would contain it.
     pub containers: OldNew<Option<ElementId>>,
 }
 
 impl NodePair {
-    /// Returns the node of a declaration that both versions have.
+    /// Creates a node for a declaration present in both versions.
     pub fn of(declarations: OldNew<ElementId>) -> Self {
         Self {
             declarations: declarations.map(Some),
@@ -120,7 +118,7 @@ impl NodePair {
         }
     }
 
-    /// Returns the node of a member of two types, which one of them may lack.
+    /// Creates a node for a member of `owners`, which can be absent from one version.
     pub fn inside(owners: OldNew<ElementId>, declarations: OldNew<Option<ElementId>>) -> Self {
         Self {
             declarations,
@@ -128,7 +126,7 @@ impl NodePair {
         }
     }
 
-    /// Points at one part of the declaration, if that is a field.
+    /// Narrows the node to one part of a field. Has no effect on other declarations.
     #[must_use]
     pub fn with_aspect(mut self, aspect: Aspect) -> Self {
         self.declarations = self.declarations.map(|declaration| match declaration {
@@ -138,19 +136,19 @@ impl NodePair {
         self
     }
 
-    /// Returns what a report points at in each version.
+    /// Returns the element to report in each version.
     pub fn positions(&self) -> OldNew<Option<ElementId>> {
         let sides = self.declarations.zip(self.containers);
         sides.map(|(declaration, container)| declaration.or(container))
     }
 
-    /// Returns the word for the kind of declaration, such as `field`.
+    /// Returns the noun for this kind of declaration, such as `field`.
     pub fn noun(&self) -> &'static str {
         let declaration = self.declarations.new.or(self.declarations.old);
         declaration.map_or("declaration", ElementId::noun)
     }
 
-    /// Returns what the declaration is, if any version has it.
+    /// Returns the kind of declaration, or `None` if it is absent from both versions.
     pub fn kind(&self, pools: OldNew<&Pool>) -> Option<ElementKind> {
         match self.declarations.new {
             Some(new) => Some(pools.new.kind_of(new)),
@@ -158,8 +156,8 @@ impl NodePair {
         }
     }
 
-    /// Returns the full name of the declaration: as in the new version, as far as that has it.
-    /// Services and methods keep their old names, which are those that clients call.
+    /// Returns the declaration's full name, preferring the new version. Services and methods use
+    /// their old names, since those are the names clients call.
     pub fn element(&self, pools: OldNew<&Pool>) -> String {
         match (self.declarations.old, self.declarations.new) {
             (Some(old @ (ElementId::Service(_) | ElementId::Method(..))), _) => {

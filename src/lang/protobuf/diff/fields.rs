@@ -12,7 +12,7 @@ use crate::model::{Change, OldNew, Property};
 /// The feature that makes Java treat an open enum as closed.
 const LEGACY_CLOSED_ENUM: &str = "features.(pb.java).legacy_closed_enum";
 
-/// Returns everything that differs between two fields, except for their oneofs and their files.
+/// Returns all differences between two fields, except for their oneof and file.
 pub fn field_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
     let Some(fields) = matching.pools.fields(ids) else {
         return Vec::new();
@@ -35,8 +35,8 @@ struct FieldComparison<'c> {
 }
 
 impl FieldComparison<'_> {
-    /// Adds a change for each attribute that differs. The pattern names all of them, so that a new
-    /// one cannot be forgotten.
+    /// Adds a change for each attribute that differs. The pattern is exhaustive so that new
+    /// attributes cannot be overlooked.
     fn compare_attributes(&mut self) {
         let new = self.fields.new;
         let Field {
@@ -54,9 +54,9 @@ impl FieldComparison<'_> {
             is_deprecated,
             behaviors,
             rare,
-            // The oneof lists its fields, and is compared with its own other version.
+            // Oneof membership is compared on the oneof itself.
             oneof: _,
-            // The order of declarations is no change.
+            // Declaration order is irrelevant.
             index: _,
         } = self.fields.old;
 
@@ -79,7 +79,7 @@ impl FieldComparison<'_> {
             self.compare_presence();
         }
 
-        // Each of these only means something for some types. For others, it follows from the type.
+        // These attributes are only meaningful for certain types. Otherwise, the type implies them.
         if self.fields.old.is_packable() && new.is_packable() {
             self.changes
                 .compare(Property::Packed, is_packed, &new.is_packed);
@@ -114,18 +114,18 @@ impl FieldComparison<'_> {
             default,
             unresolved_default,
             options,
-            // It is one of the features, which are options.
+            // Features are compared as options.
             unsupported_feature: _,
         } = old;
 
-        // Without the option, the name in JSON follows from the name of the field.
+        // Without `json_name`, the JSON name is derived from the field name.
         if *json_name != new.json_name {
             let names = self.fields.map(Field::json_name);
             self.changes
                 .compare(Property::JsonName, names.old, names.new);
         }
 
-        // If an enum is in a missing import, only the names of its values can be compared.
+        // Values of an enum from a missing import can only be compared by name.
         let is_unresolved = unresolved_default.is_some() || new.unresolved_default.is_some();
         if is_unresolved || (*default != new.default && self.chooses_default()) {
             self.compare_defaults();
@@ -136,7 +136,7 @@ impl FieldComparison<'_> {
             .compare_options(pools, self.ids, options, &new.options);
     }
 
-    /// In a descriptor, the key and the value of a map can inherit that they are required.
+    /// In a descriptor, a map's key and value can inherit required presence.
     fn compare_labels_in_map(&mut self) {
         let Some(entries) = self.fields.map(Field::map_entry).both() else {
             return;
@@ -159,8 +159,8 @@ impl FieldComparison<'_> {
     }
 
     fn compare_presence(&mut self) {
-        // Lists, messages and required fields have no choice, so there it follows from another
-        // change.
+        // Presence is fixed for repeated, message and required fields, so any difference is implied
+        // by another change.
         let has_choice =
             |field: &Field| !field.is_repeated && !field.is_required && !field.kind.is_message();
         if has_choice(self.fields.old) && has_choice(self.fields.new) {
@@ -169,7 +169,7 @@ impl FieldComparison<'_> {
         }
     }
 
-    /// In proto3, a message can be `optional`, although it has presence anyway.
+    /// In proto3, a message field can be marked `optional` even though it always has presence.
     fn compare_optional_keyword(&mut self) {
         let OldNew { old, new } = self.fields;
         let is_only_keyword =
@@ -202,8 +202,8 @@ impl FieldComparison<'_> {
         }
     }
 
-    /// Whether either field chooses its default. If not, it follows from their types or their
-    /// labels, and a new first value is a change of the enum.
+    /// Whether either field overrides its implicit default. Otherwise, the default follows from the
+    /// type or label, and a new first value is reported on the enum.
     fn chooses_default(&self) -> bool {
         let pools = self.matching.pools;
         !has_implied_default(pools.old, self.fields.old)
@@ -218,7 +218,7 @@ impl FieldComparison<'_> {
     }
 }
 
-/// Whether two fields have the same scalar type, or types that are versions of each other.
+/// Whether two fields have the same scalar type or matching named types.
 fn has_same_type(matching: &Matching<'_>, fields: OldNew<&Field>) -> bool {
     if fields.old.is_map != fields.new.is_map {
         return false;
@@ -239,13 +239,14 @@ fn has_same_value_type(matching: &Matching<'_>, fields: OldNew<&Field>) -> bool 
         return old.kind == new.kind;
     }
 
-    // The stand-in for an enum from a missing import is a message, so the kinds may differ.
+    // An enum from a missing import is represented by a placeholder message, so the kinds can
+    // differ.
     let has_same_encoding =
         old.kind == new.kind || old.kind == Kind::Enum || new.kind == Kind::Enum;
     has_same_encoding && matching.are_versions(fields.map(|field| field.target))
 }
 
-/// Returns `optional` for a field of proto3 that has this keyword.
+/// Returns `optional` if the field is a proto3 `optional` field.
 fn optional_keyword(pool: &Pool, id: ElementId) -> Option<&'static str> {
     let ElementId::Oneof(message, index) = pool.enclosing(id)? else {
         return None;
@@ -254,7 +255,7 @@ fn optional_keyword(pool: &Pool, id: ElementId) -> Option<&'static str> {
     if is_synthetic { Some("optional") } else { None }
 }
 
-/// Whether a field has the default that it would have without the option.
+/// Whether a field's default equals the implicit default for its type.
 fn has_implied_default(pool: &Pool, field: &Field) -> bool {
     match (field.target, field.default_value()) {
         (_, None) => true,

@@ -1,4 +1,4 @@
-//! Compares two files, and two services or methods.
+//! Compares files, services and methods.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::lang::protobuf::schema::{
 };
 use crate::model::{Change, OldNew, Property};
 
-/// Returns what differs between two files, apart from their declarations.
+/// Returns the differences between two files, excluding their declarations.
 pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<Change> {
     let files = matching.pools.get(ids);
     let new = files.new;
@@ -22,18 +22,18 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
         is_deprecated,
         options,
         is_broken,
-        // These follow from the dialect and the features.
+        // Derived from the dialect and features.
         edition: _,
         unsupported_syntax: _,
         unsupported_feature: _,
         error: _,
-        // Extension fields are members of the messages that they extend.
+        // Extensions are compared as members of the message they extend.
         has_extensions: _,
-        // A source and its descriptor are the same file.
+        // A source file and its descriptor are equivalent.
         format: _,
     } = files.old;
 
-    // Too little is known about a file with errors. These are reported instead.
+    // A file with errors can't be compared reliably. Its errors are reported instead.
     if *is_broken || new.is_broken {
         return Vec::new();
     }
@@ -45,7 +45,7 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
     changes.compare(Property::Package, package, &new.package);
     changes.compare(Property::Syntax, dialect, &new.dialect);
 
-    // Other imports only matter through the types that fields get from them.
+    // Non-public imports only matter through the types they provide.
     if *imports != new.imports {
         let public: OldNew<BTreeSet<&str>> = files.map(|file| file.public_imports().collect());
         if public.old != public.new {
@@ -64,18 +64,18 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
     changes.0
 }
 
-/// Returns what differs between two services, apart from their methods and their files.
+/// Returns the differences between two services, excluding their methods and files.
 pub(super) fn service_changes(matching: &Matching<'_>, ids: OldNew<ServiceId>) -> Vec<Change> {
     let OldNew { old, new } = matching.pools.get(ids);
     let Service {
         name,
         is_deprecated,
         options,
-        // Whether it left its file is asked in the same way for all declarations.
+        // Moves between files are handled by `file_change`.
         file: _,
-        // They have edits of their own.
+        // Methods get their own edits.
         methods: _,
-        // The order of declarations is no change.
+        // Declaration order is irrelevant.
         index: _,
     } = old;
 
@@ -91,7 +91,6 @@ pub(super) fn service_changes(matching: &Matching<'_>, ids: OldNew<ServiceId>) -
     changes.0
 }
 
-/// Returns what differs between two methods.
 pub(super) fn method_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
     let Some(methods) = matching.pools.methods(ids) else {
         return Vec::new();

@@ -1,14 +1,14 @@
-//! Lists everything that differs between two versions of a schema.
+//! Computes all differences between two versions of a schema.
 //!
-//! The diff is total: no rule decides what is in it, and it knows no levels and no directions. Each
-//! kind of declaration is taken apart without `..`, so a new attribute does not compile until it is
-//! compared, or until a comment says why it need not be.
+//! The diff is exhaustive, and independent of rules, levels and directions. Each kind of
+//! declaration is destructured without `..`, so a new attribute fails to compile until it is either
+//! compared or explicitly ignored with a comment.
 //!
-//! These are no changes: comments, layout, the order of declarations, plain imports, and a value
-//! that only spells out what was implied.
+//! The diff ignores comments, formatting, declaration order, plain imports, and values that merely
+//! spell out a default.
 //!
-//! Start at [`Diff::new`] in `build`. It applies `fields`, `types` and `files`, which compare
-//! declarations, to a [`Matching`]. `used_members` adds what other versions say about new members.
+//! The entry point is [`Diff::new`] in `build`, which runs the comparisons in `fields`, `types` and
+//! `files` over a [`Matching`]. `used_members` looks up added members in other versions.
 
 mod edit;
 mod changes;
@@ -35,93 +35,85 @@ use crate::model::{Change, OldNew, Property};
 /// All differences between two versions.
 #[derive(Debug)]
 pub struct Diff<'a> {
-    /// Which declarations belong together.
     pub matching: &'a Matching<'a>,
-    /// Both schemas.
     pub pools: OldNew<&'a Pool>,
     /// The messages and enums that differ.
     pub types: Vec<TypeDiff<'a>>,
-    /// The edits of files, services and methods, and the types that only one version has.
+    /// Edits to files, services and methods, plus added and removed types.
     pub other_edits: Vec<Edit>,
-    /// The messages that use an enum that differs, whether they differ themselves or not.
+    /// Messages that use a changed enum, whether or not they changed themselves.
     pub enum_users: Vec<OldNew<MessageId>>,
-    /// The fields and methods whose type is not a version of their old one.
+    /// Fields and methods that switched to an unrelated type.
     pub replacements: Vec<Replacement>,
-    /// How the types in [`Self::replacements`] differ from those that they replace.
+    /// Diffs between the old and new types in [`Self::replacements`].
     pub substitutes: Vec<Substitute<'a>>,
-    /// How the files that declarations moved to differ from those that they left. The options of a
-    /// file often apply to all that it declares.
+    /// Diffs between the source and destination files of moved declarations. File options often
+    /// apply to everything in the file.
     pub file_substitutes: Vec<Edit>,
 }
 
-/// A type that takes the place of another one, without being a version of it.
+/// A type that replaces an unrelated type.
 #[derive(Debug)]
 pub struct Substitute<'a> {
-    /// The types of the first [`Replacement`] that leads to these two, directly or through fields.
+    /// The types of the first [`Replacement`] that reaches this pair, directly or through fields.
     pub outermost: OldNew<Target>,
-    /// How the two differ.
     pub diff: TypeDiff<'a>,
 }
 
 /// The differences between two messages or enums.
 #[derive(Debug)]
 pub struct TypeDiff<'a> {
-    /// Both types.
     pub ids: OldNew<Target>,
-    /// Their members.
     pub members: OldNew<Members<'a>>,
-    /// The edits of the type itself, of its members and of its oneofs. Those in imported files of
-    /// third parties are left out, so there may be none.
+    /// Edits to the type, its members and its oneofs. Can be empty, because edits in third-party
+    /// imports are omitted.
     pub edits: Vec<Edit>,
 }
 
-/// A field or method that uses another message or enum than before.
+/// A field or method that now uses a different message or enum.
 #[derive(Debug)]
 pub struct Replacement {
     /// The field or method.
     pub node: NodePair,
-    /// Its change of `type`, `request` or `response`.
+    /// The change to `type`, `request` or `response`.
     pub change: Change,
-    /// The old and the new type.
     pub types: OldNew<Target>,
 }
 
 impl TypeDiff<'_> {
-    /// Returns the change of what the type reserves, with the node of the type.
+    /// Returns the change to the type's reservations, located at the type.
     pub fn reserved_change(&self) -> Option<LocatedChange<'_>> {
-        // If the type has an edit of its own, that is the first one.
+        // The type's own edit, if any, comes first.
         let edit = self.edits.first()?;
         Some((edit.node, edit.change(&Property::Reserved)?))
     }
 }
 
 impl<'a> Diff<'a> {
-    /// Returns all edits.
     pub fn edits(&self) -> impl Iterator<Item = &Edit> {
         let in_types = self.types.iter().flat_map(|types| &types.edits);
         self.other_edits.iter().chain(in_types)
     }
 
-    /// Returns each change of a property, with its edit.
+    /// Returns every change to `property`, along with its edit.
     pub fn changes_of(&self, property: Property) -> impl Iterator<Item = (&Edit, &Change)> {
         self.edits()
             .filter_map(move |edit| Some((edit, edit.change(&property)?)))
     }
 
-    /// Returns the differences of all messages and enums that are compared with each other, whether
-    /// one is a version of the other or only replaces it.
+    /// Returns the diffs of both matched and replaced types.
     pub fn types_and_substitutes(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
         let substitutes = self.substitutes.iter().map(|substitute| &substitute.diff);
         self.types.iter().chain(substitutes)
     }
 
-    /// Returns the field or enum value that an edit is about, in each version that has it.
+    /// Returns the edited field or enum value in each version where it exists.
     pub fn members_of(&self, edit: &Edit) -> OldNew<Option<Member<'a>>> {
         let sides = self.pools.zip(edit.node.declarations);
         sides.map(|(pool, declaration)| Member::of(pool, declaration?))
     }
 
-    /// Returns the members of a type that are new, or have a new name or number, with their edits.
+    /// Returns a type's added, renamed and renumbered members, along with their edits.
     pub fn added_members<'d>(
         &'d self,
         types: &'d TypeDiff<'a>,
@@ -135,7 +127,7 @@ impl<'a> Diff<'a> {
         })
     }
 
-    /// Returns the methods that are new, also those of new services.
+    /// Returns all added methods, including the methods of added services.
     pub fn added_methods(&self) -> Vec<ElementId> {
         let mut methods = Vec::new();
         for &added in &self.matching.added {

@@ -14,10 +14,9 @@ use crate::lang::protobuf::schema::{
 use crate::model::{Change, OldNew, Property};
 use crate::wording::simple_name;
 
-/// The option that gives a message another wire format.
+/// The option that selects the MessageSet wire format.
 const MESSAGE_SET: &str = "message_set_wire_format";
 
-/// Compares types.
 pub(super) struct TypeComparer<'a> {
     matching: &'a Matching<'a>,
     pools: OldNew<&'a Pool>,
@@ -33,7 +32,7 @@ impl<'a> TypeComparer<'a> {
         }
     }
 
-    /// Returns what changed about the name and the place of a message or enum.
+    /// Returns the changes to the name and location of a message or enum.
     pub(super) fn identity_changes(&self, ids: OldNew<ElementId>) -> Vec<Change> {
         let mut changes = ChangeList::default();
         let parents = self.pools.zip(ids).map(|(pool, id)| pool.parent(id));
@@ -52,8 +51,7 @@ impl<'a> TypeComparer<'a> {
             }
         }
 
-        // If a nested type only follows its parent to another file or package, that is an edit of
-        // the parent.
+        // If a nested type merely moved with its parent, report the move on the parent only.
         let stays_in_parent = parents.both().is_some() && self.are_same_parent(parents);
         if !stays_in_parent {
             let packages = self.pools.files(ids).map(|file| &file.package);
@@ -70,7 +68,8 @@ impl<'a> TypeComparer<'a> {
         }
     }
 
-    /// Returns the change if a declaration left its file, instead of moving with it.
+    /// Returns a change if the declaration moved to a different file, as opposed to moving with its
+    /// file.
     pub(super) fn file_change(&self, ids: OldNew<ElementId>) -> Option<Change> {
         let file_ids = self.pools.file_ids(ids);
         if self.paired_files.contains(&file_ids) || self.matching.is_same_place(file_ids) {
@@ -80,16 +79,17 @@ impl<'a> TypeComparer<'a> {
         Some(Change::new(Property::File, names))
     }
 
-    /// Returns the edits of two types: first that of the type itself, then those of its members,
-    /// and then those of its oneofs. Nested types are compared on their own.
+    /// Returns the edits to a type, its members and its oneofs, in that order. Nested types are
+    /// compared separately.
     ///
-    /// `identity` are the changes of the type's name and place. They become part of its edit.
+    /// `identity` holds the changes to the type's name and location, which are merged into its
+    /// edit.
     pub(super) fn edits(&self, members: &OldNew<Members<'a>>, identity: Vec<Change>) -> Vec<Edit> {
         let owners = members.as_ref().map(|members| members.owner);
         let messages = owners.map(ElementId::message).both();
         let pairs = self.matching.member_pairs(members);
 
-        // Of a message from a missing import, only the extension fields are known.
+        // For a message from a missing import, only the extension fields are known.
         if messages.is_some_and(|ids| self.has_incomplete(ids)) {
             let extensions = pairs.filter(|pair| is_extension(*pair));
             return extensions
@@ -125,7 +125,7 @@ impl<'a> TypeComparer<'a> {
         }
     }
 
-    /// Adds what differs between two messages themselves, apart from their names and places.
+    /// Compares message-level attributes other than name and location.
     fn compare_messages(&self, ids: OldNew<MessageId>, changes: &mut ChangeList) {
         let OldNew { old, new } = self.pools.get(ids);
         let Message {
@@ -135,21 +135,21 @@ impl<'a> TypeComparer<'a> {
             visibility,
             is_deprecated,
             options,
-            // These are its identity.
+            // See `identity_changes`.
             name: _,
             file: _,
             parent: _,
-            // These have edits of their own. Nested extensions are members of what they extend.
+            // These get their own edits. Nested extensions belong to the message they extend.
             fields: _,
             oneofs: _,
             extensions: _,
-            // The entry of a map is part of the type of its field.
+            // A map entry is compared as part of its field's type.
             map_entry: _,
             map_field: _,
-            // These follow from the ranges, the wire format and the features.
+            // Derived from the ranges, wire format and features.
             extensible: _,
             unsupported_feature: _,
-            // The order of declarations is no change.
+            // Declaration order is irrelevant.
             index: _,
         } = old;
 
@@ -171,7 +171,7 @@ impl<'a> TypeComparer<'a> {
         );
     }
 
-    /// Adds what differs between two enums themselves, apart from their names and places.
+    /// Compares enum-level attributes other than name and location.
     fn compare_enums(&self, ids: OldNew<EnumId>, changes: &mut ChangeList) {
         let enums = self.pools.get(ids);
         let new = enums.new;
@@ -182,18 +182,18 @@ impl<'a> TypeComparer<'a> {
             visibility,
             is_deprecated,
             options,
-            // These are its identity.
+            // See `identity_changes`.
             name: _,
             file: _,
             parent: _,
-            // These follow from the values and the features.
+            // Derived from the values and features.
             by_name: _,
             unsupported_feature: _,
-            // The order of declarations is no change.
+            // Declaration order is irrelevant.
             index: _,
         } = enums.old;
 
-        // The values have edits of their own, but which one is the first is a property of the enum.
+        // Values get their own edits, but which value comes first is a property of the enum.
         let first_number = |values: &[EnumValue]| values.first().map(|value| value.number);
         if first_number(values) != first_number(&new.values)
             && let Some(texts) = values::enum_default_texts(enums)
@@ -211,7 +211,7 @@ impl<'a> TypeComparer<'a> {
         changes.compare_options(self.pools, ids.map(ElementId::Enum), options, &new.options);
     }
 
-    /// Returns the edit of a field or enum value, unless it is the same in both versions.
+    /// Returns the edit to a field or enum value, or `None` if it is unchanged.
     fn member_edit(
         &self,
         members: &OldNew<Members<'a>>,
@@ -246,7 +246,7 @@ impl<'a> TypeComparer<'a> {
         changes
     }
 
-    /// Returns what differs between two values of the enums with these `members`.
+    /// Returns the differences between two enum values.
     fn value_changes(&self, members: &OldNew<Members<'a>>, ids: OldNew<ElementId>) -> Vec<Change> {
         let values = self.pools.zip(ids).map(|(pool, id)| pool.enum_value(id));
         let Some(OldNew { old, new }) = values.both() else {
@@ -257,14 +257,14 @@ impl<'a> TypeComparer<'a> {
             number,
             is_deprecated,
             options,
-            // It is one of the features, which are options.
+            // Features are compared as options.
             unsupported_feature: _,
         } = old;
 
         let mut changes = ChangeList::default();
         changes.compare(Property::Name, name, &new.name);
         changes.compare(Property::Number, number, &new.number);
-        // A value can only have overtaken one of its aliases if its index is another one.
+        // A value can only have moved ahead of an alias if its index changed.
         if ids.old.value_index() != ids.new.value_index() {
             changes.0.extend(swapped_alias(members, new));
         }
@@ -273,8 +273,7 @@ impl<'a> TypeComparer<'a> {
         changes.0
     }
 
-    /// Adds an edit for each oneof of two messages that has other fields, another name or other
-    /// options.
+    /// Adds an edit for each oneof whose fields, name or options changed.
     fn add_oneof_edits(&self, ids: OldNew<MessageId>, edits: &mut Vec<Edit>) {
         let messages = self.pools.get(ids);
         if messages.old.oneofs.is_empty() && messages.new.oneofs.is_empty() {
@@ -308,9 +307,9 @@ impl<'a> TypeComparer<'a> {
             options,
             // See `oneof_membership`.
             members: _,
-            // A synthetic oneof is the keyword `optional` of its field.
+            // A synthetic oneof is compared as its field's `optional` keyword.
             synthetic: _,
-            // It is one of the features, which are options.
+            // Features are compared as options.
             unsupported_feature: _,
         } = oneofs.old;
 
@@ -319,7 +318,7 @@ impl<'a> TypeComparer<'a> {
     }
 }
 
-/// Whether a member is an extension field, in the latest version that has it.
+/// Whether the latest version of a member is an extension field.
 fn is_extension(pair: OldNew<Option<Member<'_>>>) -> bool {
     let latest = pair.new.or(pair.old);
     latest.is_some_and(|member| member.is_extension())
@@ -331,8 +330,8 @@ fn compare_ranges(changes: &mut ChangeList, property: Property, old: &Reserved, 
     }
 }
 
-/// Returns the change if a value now comes before an alias that was first. JSON contains the first
-/// name of a number.
+/// Returns a change if `value` displaced an alias as the first name for its number. JSON output
+/// uses the first name.
 fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Change> {
     let first = members
         .as_ref()
@@ -342,7 +341,7 @@ fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Cha
         return None;
     }
 
-    // If one of the two is new or gone, that is the change.
+    // If either alias was added or removed, that change is reported instead.
     let has_number = |member: Member<'_>| member.number == value.number;
     let are_kept = members.new.named(names.old).is_some_and(has_number)
         && members.old.named(names.new).is_some_and(has_number);
@@ -352,8 +351,8 @@ fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Cha
     Some(Change::new(Property::JsonName, names))
 }
 
-/// Returns the change if fields joined or left a oneof. Only those that both messages have count;
-/// the others are added or removed.
+/// Returns a change if existing fields joined or left a oneof. Added and removed fields are
+/// ignored.
 pub fn oneof_membership(
     messages: OldNew<&Message>,
     oneofs: OldNew<Option<&Oneof>>,
@@ -373,7 +372,7 @@ pub fn oneof_membership(
     Some(Change::optional(Property::Oneof, names))
 }
 
-/// Returns the numbers in a `oneof` of a `message` that its `other_version` has, too.
+/// Returns the field numbers in `oneof` that also exist in `other_version`.
 fn shared_numbers(oneof: Option<&Oneof>, message: &Message, other_version: &Message) -> Vec<i32> {
     let Some(oneof) = oneof else {
         return Vec::new();

@@ -1,7 +1,7 @@
-//! What other versions than the compared ones say about the numbers and names of new members.
+//! Finds previous uses of the numbers and names of added members.
 //!
-//! These are the versions before the old one, and those on other branches. Whoever finds them also
-//! says which of their types are versions of the old ones, because that takes a
+//! This looks beyond the two compared versions, at older versions and other branches. The caller
+//! provides these versions and maps their types to the old version, since that requires a
 //! [`Matching`](crate::lang::protobuf::Matching) for each step in between.
 
 use std::sync::Arc;
@@ -14,82 +14,75 @@ use crate::lang::protobuf::matching::{Member, Members};
 use crate::lang::protobuf::schema::{ElementId, Pool, Target};
 use crate::model::Property;
 
-/// A version that may have given numbers and names away before the new one did, or some of its
-/// files.
+/// A version, possibly partial, that may have used a number or name before the new version did.
 #[derive(Clone, Debug)]
 pub struct Earlier {
-    /// Its declarations.
     pub pool: Arc<Pool>,
-    /// Some types of the old version, each with its version in `pool`.
+    /// Types of the old version, each with its counterpart in `pool`.
     pub types: Vec<(TypeAddress, Target)>,
-    /// Where it is in the history.
     pub occasion: Occasion,
 }
 
-/// Where an [`Earlier`] version is in the history.
+/// The position of an [`Earlier`] version in the history.
 #[derive(Clone, Debug)]
 pub enum Occasion {
-    /// Before the old version. The text is for a sentence: `in v2.proto`, `until commit 71aa48a`.
+    /// Before the old version. Holds a phrase for messages, such as `in v2.proto` or `until commit
+    /// 71aa48a`.
     Past(Arc<str>),
-    /// At the tip of the branch with this name, which does not have the new version yet.
+    /// At the tip of the named branch, which does not contain the new version yet.
     Branch(Arc<str>),
 }
 
 /// A field or enum value of an [`Earlier`] version.
 #[derive(Clone, Debug)]
 pub struct FormerMember {
-    /// Its number.
     pub number: i32,
-    /// Its simple name.
+    /// The simple name.
     pub name: String,
     /// See [`Member::simple_type`].
     pub simple_type: String,
 }
 
-/// What one version did with the number and the name of a new member.
+/// How another version uses the number and name of an added member.
 #[derive(Debug)]
 pub struct Precedent {
-    /// The member that has the number there.
+    /// The member with the same number.
     pub with_number: Option<FormerMember>,
-    /// The member that has the name there.
+    /// The member with the same name.
     pub with_name: Option<FormerMember>,
-    /// Whether the number is reserved there.
     pub reserves_number: bool,
-    /// Whether the name is reserved there.
     pub reserves_name: bool,
 }
 
-/// A member of a version before the old one.
+/// A member from a version older than the baseline.
 #[derive(Debug)]
 pub struct PastMember {
-    /// The member.
     pub member: FormerMember,
     /// See [`Occasion::Past`].
     pub when: Arc<str>,
 }
 
-/// What another branch did with the number and the name of a new member.
+/// How another branch uses the number and name of an added member.
 #[derive(Debug)]
 pub struct BranchPrecedent {
-    /// The name of the branch.
     pub branch: Arc<str>,
-    /// What its tip has.
     pub precedent: Precedent,
 }
 
-/// For each new member, the others that had or have its number and its name.
+/// Previous and concurrent uses of each added member's number and name.
 #[derive(Debug, Default)]
 pub struct UsedMembers {
     by_number: HashMap<ElementId, PastMember>,
     by_name: HashMap<ElementId, PastMember>,
     on_branches: HashMap<ElementId, Vec<BranchPrecedent>>,
-    /// For each old type, the highest number that another version of it uses or reserves.
+    /// For each old type, the highest number used or reserved in any other version.
     highest_numbers: HashMap<Target, i32>,
 }
 
 impl UsedMembers {
-    /// Looks through the versions that `earlier` returns for the old types that have new members.
-    /// It is only called if there are any, and must list the past of each type newest first.
+    /// Searches the versions returned by `earlier`, which receives the old types that gained
+    /// members. It is not called if there are none, and must list each type's versions newest
+    /// first.
     pub fn new(diff: &Diff<'_>, earlier: impl FnOnce(&[Target]) -> Vec<Earlier>) -> Self {
         let mut used_members = Self::default();
         let old_types = diff.old_types_with_added_members();
@@ -101,7 +94,7 @@ impl UsedMembers {
             return used_members;
         }
 
-        // A type has several new versions if its file was moved and also copied.
+        // A type has several new versions if its file was both moved and copied.
         let mut edited: HashMap<TypeAddress, Vec<&TypeDiff<'_>>> = HashMap::default();
         for types in diff.types_with_added_members() {
             if let Some(address) = TypeAddress::of(diff.pools.old, types.ids.old) {
@@ -119,8 +112,8 @@ impl UsedMembers {
         used_members
     }
 
-    /// Remembers what an earlier `version` did with the numbers and names of the new members of
-    /// `types`. `former_type` is the same message or enum in that version.
+    /// Records how `version` uses the numbers and names of the members added to `types`.
+    /// `former_type` is the type's counterpart in `version`.
     fn search_type<'a>(
         &mut self,
         diff: &Diff<'a>,
@@ -153,7 +146,7 @@ impl UsedMembers {
         }
     }
 
-    /// Keeps the members of a past version, unless a later one is known to have had such members.
+    /// Records members from a past version, unless a more recent use is already known.
     fn add_past(&mut self, added_member: ElementId, precedent: Precedent, when: &Arc<str>) {
         if let Some(member) = precedent.with_number {
             let when = Arc::clone(when);
@@ -167,22 +160,22 @@ impl UsedMembers {
         }
     }
 
-    /// Returns the latest past member that had the number of a new one.
+    /// Returns the most recent past member with the same number as `member`.
     pub fn of_number(&self, member: &Member<'_>) -> Option<&PastMember> {
         self.by_number.get(&member.id)
     }
 
-    /// Returns the latest past member that had the name of a new one.
+    /// Returns the most recent past member with the same name as `member`.
     pub fn of_name(&self, member: &Member<'_>) -> Option<&PastMember> {
         self.by_name.get(&member.id)
     }
 
-    /// Returns what other branches did with the number and the name of a new member.
+    /// Returns how other branches use the number and name of `member`.
     pub fn on_branches(&self, member: &Member<'_>) -> &[BranchPrecedent] {
         self.on_branches.get(&member.id).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the highest number that another version of a type uses or reserves, or else 0.
+    /// Returns the highest number used or reserved in any other version of a type, or 0.
     pub fn highest_number(&self, types: &TypeDiff<'_>) -> i32 {
         let highest = self.highest_numbers.get(&types.ids.old);
         highest.copied().unwrap_or_default()
@@ -190,7 +183,7 @@ impl UsedMembers {
 }
 
 impl Precedent {
-    /// Looks for the number and the name of a new member in another version of its type.
+    /// Looks up an added member's number and name in another version of its type.
     fn find(added_member: Member<'_>, former: &Members<'_>, pool: &Pool) -> Self {
         let remember = |member: Member<'_>| FormerMember {
             number: member.number,
@@ -198,7 +191,7 @@ impl Precedent {
             simple_type: member.simple_type(pool),
         };
 
-        // With aliases, one number has several names. The one that is back counts.
+        // With aliases, a number has several names. Prefer the name being restored.
         let named = former.named(added_member.name);
         let numbered = match named {
             Some(member) if member.number == added_member.number => named,
@@ -214,15 +207,14 @@ impl Precedent {
 }
 
 impl<'a> Diff<'a> {
-    /// Returns the old types whose other versions matter, because they got a member with a new
-    /// number or name.
+    /// Returns the old types that gained a member number or name, and so need a history search.
     pub fn old_types_with_added_members(&self) -> Vec<Target> {
         let types = self.types_with_added_members();
         types.map(|types| types.ids.old).collect()
     }
 
-    /// Returns the old types in which a field has another type or label. A help suggests a new
-    /// field for it, so their other versions matter, too.
+    /// Returns the old types in which a field's type or label changed. These also need a history
+    /// search, because the help text suggests an unused field number.
     pub fn old_types_with_retyped_fields(&self) -> Vec<Target> {
         let is_retyped = |edit: &Edit| edit.has(&Property::Type) || edit.has(&Property::Label);
         self.types

@@ -1,4 +1,4 @@
-//! The values of properties, as users write them.
+//! Formats property values the way users write them.
 
 use itertools::Itertools;
 
@@ -7,11 +7,11 @@ use crate::lang::protobuf::schema::{
 };
 use crate::model::OldNew;
 
-/// In a huge enum, only so many values are searched for the name of a default.
+/// The maximum number of enum values scanned to find the name of a default.
 const MAX_SEARCHED_VALUES: usize = 1_000;
 
-/// Returns the types of two fields as they are written in their files. If that is the same text,
-/// their kinds and full names tell them apart: `enum shop.Status` and `message shop.Status`.
+/// Formats the types of two fields as written. If the results are identical, they are disambiguated
+/// by kind and full name: `enum shop.Status` and `message shop.Status`.
 pub fn type_texts(
     pools: OldNew<&Pool>,
     ids: OldNew<ElementId>,
@@ -29,7 +29,6 @@ pub fn type_texts(
     })
 }
 
-/// Returns `explicit` or `implicit`.
 pub(super) fn presence(field: &Field) -> &'static str {
     if field.has_presence {
         "explicit"
@@ -43,13 +42,13 @@ pub(super) fn label(field: &Field) -> &'static str {
         (false, false) => "optional",
         (false, true) => "required",
         (true, false) => "repeated",
-        // A list inherits this from a descriptor whose whole file is `LEGACY_REQUIRED`.
+        // Possible in a descriptor that sets `LEGACY_REQUIRED` for the whole file.
         (true, true) => "required repeated",
     }
 }
 
-/// Returns the defaults of two fields: text in quotes, and enum values by name. Messages and lists
-/// have none.
+/// Formats the defaults of two fields, quoting strings and naming enum values. Message and repeated
+/// fields have no default.
 pub fn default_texts(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> OldNew<Option<String>> {
     let values = pools
         .zip(fields)
@@ -73,7 +72,7 @@ pub fn default_texts(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> OldNew<Opt
     })
 }
 
-/// Returns the first values of two enums, which are the defaults of their fields.
+/// Formats the first value of each enum, which is its implicit default.
 pub fn enum_default_texts(enums: OldNew<&Enum>) -> Option<OldNew<String>> {
     let first_values = enums.map(|enumeration| enumeration.values.first());
     first_values.both().map(enum_value_texts)
@@ -88,7 +87,7 @@ fn default_of_enum_field<'p>(pool: &'p Pool, field: &Field) -> Option<&'p EnumVa
     values.find(|value| value.number == *number)
 }
 
-/// Returns the names of two values, with their numbers if only these differ.
+/// Formats two enum values by name, adding their numbers if the names are equal.
 fn enum_value_texts(values: OldNew<&EnumValue>) -> OldNew<String> {
     if values.old.name == values.new.name {
         values.map(|value| format!("{}={}", value.name, value.number))
@@ -97,12 +96,11 @@ fn enum_value_texts(values: OldNew<&EnumValue>) -> OldNew<String> {
     }
 }
 
-/// Returns `open` or `closed`.
 pub fn enum_type(enumeration: &Enum) -> &'static str {
     if enumeration.closed { "closed" } else { "open" }
 }
 
-/// Returns the kind of calls that a method has, such as `server streaming`.
+/// Returns a method's streaming mode, such as `server streaming`.
 pub(super) fn streaming(method: &Method) -> &'static str {
     match (method.client_streaming, method.server_streaming) {
         (false, false) => "unary",
@@ -112,7 +110,8 @@ pub(super) fn streaming(method: &Method) -> &'static str {
     }
 }
 
-/// Returns numbers and names as after `reserved` or `extensions`, or `None` if there are none.
+/// Formats the operands of a `reserved` or `extensions` statement, or returns `None` if there are
+/// none.
 pub(super) fn ranges_and_names(reserved: &Reserved) -> Option<String> {
     let ranges = reserved.numbers().iter().copied().map(Reserved::range_text);
     let names = reserved.names().iter().map(|name| format!("{name:?}"));

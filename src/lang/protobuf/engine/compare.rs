@@ -18,9 +18,8 @@ use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufNode, Protobuf
 use crate::model::rules::added;
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
-const SKIPPED_OPTIONS: &str = "between a source and a descriptor, only the options that protoward \
-                               knows are compared, and there are others: \
-                               to compare all, use two of the same kind";
+const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
+    and a descriptor; to include them, use the same kind of input on both sides";
 
 /// Applies the rules to a diff. A registry can replace [`Compared::new`] with its own checker.
 pub type DiffChecker = fn(&Diff<'_>, ComparisonRequest<'_>) -> Compared;
@@ -48,7 +47,7 @@ impl ProtobufEngine {
         pair
     }
 
-    /// Ties a violation to two versions, without offering a fix.
+    /// Attaches a violation to a pair of versions, without a fix.
     pub fn attach(
         self: &Arc<Self>,
         indices: OldNew<usize>,
@@ -127,8 +126,8 @@ impl ProtobufEngine {
         pair
     }
 
-    /// Returns the versions that other commits have of the changed types. Only a check searches,
-    /// and only from its latest existing version.
+    /// Searches other commits for versions of the changed types. This only runs in check mode,
+    /// starting from the latest existing version.
     fn search_git(
         &self,
         job: &ComparisonJob<'_>,
@@ -152,7 +151,7 @@ impl ProtobufEngine {
         }
     }
 
-    /// Returns the members to reserve, without those that another branch has added.
+    /// Returns the members to reserve, excluding any added by another branch.
     fn removed_by_branch(
         &self,
         forks: &mut ForkPoints<'_>,
@@ -194,7 +193,7 @@ impl ProtobufEngine {
             return Some(error.help("check one directory at a time"));
         }
 
-        // A directory may gain its first Protobuf file, or lose its last.
+        // A directory can gain its first Protobuf file or lose its last.
         if [indices.old, indices.new]
             .iter()
             .any(|&index| matches!(self.versions[index], ProtobufVersion::Empty))
@@ -215,13 +214,13 @@ impl ProtobufEngine {
             "the schema has no message or service in common with {}",
             old.name()
         );
-        let help = "name an older version of it; if its message was renamed, add \
+        let help = "pass an older version of this schema; if its message was renamed, add \
                     `--root NEW_NAME --profile wire`";
         Some(InputError::new(ErrorKind::NothingToCompare, &new.origin, message).help(help))
     }
 }
 
-/// Whether a file has changed that has errors in either version.
+/// Whether any changed file has errors in either version.
 fn has_changed_broken_file(OldNew { old, new }: OldNew<&FileSet>) -> bool {
     old.broken()
         .iter()

@@ -1,7 +1,7 @@
-//! Follows messages and enums back through the versions of a history.
+//! Traces messages and enums back through a history.
 //!
-//! Each version is matched with the one before it, so a type keeps its past if it is moved or
-//! renamed. An audit asks about the same versions many times, so these matches are kept.
+//! Each version is matched against its predecessor, so types are tracked across moves and renames.
+//! Matches are cached because an audit visits the same versions many times.
 
 use std::cell::LazyCell;
 use std::sync::{Arc, Mutex};
@@ -14,28 +14,28 @@ use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, TypeAddress};
 use crate::model::OldNew;
 use crate::parallel::lock;
 
-/// For the types of a version, their versions in the one before.
+/// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
 
 /// The indices of two consecutive readable versions.
 type Step = OldNew<usize>;
 
-/// The predecessors that were needed so far.
+/// A cache of predecessors for each step.
 #[derive(Default)]
 pub(super) struct Lineage(Mutex<HashMap<Step, Arc<Predecessors>>>);
 
-/// A type on its way back through the versions.
+/// A type being traced back through the history.
 struct Ancestor {
-    /// Where it is in the version that the search has started from.
+    /// The type's address in the starting version.
     start: TypeAddress,
-    /// Where it is in the oldest version so far that has it.
+    /// The type's address in the oldest version it has been found in so far.
     last_seen: TypeAddress,
-    /// What it is in the version that the search has reached, if that has it.
+    /// The type in the version currently being searched, if present.
     current: Option<Target>,
 }
 
 impl ProtobufEngine {
-    /// Returns what some types of the version `index` were in those before it, newest first.
+    /// Returns the counterparts of `types` in every version before `index`, newest first.
     pub fn earlier_versions_of(&self, types: &[Target], index: usize) -> Vec<Earlier> {
         let Some(start) = self.pool(index) else {
             return Vec::new();
@@ -64,8 +64,8 @@ impl ProtobufEngine {
         earlier
     }
 
-    /// Moves all ancestors to the older version of a step, whose declarations are `pool`. Returns
-    /// those that this version has, each with the address at which its search has started.
+    /// Advances all ancestors to `step.old`, whose declarations are in `pool`. Returns the types
+    /// found there, each with its starting address.
     fn step_back(
         &self,
         ancestors: &mut [Ancestor],
@@ -80,7 +80,7 @@ impl ProtobufEngine {
             let matched = ancestor.current.and_then(|later| predecessors.get(&later));
             ancestor.current = match matched {
                 Some(target) => Some(*target),
-                // A type may have been removed, and restored later. Then only its name tells.
+                // A type that was removed and later restored can only be found by name.
                 None => types.find(&ancestor.last_seen),
             };
 
@@ -99,13 +99,14 @@ impl ProtobufEngine {
             return Arc::clone(known);
         }
 
-        // The lock is not held meanwhile, so that other threads can match other versions.
+        // Match without holding the lock, so that other threads can work on other versions.
         let matched = Arc::new(self.match_types(step).unwrap_or_default());
         lock(&self.lineage.0).insert(step, Arc::clone(&matched));
         matched
     }
 
-    /// Matches two versions as a comparison does. Returns `None` if one is not Protobuf.
+    /// Matches two versions the same way a comparison does. Returns `None` if either is not
+    /// Protobuf.
     fn match_types(&self, step: OldNew<usize>) -> Option<Predecessors> {
         if let Some(files) = self.files_of_both(step) {
             return Some(predecessors_in(&Matching::of_files(files, &self.packages)));
@@ -132,16 +133,16 @@ fn predecessors_in(matching: &Matching<'_>) -> Predecessors {
     pairs.map(|types| (types.new, types.old)).collect()
 }
 
-/// Finds the types of one version by what they are called.
+/// An index of the types in one version.
 enum TypeIndex<'a> {
-    /// In a directory, the place of the file is part of what a type is called.
+    /// In a directory, a type is identified by its file and full name.
     ByAddress(HashMap<TypeAddress, Target>),
-    /// A single file may have any name, so only the full name of the type counts.
+    /// In a single-file input, the file name is irrelevant.
     ByName(HashMap<&'a str, Target>),
 }
 
 impl<'a> TypeIndex<'a> {
-    /// Indexes a pool. `files` are those of its version, if whole files are compared.
+    /// Indexes `pool`. `files` is set when whole files are compared.
     fn new(pool: &'a Pool, files: Option<&FileSet>) -> Self {
         if files.is_some_and(|files| files.is_tree) {
             return Self::ByAddress(pool.types_by_address());

@@ -1,8 +1,8 @@
-//! Finds the types that an existing version declares, but that cannot be found any more.
+//! Finds types that were declared in an existing version but no longer resolve.
 //!
-//! A schema may use types from imports that we do not have, so an unknown type is no error in
-//! itself. But if an earlier version declared it, then its file was removed, or a name or an import
-//! is wrong.
+//! An unknown type is not an error in itself, since it can come from an unavailable import. If an
+//! earlier version declared it, however, then either its file was removed or a name or import is
+//! wrong.
 
 use std::collections::BTreeMap;
 
@@ -15,17 +15,17 @@ use crate::model::rules::not_compared;
 use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
 use crate::wording;
 
-/// A file that uses a type which it cannot find.
+/// A use of an unresolved type in a file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct UnknownUse<'a> {
-    /// The name of the type, as it is written.
+    /// The type name as written.
     type_name: &'a str,
     file: &'a str,
 }
 
-/// Reports each missing type once for each file, at the first field or method that uses it.
+/// Reports each missing type once per file, at the first field or method that uses it.
 ///
-/// `existing` is the version that has the old files.
+/// `existing` is the version that `files.old` belongs to.
 pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, FileViolation)> {
     let users = users_of_newly_unknown_types(files);
     if users.is_empty() {
@@ -41,12 +41,12 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
             continue;
         };
-        // If that file has errors now, they are the reason, and are reported.
+        // If the declaring file now has errors, those are the cause and are already reported.
         if files.new.is_broken(old_file) {
             continue;
         }
-        // An unchanged file may simply not have been read. Its type only counts as missing if the
-        // old version of the user's file could find it.
+        // An unchanged file might simply not have been loaded. Only report the type if the
+        // referencing file could resolve it before.
         let is_same = files
             .old
             .text(old_file)
@@ -61,8 +61,8 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
     violations
 }
 
-/// Returns the first user of each type that a new file cannot find, unless the old file could not
-/// find it either, or the file is excluded.
+/// Returns the first use of each unresolved type in each new file, skipping excluded files and
+/// types that were already unresolved.
 fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let pool = files.new.pool();
     let mut users = first_users(pool);
@@ -77,17 +77,17 @@ fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<
 
 fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> FileViolation {
     let message = format!(
-        "`{element}` uses `{}`, which only {} declares",
+        "`{element}` uses `{}`, which is only declared in {}",
         wording::cut(type_name),
         existing.name()
     );
     let help = format!(
-        "it was in `{old_file}`: restore it, correct the name or the import, or add `-I DIR` if \
-         another repository has it now"
+        "restore the type in `{old_file}`, fix the name or import, or add `-I DIR` if it moved to \
+         another repository"
     );
 
     let mut violation = not_compared::change(element, message, help);
-    // A comparison may object to the same type, and users should get only one finding.
+    // The comparison can report the same type, so deduplicate against it.
     violation.dedup_key = DedupKey::Property(Property::Type);
     violation
 }
@@ -121,7 +121,7 @@ fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
     users
 }
 
-/// Returns the name of each file, together with that of each file whose types it uses.
+/// Returns `(file, dependency)` name pairs, where `file` uses a type from `dependency`.
 fn files_with_used_files(pool: &Pool) -> HashSet<(&str, &str)> {
     let file_name = |element| &*pool[pool.file(element)].name;
 
@@ -144,7 +144,7 @@ fn files_with_used_files(pool: &Pool) -> HashSet<(&str, &str)> {
     uses
 }
 
-/// Returns the full name of the message around a field, or of the service around a method.
+/// Returns the full name of the message or service enclosing a field or method.
 fn scope_of(pool: &Pool, user: ElementId) -> &str {
     match user {
         ElementId::Field(message, ..) => &pool[message].name,
@@ -153,7 +153,7 @@ fn scope_of(pool: &Pool, user: ElementId) -> &str {
     }
 }
 
-/// Returns what a name may mean in a scope, starting with the innermost meaning.
+/// Returns the full names that `name` could resolve to in `scope`, innermost first.
 fn possible_full_names(name: &str, scope: &str) -> impl Iterator<Item = String> {
     let scopes = std::iter::successors(Some(scope), |scope| {
         scope.rsplit_once('.').map(|(outer, _)| outer)
@@ -163,8 +163,8 @@ fn possible_full_names(name: &str, scope: &str) -> impl Iterator<Item = String> 
         .chain([name.to_owned()])
 }
 
-/// Returns the file of each type in the old version, by the type's full name. Broken, excluded,
-/// test and third-party files do not count.
+/// Maps the full name of each old type to its file. Broken, excluded, test and third-party files
+/// are skipped.
 fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
     let pool = files.old.pool();
     let messages = pool.messages.iter().map(|item| (&*item.name, item.file));
@@ -178,7 +178,7 @@ fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
         }
     }
 
-    // Of several copies, the last one stays in the map. One that has errors now explains the most.
+    // The last copy wins. Prefer a copy that now has errors, since it is the likeliest cause.
     declarations
         .into_iter()
         .sorted_by_cached_key(|&(_, file)| (files.new.is_broken(file), file))

@@ -26,29 +26,29 @@ use crate::lang::schemas::Schemas;
 use crate::model::{Location, OldNew, SchemaSize, SourceFile};
 use crate::parallel::lock;
 
-/// One version, in the form in which it is compared.
+/// A version prepared for comparison.
 pub enum ProtobufVersion {
-    /// All messages, enums and services of some files.
+    /// All messages, enums and services in a set of files.
     Files(Arc<FileSet>),
-    /// One message and the types that it reaches.
+    /// A root message and the types reachable from it.
     Rooted(Box<dyn RootedSchema>),
     /// The version has no Protobuf files.
     Empty,
     Unreadable,
 }
 
-/// A schema with a root message, as a registry stores it. It is built only when it is needed.
+/// A schema with a root message, as stored by a registry. Built lazily.
 pub trait RootedSchema: Send + Sync {
     /// Returns `None` unless it is a valid Protobuf schema.
     fn root(&self) -> Option<Schema>;
 
     fn locate(&self, element: ElementId) -> Option<Location>;
 
-    /// Returns the files that it was built from, if any.
+    /// Returns the files the schema was built from, if any.
     fn sources(&self) -> Option<&FileSet>;
 }
 
-/// Compares the Protobuf versions of one history. Its violations keep it alive.
+/// Compares the Protobuf versions in a history. Violations hold a reference to the engine.
 pub struct ProtobufEngine {
     options: Arc<EngineOptions>,
     versions: Vec<ProtobufVersion>,
@@ -58,7 +58,7 @@ pub struct ProtobufEngine {
     lineage: Lineage,
     /// The result of the history search, once the baseline has been compared.
     earlier_in_git: OnceLock<Vec<Earlier>>,
-    /// The index of users for the version that was described last.
+    /// The cached usage index for the most recently described version.
     users: Mutex<Option<(usize, Users)>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
@@ -166,7 +166,7 @@ impl ProtobufEngine {
         }
     }
 
-    /// Queries the users in a version. `None` unless whole files are compared.
+    /// Queries a version's usage index. Returns `None` unless whole files are compared.
     fn with_users<T>(
         &self,
         index: usize,
@@ -179,7 +179,8 @@ impl ProtobufEngine {
         query(users)
     }
 
-    /// Returns the file of a declaration and, unless that is a production file, those that use it.
+    /// Returns a declaration's file. For a test or third-party file, also returns the files that
+    /// use the declaration.
     fn affected_files(&self, index: usize, declaration: ElementId) -> Option<Vec<SourceFile>> {
         let pool = self.files(index)?.pool();
         let mut files = vec![pool.file(declaration)];

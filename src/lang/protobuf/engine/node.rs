@@ -20,7 +20,7 @@ pub(super) struct EngineNode {
     pub(super) engine: Arc<ProtobufEngine>,
     pub(super) indices: OldNew<usize>,
     pub(super) node: ProtobufNode,
-    /// The members to reserve that this branch has removed. `None` if no fix is offered.
+    /// The members removed by this branch, which the fix reserves. `None` if no fix is offered.
     pub(super) removed_by_branch: Option<Reserved>,
 }
 
@@ -29,8 +29,8 @@ impl EngineNode {
         self.node.location.positions()
     }
 
-    /// Like the element's name, the package is the new one, except for services that old clients
-    /// call.
+    /// Returns the new package, consistent with the element's name. Services and methods use the
+    /// old package, since existing clients call it.
     fn package(&self) -> Option<Arc<str>> {
         let OldNew { old, new } = self.declarations();
         let (index, declaration) = match new {
@@ -53,7 +53,8 @@ impl EngineNode {
         Some(format!("{label}{}", pool.type_name(pool.file(id), field)))
     }
 
-    /// Whether a violation only says that a file or one of its declarations was removed or moved.
+    /// Whether a violation only reports that a file or one of its declarations was removed or
+    /// moved.
     fn leaves_file(&self, violation: &AnyViolation) -> bool {
         use ElementKind::{Enum, Extension, File, Message, Service};
 
@@ -157,7 +158,8 @@ impl Node for EngineNode {
         let OldNew { old, new } = self.declarations();
         let mut files = Vec::new();
 
-        // A declaration that this change moves into a test directory still counts as production.
+        // A declaration that is being moved into a test directory is still treated as production
+        // code.
         if let (Some(old), Some(set)) = (old, self.engine.files(self.indices.old)) {
             let file = &set.pool()[set.pool().file(old)];
             files.push(file.to_source_file());

@@ -21,7 +21,7 @@ pub(super) fn validate(
         pairs: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
-    // With a root message, an invalid source has made the whole version unreadable.
+    // With a root message, an invalid source has already made the whole version unreadable.
     let Some(new) = engine.files(proposed) else {
         return validation;
     };
@@ -67,7 +67,7 @@ fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {
     }
 }
 
-/// Reports each type that the proposed files use, but that only an existing version declares.
+/// Reports types that are used by the proposed files but only declared in an existing version.
 fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: usize) -> Vec<Pair> {
     let Some(new) = engine.sources(proposed) else {
         return Vec::new();
@@ -98,8 +98,8 @@ fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: u
     pairs
 }
 
-/// Returns the names of the broken sources that nothing depends on: they are in a directory for
-/// tests or third-party code, and no other file imports them, directly or not.
+/// Returns the names of broken sources that are in a test or third-party directory and are not
+/// imported by production code, even transitively.
 fn test_only_broken_files(files: &FileSet) -> HashSet<&str> {
     let mut skippable = HashSet::default();
     for file in files.broken() {

@@ -1,7 +1,7 @@
-//! Reads messages with the writer's or the reader's schema.
+//! Decodes messages with the writer's or the reader's schema.
 //!
-//! prost-reflect does the decoding. This module makes up for the ways in which it differs from the
-//! runtimes that programs use.
+//! prost-reflect does the decoding. This module compensates for its differences from the usual
+//! Protobuf runtimes.
 
 use std::borrow::Cow;
 
@@ -16,22 +16,22 @@ use crate::lang::protobuf::descriptor::wire::{
 };
 use crate::lang::protobuf::schema::{Field, MessageId, Pool, Target};
 
-/// The schema of the writer or of the reader, reduced to the declarations that an example needs.
+/// The writer's or the reader's schema, reduced to the declarations needed for an example.
 pub(super) struct Codec<'a> {
     pub(super) pool: &'a Pool,
     /// The outermost message of the example.
     pub(super) root: MessageId,
-    /// The root message as prost-reflect knows it.
+    /// The prost-reflect descriptor of the root message.
     pub(super) descriptor: MessageDescriptor,
-    /// The fields of the root message that the example is about.
+    /// The root message's fields that appear in the example.
     pub(super) fields: Vec<&'a Field>,
-    /// Whether one of these fields is a map, for the writer as well as for the reader.
+    /// Whether the example involves a map field in both the writer's and the reader's schema.
     pub(super) is_map_on_both_sides: bool,
 }
 
 impl<'a> Codec<'a> {
-    /// Returns the codec for `side`, which is the writer or the reader of `evidence`. Returns
-    /// `None` if prost-reflect does not accept its declarations.
+    /// Creates the codec for `side`, the writer or the reader of `evidence`. Returns `None` if
+    /// prost-reflect rejects the declarations.
     pub(super) fn new(evidence: &ProtobufEvidence, side: &'a PooledMessage) -> Option<Self> {
         let fields = evidence.fields_in(side);
         let descriptor = describe(&side.pool, side.id, &fields)?;
@@ -48,8 +48,8 @@ impl<'a> Codec<'a> {
         })
     }
 
-    /// Returns the fields that are described for `message`, which has the type `id`. For the root
-    /// message, these are only the fields that the example is about.
+    /// Returns the fields included in the descriptor of `message`, whose type is `id`. The root
+    /// message includes only the example's fields.
     pub(super) fn fields_of(&self, message: &DynamicMessage, id: MessageId) -> Vec<&'a Field> {
         if message.descriptor() == self.descriptor {
             self.fields.clone()
@@ -58,7 +58,7 @@ impl<'a> Codec<'a> {
         }
     }
 
-    /// Returns the root message that a reader gets from the bytes, or `None` if it rejects them.
+    /// Decodes `bytes` as the root message. Returns `None` if a reader would reject them.
     pub(super) fn decode(&self, bytes: &[u8]) -> Option<DynamicMessage> {
         let bytes = self.without_unknown_records(&self.fields, bytes)?;
         let message = DynamicMessage::decode(self.descriptor.clone(), bytes.as_slice()).ok()?;
@@ -68,8 +68,8 @@ impl<'a> Codec<'a> {
         Some(message)
     }
 
-    /// Whether all required fields of a root message are set. A number that a closed enum does not
-    /// contain counts as missing.
+    /// Whether all required fields of a root message are set. An unknown value of a closed enum is
+    /// treated as missing.
     pub(super) fn has_required_fields(&self, message: &DynamicMessage) -> bool {
         for field in self.fields.iter().filter(|field| field.must_be_set()) {
             let Some(value) = value_if_set(message, field) else {
@@ -82,11 +82,11 @@ impl<'a> Codec<'a> {
         true
     }
 
-    /// Copies an encoded message, but only the records that one of `fields` can read, also inside
-    /// nested messages. Returns `None` if the bytes are malformed.
+    /// Copies an encoded message, recursively dropping records that none of `fields` can read.
+    /// Returns `None` if the bytes are malformed.
     ///
-    /// Real readers skip a record whose wire type does not fit its field, like an unknown field.
-    /// prost would reject the whole message instead, so it must not see such records.
+    /// Other runtimes skip a record with the wrong wire type as an unknown field. prost rejects the
+    /// whole message instead, so those records have to be removed first.
     fn without_unknown_records(&self, fields: &[&Field], bytes: &[u8]) -> Option<Vec<u8>> {
         let mut output = Vec::new();
         let mut reader = WireReader::new(bytes);
@@ -121,7 +121,6 @@ impl<'a> Codec<'a> {
         Some(output)
     }
 
-    /// Calls [`Self::without_unknown_records`] for a nested message of the type `id`.
     fn filter_nested_message(&self, id: MessageId, bytes: &[u8]) -> Option<Vec<u8>> {
         self.without_unknown_records(&nested_fields(self.pool, id), bytes)
     }
@@ -134,10 +133,10 @@ struct GroupTags<'a> {
 }
 
 impl<'a> GroupTags<'a> {
-    /// Finds the tags in the record of a group, which has `contents_length` bytes between them.
-    /// Returns `None` if it does not start with a tag.
+    /// Extracts the tags from a group record whose contents are `contents_length` bytes long.
+    /// Returns `None` if the record does not start with a tag.
     fn find(record: &'a [u8], contents_length: usize) -> Option<Self> {
-        // A tag is a varint, so it ends with the first byte that lacks the continuation bit.
+        // A tag is a varint, so it ends at the first byte without a continuation bit.
         let last_byte_of_tag = record.iter().position(|byte| *byte < CONTINUATION_BIT)?;
         let (start, rest) = record.split_at(last_byte_of_tag + 1);
         let end = &rest[contents_length..];
@@ -145,7 +144,7 @@ impl<'a> GroupTags<'a> {
     }
 }
 
-/// Whether a field reads a value that is encoded like this, alone or as a packed list.
+/// Whether `field` accepts the wire type of `value`, either as a single value or as a packed list.
 fn accepts_wire_type(field: &Field, value: WireValue<'_>) -> bool {
     let sent = match value {
         WireValue::Varint(_) => WireType::Varint,
@@ -158,7 +157,6 @@ fn accepts_wire_type(field: &Field, value: WireValue<'_>) -> bool {
     sent == field.kind.wire_type() || is_packed_list
 }
 
-/// Returns the value of a field, or `None` if it is not set.
 pub(super) fn value_if_set<'a>(
     message: &'a DynamicMessage,
     field: &Field,
@@ -169,8 +167,8 @@ pub(super) fn value_if_set<'a>(
     value_or_default(message, field)
 }
 
-/// Returns the value of a field, or its default if it is not set. Returns `None` if the descriptor
-/// of the message leaves the field out.
+/// Returns the value of a field, or its default if unset. Returns `None` if the message's
+/// descriptor omits the field.
 pub(super) fn value_or_default<'a>(
     message: &'a DynamicMessage,
     field: &Field,
@@ -178,7 +176,7 @@ pub(super) fn value_or_default<'a>(
     message.get_field_by_number(wire_number(field))
 }
 
-/// Returns the number of a field, in the type that the wire format and prost-reflect use.
+/// Returns the field number as a `u32`, as used by the wire format and prost-reflect.
 pub(super) fn wire_number(field: &Field) -> u32 {
     field.number.cast_unsigned()
 }

@@ -1,7 +1,7 @@
-//! Compares what was written with what was read.
+//! Compares a written message with its decoded counterpart.
 //!
-//! The two messages have different descriptors, so both are first reduced to their content: an
-//! `int32` and an `int64` with the same value are the same number.
+//! The two messages have different descriptors, so both are normalized first. For example, an
+//! `int32` and an `int64` with the same value compare equal.
 
 use itertools::Itertools;
 use prost_reflect::{DynamicMessage, Value};
@@ -11,18 +11,18 @@ use super::evidence::MatchBy;
 use crate::lang::protobuf::schema::{Enum, Field, MessageId, Target};
 use crate::model::Impact;
 
-/// What a value contains, however its field is declared.
+/// A normalized value, independent of the declared field type.
 #[derive(Debug, PartialEq)]
 pub(super) enum ValueContent {
     /// An integer, a `bool`, or the number of an enum value.
     Number(i128),
-    /// The bits of a `double`, or of a `float` that was converted to one.
+    /// The bits of a `double`, or of a `float` widened to `double`.
     Float(u64),
     /// A string or bytes.
     Bytes(Vec<u8>),
     /// The name of an enum value.
     Name(String),
-    /// The fields of a message that have values.
+    /// The populated fields of a message.
     Message(Vec<FieldContent>),
 }
 
@@ -31,11 +31,11 @@ pub(super) enum ValueContent {
 pub(super) struct FieldContent {
     /// The name or the number of the field, depending on [`MatchBy`].
     key: String,
-    /// At least one value. Only a repeated field has more.
+    /// Never empty. Only a repeated field has more than one value.
     values: Vec<ValueContent>,
 }
 
-/// Returns the worst that happened to a value, or to any value inside it, on its way to the reader.
+/// Returns the worst impact observed on a value, including any nested values.
 pub(super) fn observed_impact(written: &ValueContent, read: &ValueContent) -> Impact {
     if written == read {
         return Impact::None;
@@ -48,7 +48,6 @@ pub(super) fn observed_impact(written: &ValueContent, read: &ValueContent) -> Im
     }
 }
 
-/// Returns the worst that happened to any field of a message.
 fn impact_on_fields(written: &[FieldContent], read: &[FieldContent]) -> Impact {
     let mut worst = Impact::None;
     for written_field in written {
@@ -72,7 +71,7 @@ fn find_field<'a>(fields: &'a [FieldContent], key: &str) -> Option<&'a FieldCont
     fields.iter().find(|field| field.key == key)
 }
 
-/// Returns the worst that happened to the values of one field.
+/// Returns the worst impact on the values of a single field.
 fn impact_on_list(written: &[ValueContent], read: &[ValueContent]) -> Impact {
     if written.len() == read.len() {
         let impacts = written
@@ -92,7 +91,7 @@ fn impact_on_list(written: &[ValueContent], read: &[ValueContent]) -> Impact {
 }
 
 impl Codec<'_> {
-    /// Returns the content of `message`, which has the type `id`.
+    /// Normalizes `message`, whose type is `id`.
     pub(super) fn message_content(
         &self,
         message: &DynamicMessage,
@@ -122,17 +121,17 @@ impl Codec<'_> {
         ValueContent::Message(fields)
     }
 
-    /// Whether a field of the message `parent` has a value even if none was written. That is so for
-    /// the key and the value in the entry of a map.
+    /// Whether a field of `parent` has a value even if none was written. This is true for the key
+    /// and value of a map entry.
     fn is_always_set(&self, parent: MessageId, field: &Field) -> bool {
-        // A handwritten entry message may have a field of its own type. Treating that field as
-        // always set would nest default entries without end.
+        // A handwritten entry message can contain a field of its own type. Treating that field as
+        // always set would cause infinite recursion.
         let contains_entry = matches!(field.target, Target::Message(id) if self.pool[id].map_entry);
         self.is_map_on_both_sides && self.pool[parent].map_entry && !contains_entry
     }
 
-    /// Returns the content of each item of a repeated field, or of the one value of a singular
-    /// field. Leaves out the enum values that [`enum_content`] drops, and overwritten map entries.
+    /// Normalizes the values of a repeated or singular field. Omits overwritten map entries and
+    /// enum values dropped by [`enum_content`].
     fn contents_of_field(
         &self,
         field: &Field,
@@ -151,8 +150,8 @@ impl Codec<'_> {
         }
     }
 
-    /// Returns the content of a single value of a field. Returns `None` for a list, and for an enum
-    /// value that [`enum_content`] drops.
+    /// Normalizes a single field value. Returns `None` for lists and for enum values dropped by
+    /// [`enum_content`].
     pub(super) fn value_content(
         &self,
         field: &Field,
@@ -181,10 +180,10 @@ impl Codec<'_> {
     }
 }
 
-/// Returns the name or the number of an enum value.
+/// Returns the name or number of an enum value.
 ///
-/// Returns `None` if the enum does not declare the number, and either the name is wanted or the
-/// enum is closed. Readers of a closed enum drop the numbers that it does not declare.
+/// Returns `None` for an undeclared number when matching by name, or when the enum is closed, since
+/// readers of a closed enum drop unknown values.
 fn enum_content(enumeration: &Enum, number: i32, match_by: MatchBy) -> Option<ValueContent> {
     let declared = enumeration
         .values
@@ -197,14 +196,14 @@ fn enum_content(enumeration: &Enum, number: i32, match_by: MatchBy) -> Option<Va
     }
 }
 
-/// Returns the entries of a map that count: of several with the same key, only the last one.
+/// Deduplicates map entries by key, keeping the last occurrence.
 fn last_of_each_key(entries: Vec<ValueContent>) -> Vec<ValueContent> {
     let mut last_entries: Vec<_> = entries.into_iter().rev().unique_by(key_of_entry).collect();
     last_entries.reverse();
     last_entries
 }
 
-/// Returns the key of a map entry, which is its first field, as text that can be hashed.
+/// Returns the key of a map entry (its first field) as a hashable string.
 fn key_of_entry(entry: &ValueContent) -> String {
     match entry {
         ValueContent::Message(fields) => format!("{:?}", fields.first()),

@@ -1,7 +1,7 @@
-//! Small descriptors for prost-reflect, which contain only the declarations that an example needs.
+//! Builds minimal prost-reflect descriptors containing only the declarations needed for an example.
 //!
-//! Their names are made up from ids and numbers: `M7`, `E3`, `f1`. All are declared at the top
-//! level of one file.
+//! Names are generated from ids and numbers (`M7`, `E3`, `f1`), and all types are declared at the
+//! top level of a single file.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -17,17 +17,17 @@ use crate::lang::protobuf::schema::{EnumId, Field, Kind, MessageId, Pool, Target
 /// The name of the outermost message.
 const ROOT: &str = "Root";
 
-/// The depth of the outermost message. The messages in its fields are one level deeper, and so on.
+/// The nesting depth of the outermost message.
 pub(super) const ROOT_DEPTH: usize = 0;
 
-/// The depth of the innermost messages that are described.
+/// The maximum nesting depth of messages in a descriptor.
 pub(super) const MAX_DEPTH: usize = 2;
 
-/// How many fields of a nested message are described.
+/// The maximum number of fields included for a nested message.
 const MAX_FIELDS: usize = 16;
 
-/// Describes some fields of the message `id`, and the types of their values. Returns `None` if
-/// prost-reflect does not accept the result.
+/// Builds a descriptor for the given `fields` of message `id`, along with their types. Returns
+/// `None` if prost-reflect rejects it.
 pub(super) fn describe(pool: &Pool, id: MessageId, fields: &[&Field]) -> Option<MessageDescriptor> {
     let file = FileDescriptorProto {
         name: Some("example.proto".to_owned()),
@@ -45,25 +45,25 @@ pub(super) fn describe(pool: &Pool, id: MessageId, fields: &[&Field]) -> Option<
     descriptors.get_message_by_name(ROOT)
 }
 
-/// Returns the fields of a nested message that are described.
+/// Returns the fields to include in the descriptor of a nested message.
 pub(super) fn nested_fields(pool: &Pool, id: MessageId) -> Vec<&Field> {
     pool[id].fields.iter().take(MAX_FIELDS).collect()
 }
 
-/// Collects the messages and enums of an example in a file.
+/// Collects an example's messages and enums into a file descriptor.
 struct ExampleFileBuilder<'a> {
     pool: &'a Pool,
     file: FileDescriptorProto,
-    /// The names of the messages and enums that are in the file, or are being added to it.
+    /// The names of the types added so far, including those still being built.
     added_names: HashSet<String>,
 }
 
 impl ExampleFileBuilder<'_> {
-    /// Adds a message with `fields` and their types, unless it is already in the file. It is nested
-    /// `depth` levels below the root. Returns its name.
+    /// Adds a message with `fields` and their types, unless already present, and returns its name.
+    /// `depth` is its nesting level below the root.
     fn add_message(&mut self, id: MessageId, fields: &[&Field], depth: usize) -> String {
-        // The root has only the fields that the example is about. A nested message of the same type
-        // has the other fields, too, so the two need different names.
+        // The root contains only the example's fields, while a nested message of the same type also
+        // contains the others, so the two need different names.
         let name = if depth == ROOT_DEPTH {
             ROOT.to_owned()
         } else {
@@ -79,7 +79,7 @@ impl ExampleFileBuilder<'_> {
             ..DescriptorProto::default()
         };
 
-        // Only the oneofs of these fields are declared, so they get new indices.
+        // Only oneofs used by `fields` are declared, so they have to be reindexed.
         let oneofs: BTreeSet<u32> = fields.iter().filter_map(|field| field.oneof).collect();
         for oneof in &oneofs {
             message.oneof_decl.push(OneofDescriptorProto {
@@ -101,7 +101,8 @@ impl ExampleFileBuilder<'_> {
         name
     }
 
-    /// Describes a field of a message at `depth`, and adds its type to the file.
+    /// Builds the descriptor for a field of a message at `depth`, and adds the field's type to the
+    /// file.
     fn describe_field(&mut self, field: &Field, depth: usize) -> FieldDescriptorProto {
         let type_name = match field.target {
             Target::Scalar => None,
@@ -112,8 +113,7 @@ impl ExampleFileBuilder<'_> {
             Target::Enum(id) => Some(self.add_enum(id)),
         };
 
-        // prost-reflect rejects invalid UTF-8 in every string. So a string that real readers do not
-        // validate is declared as bytes.
+        // prost-reflect always rejects invalid UTF-8, so unvalidated strings are declared as bytes.
         let kind = match field.kind {
             Kind::String if !field.utf8_validated => Kind::Bytes,
             kind => kind,
@@ -141,10 +141,10 @@ impl ExampleFileBuilder<'_> {
         described
     }
 
-    /// Adds an enum, unless it is already in the file. Returns its name.
+    /// Adds an enum, unless already present, and returns its name.
     ///
-    /// It gets a single made-up value, because prost-reflect decodes undeclared numbers anyway.
-    /// The real values are looked up in the schema after decoding.
+    /// A single placeholder value is enough, because prost-reflect decodes undeclared numbers
+    /// anyway. The real values are looked up in the schema after decoding.
     fn add_enum(&mut self, id: EnumId) -> String {
         let name = format!("E{}", id.0);
         let is_new = self.added_names.insert(name.clone());
@@ -166,7 +166,6 @@ impl ExampleFileBuilder<'_> {
     }
 }
 
-/// Returns the position of `oneof` among the declared `oneofs`.
 fn index_in(oneofs: &BTreeSet<u32>, oneof: u32) -> Option<i32> {
     let index = oneofs.iter().position(|declared| *declared == oneof)?;
     i32::try_from(index).ok()

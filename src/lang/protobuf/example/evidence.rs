@@ -1,4 +1,4 @@
-//! Chooses the messages, fields and values that an example for a violation is about.
+//! Selects the messages, fields and values used in a violation's example.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,28 +6,26 @@ use std::sync::Arc;
 use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Oneof, Pool};
 use crate::model::WriterReader;
 
-/// What an example needs to know: the declarations that differ, and the messages around them.
+/// The input for an example: the changed declarations and their enclosing messages.
 #[derive(Clone, Debug)]
 pub struct ProtobufEvidence {
-    /// The message that is written.
+    /// The message type used for encoding.
     pub writer: PooledMessage,
-    /// The message that it is read as.
+    /// The message type used for decoding.
     pub reader: PooledMessage,
-    /// The numbers of the fields that the example contains. If it contains only one field, both
-    /// numbers are the same.
+    /// The numbers of the example's fields. Both are equal if there is only one field.
     pub field_numbers: [i32; 2],
-    /// If an enum value changed, its number for the writer, and for the reader if that has it.
+    /// For a changed enum value, the writer's number, followed by the reader's if there is one.
     pub enum_numbers: Vec<i32>,
-    /// How to tell which of the reader's fields and enum values corresponds to the writer's.
     pub match_by: MatchBy,
 }
 
-/// What identifies a field or an enum value in both schemas.
+/// How fields and enum values are matched between the writer's and the reader's schema.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum MatchBy {
-    /// Its name. This is for declarations whose number changed.
+    /// By name. Used for renumbered declarations.
     Name,
-    /// Its number, as in the wire format.
+    /// By number, as in the wire format.
     Number,
 }
 
@@ -48,8 +46,8 @@ impl PooledMessage {
 }
 
 impl ProtobufEvidence {
-    /// Returns the evidence for a field of the writer's message that is read as one of the
-    /// reader's. Returns `None` unless both messages are completely known.
+    /// Creates evidence for a writer's field being decoded as a reader's field. Returns `None` if
+    /// either message is incomplete.
     pub fn of_fields(
         pools: WriterReader<&Arc<Pool>>,
         messages: WriterReader<MessageId>,
@@ -63,8 +61,8 @@ impl ProtobufEvidence {
         Self::new(pools, messages, [numbers.writer, numbers.reader], match_by)
     }
 
-    /// Returns the evidence that the reader keeps only one field of its `oneof`. It takes two
-    /// fields to show that: the one with this `number`, and another that the writer has.
+    /// Creates evidence that the reader keeps only one member of `oneof`. This requires two fields:
+    /// field `number` and a second member that the writer also declares.
     pub fn of_oneof(
         pools: WriterReader<&Arc<Pool>>,
         messages: WriterReader<MessageId>,
@@ -99,14 +97,14 @@ impl ProtobufEvidence {
         Some(evidence)
     }
 
-    /// Makes the example about an enum value that the reader does not know.
+    /// Focuses the example on an enum value unknown to the reader.
     #[must_use]
     pub fn with_unknown_value(mut self, number: i32) -> Self {
         self.enum_numbers = vec![number];
         self
     }
 
-    /// Makes the example about an enum value with two numbers. It shows which name the reader gets.
+    /// Focuses the example on a renumbered enum value, to show which name the reader sees.
     #[must_use]
     pub fn with_renumbered_value(mut self, numbers: WriterReader<i32>) -> Self {
         self.enum_numbers = vec![numbers.writer, numbers.reader];
@@ -114,7 +112,7 @@ impl ProtobufEvidence {
         self
     }
 
-    /// If both messages are entries of maps, makes the example about the map fields instead.
+    /// If both messages are map entries, retargets the example at the enclosing map fields.
     fn move_from_entries_to_map_fields(&mut self) {
         let writer_map = self.writer.pool.field_of_entry(self.writer.id);
         let reader_map = self.reader.pool.field_of_entry(self.reader.id);
@@ -129,8 +127,7 @@ impl ProtobufEvidence {
         }
     }
 
-    /// Returns the fields of the example that the writer's or the reader's message declares, each
-    /// once, ordered by number.
+    /// Returns the example's fields declared by `side`, deduplicated and sorted by number.
     pub(super) fn fields_in<'a>(&self, side: &'a PooledMessage) -> Vec<&'a Field> {
         let message = &side.pool[side.id];
         BTreeSet::from(self.field_numbers)
@@ -140,7 +137,6 @@ impl ProtobufEvidence {
     }
 }
 
-/// Returns the number of the field at `index` in a message.
 fn field_number(pool: &Pool, message: MessageId, index: u32) -> i32 {
     pool[message].fields[index as usize].number
 }

@@ -1,7 +1,7 @@
-//! Prints the messages of an example as JSON.
+//! Renders example messages as JSON.
 //!
-//! The descriptors of prost-reflect have made-up names, so the names of fields and enum values come
-//! from the schema. Unlike in Protobuf's own JSON, numbers of 64 bits are printed as numbers.
+//! The prost-reflect descriptors use generated names, so field and enum value names are taken from
+//! the schema. Unlike in Protobuf's JSON mapping, 64-bit integers are printed as numbers.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use prost_reflect::{DynamicMessage, Value};
@@ -13,7 +13,7 @@ use super::evidence::MatchBy;
 use crate::lang::protobuf::schema::{Field, Kind, MessageId, Target};
 
 impl Codec<'_> {
-    /// Returns an object with the fields that are set in `message`, which has the type `id`.
+    /// Converts the populated fields of `message`, whose type is `id`, to a JSON object.
     pub(super) fn message_to_json(&self, message: &DynamicMessage, id: MessageId) -> Json {
         let mut object = Map::new();
         for field in self.fields_of(message, id) {
@@ -26,8 +26,8 @@ impl Codec<'_> {
         Json::Object(object)
     }
 
-    /// Returns the value of a field in JSON. Returns `None` for a number that a closed enum does
-    /// not declare, and for a list that is empty without such numbers.
+    /// Converts a field value to JSON. Returns `None` for an unknown value of a closed enum, or for
+    /// a list that is empty once unknown values are dropped.
     fn value_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
         let json = match (value, field.target) {
             (Value::List(entries), Target::Message(id)) if field.is_map => {
@@ -35,7 +35,7 @@ impl Codec<'_> {
             }
             (Value::List(items), _) => self.list_to_json(field, items)?,
             (Value::Message(message), Target::Message(id)) => self.message_to_json(message, id),
-            // prost-reflect was told that strings without UTF-8 validation are bytes.
+            // Strings without UTF-8 validation are declared as bytes in the descriptor.
             (Value::Bytes(bytes), _) if field.kind == Kind::String => {
                 Json::from(String::from_utf8_lossy(bytes))
             }
@@ -49,7 +49,7 @@ impl Codec<'_> {
         Some(json)
     }
 
-    /// Returns the name of an enum value if it has one, and otherwise the number.
+    /// Returns the name of a declared enum value, or the number otherwise.
     fn integer_or_enum_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
         let content = self
             .value_content(field, value, MatchBy::Name)
@@ -61,7 +61,7 @@ impl Codec<'_> {
         }
     }
 
-    /// Returns an array with the items that the reader does not drop, or `None` if none are left.
+    /// Returns an array of the items that the reader keeps, or `None` if it would be empty.
     fn list_to_json(&self, field: &Field, items: &[Value]) -> Option<Json> {
         let array: Vec<Json> = items
             .iter()
@@ -73,7 +73,7 @@ impl Codec<'_> {
         Some(Json::Array(array))
     }
 
-    /// Returns an object with the entries of a map, which have the type `entry_id`.
+    /// Converts map entries of type `entry_id` to a JSON object.
     fn map_to_json(&self, entries: &[Value], entry_id: MessageId) -> Json {
         let members = entries
             .iter()
@@ -82,7 +82,7 @@ impl Codec<'_> {
         Json::Object(members.collect())
     }
 
-    /// Returns the key and the value of an entry of a map. If one is missing, it is the default.
+    /// Returns the key and value of a map entry, using the default if either is missing.
     fn entry_to_json(&self, entry: &DynamicMessage, id: MessageId) -> Option<(String, Json)> {
         let [key_field, value_field] = &self.pool[id].fields[..] else {
             return None;
@@ -90,7 +90,7 @@ impl Codec<'_> {
         let key = value_or_default(entry, key_field)?;
         let value = value_or_default(entry, value_field)?;
 
-        // The keys of an object are strings, also for a map with numbers as keys.
+        // JSON object keys must be strings, even if the map has numeric keys.
         let key_text = match self.value_to_json(key_field, &key)? {
             Json::String(text) => text,
             other => other.to_string(),
@@ -99,8 +99,8 @@ impl Codec<'_> {
     }
 }
 
-/// Converts a `float` to the `double` that is printed with the same digits. A plain conversion
-/// would turn 0.1 into 0.10000000149011612.
+/// Widens a `float` to the `double` with the same decimal representation. A plain cast would turn
+/// 0.1 into 0.10000000149011612.
 fn with_fewest_digits(number: f32) -> f64 {
     number.to_string().parse().unwrap_or_default()
 }

@@ -1,13 +1,13 @@
-//! Examples that show the impact of a change: a small message, and what the reader gets instead.
+//! Generates examples that demonstrate the impact of a change: a small message as written and as
+//! read.
 //!
-//! The message is written and read by another library, prost-reflect, with two small descriptors
-//! that contain only the declarations that it needs. So an example is evidence that does not depend
-//! on the rules.
+//! The message is encoded and decoded by prost-reflect, using two minimal descriptors. Because that
+//! is a third-party library, an example is evidence independent of our rules.
 //!
-//! `evidence` chooses the fields of the example, `descriptor` describes them to prost-reflect, and
-//! `samples` makes up messages with these fields. `codec` reads each message as the reader would,
-//! and `content` finds out what happened to its values. `json` prints the first message that shows
-//! the impact.
+//! `evidence` selects the fields, `descriptor` builds their prost-reflect descriptors, and
+//! `samples` generates candidate messages. `codec` decodes each candidate as the reader would, and
+//! `content` compares the result with the original. `json` renders the first candidate that
+//! demonstrates the impact.
 
 mod evidence;
 mod descriptor;
@@ -29,7 +29,7 @@ impl Evidence for ProtobufEvidence {
     fn example(&self, impact: Impact) -> Option<Example> {
         let example = self.example_showing(impact);
 
-        // A field may misread the value of another field, which the example does not contain. Then
+        // The misread value may come from a field that is not part of the example. In that case,
         // the example can only show that the written value is lost.
         if example.is_none() && impact == Impact::Misread {
             return self.example_showing(Impact::Lost);
@@ -39,8 +39,8 @@ impl Evidence for ProtobufEvidence {
 }
 
 impl ProtobufEvidence {
-    /// Writes a few simple messages with the writer's schema, and reads them with the reader's.
-    /// Returns the first one that has exactly the `wanted` impact, or `None` if none has.
+    /// Encodes a few simple messages with the writer's schema and decodes them with the reader's.
+    /// Returns the first example with exactly the `wanted` impact, if any.
     pub fn example_showing(&self, wanted: Impact) -> Option<Example> {
         if wanted == Impact::None {
             return None;

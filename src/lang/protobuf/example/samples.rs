@@ -1,6 +1,6 @@
-//! Makes up the messages that are tried as examples.
+//! Generates candidate messages for examples.
 //!
-//! The first message that shows an impact is printed, so simple values come first.
+//! The first candidate that demonstrates the impact is printed, so simple values come first.
 
 use prost_reflect::{DynamicMessage, MessageDescriptor, Value};
 
@@ -9,33 +9,34 @@ use super::descriptor::{MAX_DEPTH, ROOT_DEPTH, nested_fields};
 use super::evidence::ProtobufEvidence;
 use crate::lang::protobuf::schema::{Enum, Field, Kind, MessageId, Target};
 
-/// How many values are tried for each field of a nested message.
+/// The maximum number of values to try for each field of a nested message.
 const MAX_NESTED_VALUES: usize = 4;
 
-/// How many of the first values of an enum are tried.
+/// The maximum number of declared enum values to try.
 const MAX_ENUM_VALUES: usize = 8;
 
-/// Numbers that an enum probably does not declare.
+/// Numbers that an enum is unlikely to declare.
 const UNDECLARED_NUMBERS: [i32; 3] = [99, 500, -1];
 
-/// The index of the first sample of a field, which is the simplest.
+/// The index of a field's simplest sample.
 const SIMPLEST: usize = 0;
 
-/// The values to try for one field, simple ones first.
+/// The values to try for a field, simplest first.
 struct FieldSamples {
     number: u32,
     values: Vec<Value>,
 }
 
 impl FieldSamples {
-    /// Sets the field in `message` to the value at `index`. Does nothing if there are fewer values.
+    /// Sets the field in `message` to the value at `index`. Does nothing if `index` is out of
+    /// range.
     fn set_in(&self, message: &mut DynamicMessage, index: usize) {
         if let Some(value) = self.values.get(index) {
             message.set_field_by_number(self.number, value.clone());
         }
     }
 
-    /// Returns a message in which only this field is set, to the value at `index`.
+    /// Creates a message containing only this field, set to the value at `index`.
     fn message_with(&self, descriptor: &MessageDescriptor, index: usize) -> DynamicMessage {
         let mut message = DynamicMessage::new(descriptor.clone());
         self.set_in(&mut message, index);
@@ -44,9 +45,9 @@ impl FieldSamples {
 }
 
 impl Codec<'_> {
-    /// Returns a few root messages to try. First come messages in which a single field of the
-    /// evidence is set, one for each sample value. Then comes a message with all these fields, and
-    /// then the empty message. Messages that lack a required field are left out.
+    /// Returns the candidate root messages, in order: one per sample value with a single field set,
+    /// one with all of the example's fields set, and the empty message. Messages missing a required
+    /// field are omitted.
     pub(super) fn sample_messages(&self, evidence: &ProtobufEvidence) -> Vec<DynamicMessage> {
         let empty = DynamicMessage::new(self.descriptor.clone());
         let mut with_all_fields = empty.clone();
@@ -63,8 +64,8 @@ impl Codec<'_> {
                 messages.push(samples.message_with(&self.descriptor, sample_index));
             }
 
-            // The first field gets its first sample, and the second field its second, if it has
-            // one. With different values, the example shows whose value the reader ends up with.
+            // Give the two fields different samples where possible, so that the example shows which
+            // value the reader ends up with.
             if field_index < samples.values.len() {
                 samples.set_in(&mut with_all_fields, field_index);
             } else {
@@ -79,7 +80,7 @@ impl Codec<'_> {
     }
 
     /// Returns the values to try for a field of `parent`, which is nested `depth` levels below the
-    /// root. They are lists if the field is repeated. For an enum, `preferred_numbers` come first.
+    /// root. The values of a repeated field are lists. For an enum, `preferred_numbers` come first.
     fn field_samples(
         &self,
         field: &Field,
@@ -88,7 +89,7 @@ impl Codec<'_> {
         depth: usize,
     ) -> FieldSamples {
         let number = wire_number(field);
-        // The descriptor leaves out fields that would nest messages too deeply.
+        // The descriptor omits fields that would exceed the depth limit.
         let Some(described) = parent.get_field(number) else {
             return FieldSamples {
                 number,
@@ -111,16 +112,16 @@ impl Codec<'_> {
         FieldSamples { number, values }
     }
 
-    /// Returns the messages to try for the type `id`, which is nested `depth` levels below the
-    /// root: some with one field each, and then one with all fields. Entries of a map have a key
-    /// and a value instead.
+    /// Returns sample messages of type `id`, nested `depth` levels below the root. Each sets a
+    /// single field, except the last, which sets them all. Map entries always set both key and
+    /// value.
     fn nested_samples(
         &self,
         id: MessageId,
         descriptor: &MessageDescriptor,
         depth: usize,
     ) -> Vec<DynamicMessage> {
-        // The enum value that changed is only preferred in the fields of the root message.
+        // The changed enum value is only preferred in fields of the root message.
         let no_preferred_numbers = &[];
         let fields: Vec<FieldSamples> = nested_fields(self.pool, id)
             .into_iter()
@@ -151,8 +152,8 @@ impl Codec<'_> {
     }
 }
 
-/// Returns entries of a map: each value with the first key, and then each other key with the first
-/// value.
+/// Returns sample map entries: every value paired with the first key, then every remaining key
+/// paired with the first value.
 fn entry_samples(
     descriptor: &MessageDescriptor,
     key: &FieldSamples,
@@ -172,8 +173,8 @@ fn entry_samples(
     entries
 }
 
-/// Returns lists to try for a repeated field. For the items `a`, `b` and `c`, they are `[a]`, `[b]`
-/// and `[c]`, and unless the field is a map, also `[a, b]` and `[a, a]`.
+/// Returns sample lists for a repeated field. The items `a`, `b` and `c` yield `[a]`, `[b]` and
+/// `[c]`, plus `[a, b]` and `[a, a]` unless the field is a map.
 fn list_samples(field: &Field, items: &[Value]) -> Vec<Value> {
     let mut lists = Vec::new();
     for item in items {
@@ -192,8 +193,8 @@ fn list_samples(field: &Field, items: &[Value]) -> Vec<Value> {
     lists
 }
 
-/// Returns values of an enum, starting with those of `preferred_numbers` that it declares. An open
-/// enum also gets numbers that it does not declare. Its first value, the default, comes last.
+/// Returns sample enum values, starting with any declared `preferred_numbers` and ending with the
+/// default. Samples for an open enum include undeclared numbers.
 fn enum_samples(enumeration: &Enum, preferred_numbers: &[i32]) -> Vec<Value> {
     let declared = &enumeration.values;
 
@@ -216,8 +217,8 @@ fn enum_samples(enumeration: &Enum, preferred_numbers: &[i32]) -> Vec<Value> {
     numbers.into_iter().map(Value::EnumNumber).collect()
 }
 
-/// Returns values to try for a scalar field: simple ones first, then those that change if the
-/// reader has a type with fewer bits or another sign. Returns none for messages and enums.
+/// Returns sample values for a scalar field: simple values first, then values affected by
+/// truncation or a change of signedness. The list is empty for messages and enums.
 fn scalar_samples(field: &Field) -> Vec<Value> {
     use Value::{Bool, Bytes, F32, F64, I32, I64, U32, U64};
 
@@ -250,7 +251,7 @@ fn scalar_samples(field: &Field) -> Vec<Value> {
             Value::String("xyz".to_owned()),
             Value::String("é".to_owned()),
         ],
-        // prost-reflect has no strings without UTF-8 validation, so it knows this field as bytes.
+        // prost-reflect always validates UTF-8, so the descriptor declares this field as bytes.
         Kind::String => vec![Bytes("abc".into()), Bytes("xyz".into())],
         Kind::Bytes => vec![Bytes("abc".into()), Bytes(INVALID_UTF8.into())],
         Kind::Group | Kind::Message | Kind::Enum => Vec::new(),

@@ -1,4 +1,4 @@
-//! Detects and reads descriptor sets, which `protoc -o` and `buf build -o` write.
+//! Detects and reads descriptor sets, as written by `protoc -o` and `buf build -o`.
 
 use std::sync::Arc;
 
@@ -11,26 +11,26 @@ use crate::lang::protobuf::descriptor::wire::{WireError, WireReader, WireValue, 
 use crate::lang::protobuf::link::{Declarations, OPTION_FILES, link};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// The number of buf's extension of `FileDescriptorProto`.
+/// The field number of buf's `FileDescriptorProto` extension.
 const BUF_IMAGE_FILE: u32 = 8042;
 
-/// The field of [`BUF_IMAGE_FILE`] that says whether the file is only imported.
+/// The field in [`BUF_IMAGE_FILE`] that marks a file as an import.
 const BUF_IS_IMPORT: u32 = 1;
 
-/// The first byte of a descriptor set: the tag of its field `file`.
+/// The first byte of a descriptor set, which is the tag of the `file` field.
 const FILE_TAG: u8 = 0x0a;
 
-/// Decodes and links a descriptor set. All files belong to the input, except those that buf marks
-/// as imports. It is not an error if the set lacks one of the [`OPTION_FILES`].
+/// Decodes and links a descriptor set. Every file belongs to the input unless buf marked it as an
+/// import. Any of the [`OPTION_FILES`] can be absent.
 ///
 /// # Errors
 ///
-/// If the bytes are not a descriptor set, or if it is empty or too large. Files that cannot be
-/// linked are not an error here. They are listed in [`FileSet::broken`].
+/// Fails if the set is malformed, empty or too large. Link errors are recorded in
+/// [`FileSet::broken`] instead.
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
     if descriptors.is_empty() {
-        return Err(invalid_set("is a descriptor set without files", input));
+        return Err(invalid_set("is an empty descriptor set", input));
     }
 
     let mut declarations: Vec<Declarations> = descriptors
@@ -50,7 +50,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     files.source_info = Some(SourceInfo::new(bytes));
     files.is_tree = true;
 
-    // Only sources can have syntax errors.
+    // Descriptor sets cannot have syntax errors.
     let unparsed_files = Vec::new();
     files.add_errors(unparsed_files, link_errors, input);
     Ok(files)
@@ -68,8 +68,8 @@ fn invalid_set(message: &str, input: &Origin) -> InputError {
         .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
 }
 
-/// Marks an import as missing if it names one of the [`OPTION_FILES`], and the set lacks that file.
-/// The linker then accepts names of types that the file may declare.
+/// Marks imports of [`OPTION_FILES`] that are absent from the set as missing, so that the linker
+/// tolerates references to their types.
 fn mark_missing_option_files(
     declarations: &mut [Declarations],
     descriptors: &[FileDescriptor<'_>],
@@ -85,7 +85,7 @@ fn mark_missing_option_files(
     }
 }
 
-/// Returns the names of the files that buf does not mark as imports. `descriptors` were decoded
+/// Returns the names of the files that buf did not mark as imports. `descriptors` must be decoded
 /// from `encoded_set`.
 fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
     let encoded_files = bytes_fields(encoded_set, set::FILE);
@@ -99,8 +99,7 @@ fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
     names
 }
 
-/// Whether buf marked an encoded file as one that is only imported. Of several marks, the last one
-/// counts.
+/// Whether buf marked the file as an import. If the flag is repeated, the last value wins.
 fn is_marked_as_import(encoded_file: &[u8]) -> bool {
     let mut is_import = false;
     for extension in bytes_fields(encoded_file, BUF_IMAGE_FILE) {
@@ -113,14 +112,13 @@ fn is_marked_as_import(encoded_file: &[u8]) -> bool {
     is_import
 }
 
-/// Whether the bytes are a descriptor set in which every file has a name. Text never is.
+/// Whether `bytes` is a descriptor set in which every file has a name. Plain text never matches.
 pub fn is_descriptor_set(bytes: &[u8]) -> bool {
     is_message_with_field(bytes, set::FILE)
         && bytes_fields(bytes, set::FILE).all(|file| is_message_with_field(file, file::NAME))
 }
 
-/// Whether the bytes are a well-formed message that has a string or a message in the field with the
-/// number `wanted`.
+/// Whether `bytes` is a well-formed message containing the length-delimited field `wanted`.
 fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
     let mut reader = WireReader::new(bytes);
     let mut has_field = false;
@@ -142,7 +140,7 @@ pub fn is_truncated_set(bytes: &[u8]) -> bool {
         return false;
     };
 
-    // The first file may be cut off, so read its length and its name without the rest of it.
+    // The first file might be truncated, so read only its length and name.
     let mut reader = WireReader::new(after_tag);
     let Ok(file_length) = reader.read_varint() else {
         return false;

@@ -1,11 +1,9 @@
-//! Linked files: sources with their imports, or a descriptor set.
+//! A set of linked files, loaded from source or from a descriptor set.
 //!
-//! A [`Pool`] only has declarations. A [`FileSet`] adds what reports need to know about an input:
-//! which files it consists of, which of them have errors, where a declaration is in the text, and
-//! which message is the root.
+//! A [`Pool`] contains only declarations. A [`FileSet`] adds the information needed for reporting:
+//! the input's files, their errors, source locations and the root message.
 //!
-//! The files that the input consists of are called its *own* files. All other files are only there
-//! because an own file imports them.
+//! The files that make up the input are its *own* files. All others are present only as imports.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -25,60 +23,59 @@ use crate::model::{
 };
 use crate::wording;
 
-/// How many errors of one input are reported.
+/// The maximum number of errors reported per input.
 pub const MAX_ERRORS: usize = 100;
 
-/// Linked files. The default has none, like a schema that was deleted.
+/// A set of linked files. The default is empty, which can represent a deleted schema.
 #[derive(Debug, Default)]
 pub struct FileSet {
     pool: Arc<Pool>,
-    /// The files that the input consists of, sorted by name.
+    /// Sorted by name.
     own_files: Vec<FileId>,
-    /// For each file of the pool, whether it is in `own_files`.
+    /// Membership in `own_files`, indexed by file ID.
     is_own: Vec<bool>,
-    /// The texts of sources by their names in the pool. Built-in files have none.
+    /// Source text, keyed by pool file name. Excludes bundled files.
     pub texts: HashMap<Arc<str>, SourceText>,
-    /// The positions of declarations, if this is a descriptor set.
+    /// Source locations. Only set for descriptor sets.
     pub(super) source_info: Option<SourceInfo>,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
-    /// The own and the imported files that were excluded.
+    /// All excluded files, including imports.
     excluded: HashSet<FileId>,
-    /// How many of the excluded files were own files before.
+    /// The number of files that exclusions removed from `own_files`.
     excluded_own_count: usize,
-    /// Whether the input is a directory or a descriptor set. Then the name of each file is its
-    /// import path, whereas a single file may have any name.
+    /// Whether the input is a directory or descriptor set, in which file names are import paths. A
+    /// single-file input can have any name.
     pub is_tree: bool,
-    /// What turns the name of an own file into its path in the repository: `proto/` if the file
+    /// The prefix that turns the names of the input's own files into repository paths: `proto/` if
     /// `proto/shop/order.proto` is named `shop/order.proto`.
     pub prefix: String,
-    /// How the own files were chosen, if only those that a change can affect were read.
+    /// Set if only the files affected by a change were read.
     pub selection: Option<FileSelection>,
 }
 
-/// What is known about the files of a directory before any of them is parsed.
+/// File counts from scanning a directory before parsing.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FileSelection {
-    /// How many were edited, added or deleted, without the excluded ones.
+    /// Modified, added or deleted files, not counting excluded files.
     pub changed: usize,
-    /// How many are not read, because no change can affect them, without the excluded ones.
+    /// Files skipped as unaffected, not counting excluded files.
     pub unread: usize,
-    /// How many are not read, and are excluded anyway.
+    /// Files that were both skipped and excluded.
     pub unread_excluded: usize,
 }
 
 /// A file that cannot be compared.
 #[derive(Debug)]
 pub struct BrokenFile {
-    /// Its name in the pool.
     pub name: Arc<str>,
-    /// What is wrong with it, in the order of the text.
+    /// The errors, in source order.
     pub errors: Vec<InputError>,
 }
 
 impl FileSet {
-    /// Returns a set without errors or positions. `own_names` are the import paths of the files
-    /// that the input consists of.
+    /// Creates a set with no errors or source locations. `own_names` lists the import paths of the
+    /// input's own files.
     pub fn new(pool: impl Into<Arc<Pool>>, own_names: &[Arc<str>]) -> Self {
         let pool = pool.into();
         let own_names: HashSet<&str> = own_names.iter().map(|name| &**name).collect();
@@ -102,7 +99,6 @@ impl FileSet {
         }
     }
 
-    /// Returns all files and their declarations.
     pub fn pool(&self) -> &Arc<Pool> {
         &self.pool
     }
@@ -112,7 +108,7 @@ impl FileSet {
         self.is_own[file.index()]
     }
 
-    /// Returns the files that the input consists of, sorted by name.
+    /// Returns the input's own files, sorted by name.
     pub fn own_files(&self) -> &[FileId] {
         &self.own_files
     }
@@ -124,18 +120,18 @@ impl FileSet {
             .is_ok()
     }
 
-    /// Whether the input has more files than were read. The other version has the same ones.
+    /// Whether any input files were skipped. Skipped files are identical in both versions.
     pub fn is_partial(&self) -> bool {
         let selection = self.selection.unwrap_or_default();
         selection.unread + selection.unread_excluded > 0
     }
 
-    /// Returns how many files of the input were not read, without the excluded ones.
+    /// Returns the number of skipped files, not counting excluded files.
     pub fn unread_count(&self) -> usize {
         self.selection.unwrap_or_default().unread
     }
 
-    /// Returns the names of all files that production files import, directly or not.
+    /// Returns the names of all files transitively imported by production files.
     pub fn imported_by_production(&self) -> HashSet<&str> {
         let by_name: HashMap<&str, &File> = self
             .pool
@@ -167,7 +163,8 @@ impl FileSet {
         })
     }
 
-    /// Returns the own files that no other own file imports. Root messages are usually in them.
+    /// Returns the input files that no other input file imports. They usually contain the root
+    /// messages.
     pub fn top_files(&self) -> Vec<FileId> {
         let imported: HashSet<&str> = self
             .own_files
@@ -183,7 +180,7 @@ impl FileSet {
             .filter(|id| !imported.contains(&*self.pool[*id].name))
             .collect();
 
-        // If the files import each other in a cycle, each one is imported. Use the last one then.
+        // In an import cycle every file is imported, so fall back to the last file.
         if top_files.is_empty()
             && let Some(&last) = self.own_files.last()
         {
@@ -195,8 +192,8 @@ impl FileSet {
 
 /// Excluded files.
 impl FileSet {
-    /// Treats the excluded files as if they were only imported. Those that are excluded by their
-    /// name or their path in the repository also lose their errors.
+    /// Demotes excluded files to imports. Also discards the errors of files excluded by name or
+    /// repository path.
     #[must_use]
     pub fn excluding(mut self, exclusions: &Exclusions) -> Self {
         let prefix = &self.prefix;
@@ -220,12 +217,12 @@ impl FileSet {
         self
     }
 
-    /// Returns how many files of the input were excluded, whether they were read or not.
+    /// Returns the number of excluded input files, including any that were never read.
     pub fn excluded_count(&self) -> usize {
         self.excluded_own_count + self.selection.unwrap_or_default().unread_excluded
     }
 
-    /// Whether an own or imported file was excluded.
+    /// Whether `file` is excluded. Also applies to imports.
     pub fn is_excluded(&self, file: FileId) -> bool {
         self.excluded.contains(&file)
     }
@@ -233,8 +230,8 @@ impl FileSet {
 
 /// Files with errors.
 impl FileSet {
-    /// Adds the errors of the files that could not be parsed or linked. Call this once the texts or
-    /// the source info are set, because it looks up the positions of the errors.
+    /// Records parse and link errors. Call this after setting `texts` or `source_info`, which are
+    /// needed to locate the errors.
     pub fn add_errors(
         &mut self,
         unparsed: Vec<BrokenFile>,
@@ -247,8 +244,8 @@ impl FileSet {
             .collect();
 
         for error in link_errors {
-            // Once there are more broken files than errors to report, keep only one error for each
-            // file. That one is needed: a file without errors would be compared as if it were fine.
+            // Past the reporting limit, keep only one error per file. Dropping all of them would
+            // make the file look valid.
             let has_many_files = errors_by_file.len() > MAX_ERRORS;
             let errors = errors_by_file.entry(Arc::clone(&error.file)).or_default();
             if errors.is_empty() || !has_many_files {
@@ -265,8 +262,8 @@ impl FileSet {
         }
     }
 
-    /// Converts an error of the linker, and looks up its position. If there is no position, the
-    /// message starts with the name of the file instead.
+    /// Converts and locates a link error. If no location is available, prefixes the message with
+    /// the file name.
     fn to_input_error(&self, error: LinkError, input: &Origin) -> InputError {
         let LinkError {
             file,
@@ -296,15 +293,14 @@ impl FileSet {
         &self.broken
     }
 
-    /// Whether the file with this name has errors.
     pub fn is_broken(&self, name: &str) -> bool {
         self.broken
             .binary_search_by(|file| (*file.name).cmp(name))
             .is_ok()
     }
 
-    /// Returns the errors of all files. After [`MAX_ERRORS`] of them, a last one says how many more
-    /// there are.
+    /// Returns up to [`MAX_ERRORS`] errors across all files, followed by a count of any that were
+    /// omitted.
     pub fn errors(&self) -> Vec<InputError> {
         let mut remaining = self.broken.iter().flat_map(|file| &file.errors);
         let mut errors: Vec<InputError> = remaining.by_ref().take(MAX_ERRORS).cloned().collect();
@@ -321,24 +317,24 @@ impl FileSet {
     }
 }
 
-/// Texts and positions.
+/// Source text and locations.
 impl FileSet {
-    /// Whether these are sources, and not a descriptor set.
+    /// Whether the set was loaded from source rather than from a descriptor set.
     pub fn has_sources(&self) -> bool {
         self.source_info.is_none()
     }
 
-    /// Returns the text of a file, or `None` for built-in files and descriptor sets.
+    /// Returns a file's text, or `None` for bundled files and descriptor sets.
     pub fn text(&self, name: &str) -> Option<Cow<'_, [u8]>> {
         self.texts.get(name).map(SourceText::read_again)
     }
 
-    /// Returns the position of a declaration, if it is known.
+    /// Returns the location of a declaration, if known.
     pub fn locate(&self, element: ElementId) -> Option<Location> {
         self.locate_path(&self.pool.descriptor_path(element))
     }
 
-    /// Returns the position of a declaration, or of the innermost one around it that has one.
+    /// Locates a declaration, falling back to its closest ancestor with a location.
     fn locate_path(&self, wanted: &DescriptorPath) -> Option<Location> {
         match &self.source_info {
             Some(source_info) => source_info.locate(wanted),
@@ -346,7 +342,7 @@ impl FileSet {
         }
     }
 
-    /// Returns where a source was read, or `None` for built-in files and descriptor sets.
+    /// Returns a file's origin, or `None` for bundled files and descriptor sets.
     pub fn origin(&self, file: FileId) -> Option<&Origin> {
         let text = self.texts.get(&*self.pool[file].name)?;
         Some(&text.origin)
@@ -357,7 +353,7 @@ impl FileSet {
         self.origin(file).map(Origin::path)
     }
 
-    /// Returns where all sources were read, in no particular order.
+    /// Iterates over the origins of all source files, in arbitrary order.
     pub fn origins(&self) -> impl Iterator<Item = &Origin> {
         self.texts.values().map(|text| &text.origin)
     }
@@ -365,7 +361,7 @@ impl FileSet {
 
 /// Root messages.
 impl FileSet {
-    /// Returns the messages that may be the root: the top-level ones of [`Self::top_files`].
+    /// Returns the root candidates: the top-level messages in [`Self::top_files`].
     pub fn roots(&self) -> Vec<MessageId> {
         self.top_files()
             .iter()
@@ -373,13 +369,13 @@ impl FileSet {
             .collect()
     }
 
-    /// Finds a root message by its full name, or by an alias that the broker accepts, such as
-    /// `Order` or `.Order` for `shop.Order`. Without a name, it is the only top-level message.
+    /// Finds a root message by its full name or by an alias that the broker accepts, such as
+    /// `Order` or `.Order` for `shop.Order`. Defaults to the only top-level message.
     ///
     /// # Errors
     ///
-    /// If the message does not exist or two own files declare it, or if no name is given and there
-    /// is not exactly one message.
+    /// Fails if the message does not exist or is declared in two input files, or if `name` is
+    /// `None` and there is not exactly one candidate.
     pub fn root(&self, name: Option<&str>, input: &Origin) -> Result<MessageId> {
         let Some(name) = name else {
             return self.only_root(input);
@@ -397,8 +393,8 @@ impl FileSet {
         Err(self.unknown_root_error(name, input))
     }
 
-    /// Finds the message with a full name, but not the entry of a map. One in an own file is
-    /// preferred to an imported one. Fails if two own files declare it.
+    /// Looks up a message by full name, ignoring map entries and preferring input files over
+    /// imports. Fails if two input files declare it.
     fn message_named(&self, name: &str, input: &Origin) -> Result<Option<MessageId>> {
         let pool = &*self.pool;
         let candidates: Vec<MessageId> = pool
@@ -427,13 +423,12 @@ impl FileSet {
         }
     }
 
-    /// Returns the name of the file that declares a message.
     fn file_name_of(&self, message: MessageId) -> &str {
         let file = self.pool[message].file;
         &self.pool[file].name
     }
 
-    /// Returns the only message that may be the root. Fails if there are several, or none.
+    /// Returns the root candidate, failing unless there is exactly one.
     fn only_root(&self, input: &Origin) -> Result<MessageId> {
         match self.roots().as_slice() {
             [only] => Ok(*only),
@@ -445,14 +440,13 @@ impl FileSet {
             several => {
                 let names = wording::list(several.iter().map(|id| &*self.pool[*id].name));
                 let message = format!("declares several messages: {names}");
-                let help = "choose the root message of the topic: `--root NAME`";
+                let help = "choose the topic's root message with `--root NAME`";
                 Err(InputError::new(ErrorKind::NoRoot, input, message).help(help))
             }
         }
     }
 
-    /// Returns the error for a root message that does not exist. It suggests a similar name, if
-    /// there is one.
+    /// Creates the error for an unknown root message, suggesting a similar name if possible.
     fn unknown_root_error(&self, name: &str, input: &Origin) -> InputError {
         let likely_roots_first = self.roots().into_iter().chain(self.pool.message_ids());
         let known_names = likely_roots_first
@@ -461,7 +455,7 @@ impl FileSet {
             .map(|message| &*message.name);
         let nearest = wording::nearest(name, known_names);
 
-        let message = format!("no file declares a message `{}`", wording::cut(name));
+        let message = format!("no message named `{}`", wording::cut(name));
         InputError {
             help: nearest.map(|nearest| format!("did you mean `{nearest}`?")),
             ..InputError::new(ErrorKind::UnknownRoot, input, message)
@@ -475,7 +469,6 @@ impl File {
         is_test_or_third_party(&self.name, &self.package)
     }
 
-    /// Returns the path and the package of the file.
     pub fn to_source_file(&self) -> SourceFile {
         SourceFile::new(&*self.name, &*self.package)
     }

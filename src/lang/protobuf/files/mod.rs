@@ -1,8 +1,8 @@
-//! The files of one input, with their texts and paths.
+//! An input's files, with their source text and paths.
 //!
-//! Start with [`FileSet`]: linked files, and what reports need to know about them. `descriptor_set`
-//! reads one from what a compiler wrote. The position of a declaration is only looked up when it is
-//! printed: by [`SourceText`] in a source, and by [`SourceInfo`] in a descriptor set.
+//! The main type is [`FileSet`], which holds linked files and the metadata needed for reports.
+//! `descriptor_set` builds a `FileSet` from compiler output. Locations are resolved lazily, by
+//! [`SourceText`] for source files and by [`SourceInfo`] for descriptor sets.
 
 mod source_info;
 mod source_text;

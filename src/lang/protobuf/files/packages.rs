@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use super::file_set::FileSet;
 
-/// When each package and each of its files existed in a history of versions.
+/// The range of versions in which each package and file existed.
 #[derive(Debug, Default)]
 pub struct PackageHistory {
     packages: Lifetimes,
@@ -15,7 +15,7 @@ pub struct PackageHistory {
 }
 
 impl PackageHistory {
-    /// Records the own files of each version. `versions` go from oldest to newest.
+    /// Records each version's own files. `versions` must be ordered from oldest to newest.
     pub fn new<'f>(versions: impl Iterator<Item = &'f FileSet>) -> Self {
         let mut history = Self::default();
         for (version, files) in versions.enumerate() {
@@ -28,13 +28,12 @@ impl PackageHistory {
         history
     }
 
-    /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a
-    /// new name for the other.
+    /// Whether two packages ever coexisted, like `v1` and `v2` of an API, which rules out a rename.
     pub fn existed_together(&self, one: &str, other: &str) -> bool {
         self.packages.overlap(one, other)
     }
 
-    /// Like [`Self::existed_together`], for the names of two files.
+    /// Like [`Self::existed_together`], but for file names.
     pub fn files_existed_together(&self, one: &str, other: &str) -> bool {
         self.files.overlap(one, other)
     }
@@ -43,7 +42,7 @@ impl PackageHistory {
 #[derive(Debug, Default)]
 struct Lifetimes(HashMap<Arc<str>, Lifetime>);
 
-/// The indices of the first and the last version that have a name.
+/// The indices of the first and last versions in which a name appears.
 #[derive(Debug)]
 struct Lifetime {
     first: usize,

@@ -1,12 +1,12 @@
-//! The positions of declarations in descriptor sets.
+//! Source locations for descriptor sets.
 //!
-//! Compilers can add a `SourceCodeInfo` to each file. It can have millions of locations, but only a
-//! few are printed. So the set stays encoded, and each step of finding a location is done when it
-//! is first needed: finding the files, sorting the locations of a file by their top-level
-//! declaration, and decoding those of one declaration.
+//! Compilers can attach a `SourceCodeInfo` to each file. It can hold millions of locations, of
+//! which only a few are printed. The set therefore stays encoded, and each lookup step runs lazily:
+//! indexing the files, sorting a file's locations by top-level declaration, and decoding the
+//! locations within one declaration.
 //!
-//! A location names its declaration with a *path* of field numbers and indices in the descriptor:
-//! `[4, 0, 2, 1]` is `message_type[0].field[1]`.
+//! A location identifies its declaration by a *path* of descriptor field numbers and indices: `[4,
+//! 0, 2, 1]` is `message_type[0].field[1]`.
 
 use std::ops::Range;
 use std::sync::{Mutex, OnceLock};
@@ -18,32 +18,32 @@ use crate::lang::protobuf::descriptor::wire::{WireReader, bytes_fields};
 use crate::lang::protobuf::schema::{DescriptorPath, hash_path};
 use crate::model::{Location, Origin, to_u32};
 
-/// Stands for a number that is malformed or missing. No valid path or span contains it.
+/// The sentinel for a malformed or missing number. Never occurs in a valid path or span.
 const INVALID: i32 = -1;
 
-/// The length of the shortest path that is looked up. The empty path would be the whole file.
+/// Excludes the empty path, which would match the whole file.
 const MIN_PATH_LENGTH: usize = 1;
 
 /// A span consists of at most two line numbers and two columns.
 const MAX_SPAN_NUMBERS: usize = 4;
 
-/// The source info of a descriptor set. Nothing is read before the first position is needed.
+/// The lazily decoded source info of a descriptor set.
 #[derive(Debug)]
 pub struct SourceInfo {
     /// The encoded `FileDescriptorSet`.
     set: Vec<u8>,
-    /// The files by import path. If a path occurs twice, the last file counts.
+    /// Keyed by import path. If a path occurs twice, the last file wins.
     files: OnceLock<HashMap<Box<str>, FileSourceInfo>>,
 }
 
 /// The source info of one file.
 #[derive(Debug, Default)]
 struct FileSourceInfo {
-    /// Where the encoded file is in the set.
+    /// The file's byte range in the encoded set.
     range: Range<u32>,
-    /// All its locations, sorted by their top-level declaration.
+    /// Sorted by top-level declaration.
     locations: OnceLock<Vec<EncodedLocation>>,
-    /// The top-level declarations that were decoded so far.
+    /// A cache of decoded top-level declarations.
     decoded: Mutex<HashMap<TopLevelPath, DeclarationSpans>>,
 }
 
@@ -56,9 +56,9 @@ struct DeclarationSpans {
 /// A `SourceCodeInfo.Location` that is not decoded yet.
 #[derive(Debug)]
 struct EncodedLocation {
-    /// The top-level declaration that it is in.
+    /// The enclosing top-level declaration.
     top_level: TopLevelPath,
-    /// Where it is in the set.
+    /// The location's byte range in the encoded set.
     range: Range<u32>,
 }
 
@@ -71,7 +71,7 @@ struct TopLevelPath {
     index: i32,
 }
 
-/// The start and the end of a declaration. Lines and columns count from 0.
+/// The start and end of a declaration, as zero-based lines and columns.
 #[derive(Clone, Copy, Debug)]
 struct LocationSpan {
     line: u32,
@@ -81,7 +81,7 @@ struct LocationSpan {
 }
 
 impl SourceInfo {
-    /// Returns the source info of an encoded `FileDescriptorSet`.
+    /// Wraps an encoded `FileDescriptorSet`.
     pub fn new(set: Vec<u8>) -> Self {
         Self {
             set,
@@ -89,22 +89,21 @@ impl SourceInfo {
         }
     }
 
-    /// Returns the position of a declaration, or of the innermost declaration around it that has
-    /// one. Returns `None` if the set has no positions for any of them.
+    /// Locates a declaration, falling back to its closest ancestor with a location, if any.
     pub fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
         let files = self.files.get_or_init(|| self.find_files());
         let file = files.get(&*wanted.file)?;
 
         let span = match &wanted.map_field {
-            // The declaration is in the entry message that the compiler made up for a map field.
-            // Look for a span within that message, and otherwise use the span of the map field.
+            // The declaration is in a generated map entry. Prefer a span within the entry, and fall
+            // back to the map field.
             Some(map_field) => self
                 .nearest_span(file, &wanted.path, map_field.entry_depth)
                 .or_else(|| self.nearest_span(file, &map_field.path, MIN_PATH_LENGTH))?,
             None => self.nearest_span(file, &wanted.path, MIN_PATH_LENGTH)?,
         };
 
-        // Reports count lines and columns from 1.
+        // Reports use one-based lines and columns.
         Some(Location {
             file: Origin::Path(wanted.file.to_string()),
             line: span.line.saturating_add(1),
@@ -115,8 +114,8 @@ impl SourceInfo {
         })
     }
 
-    /// Returns the span of the longest prefix of `path` that has one. Prefixes of fewer than
-    /// `min_length` numbers are not tried.
+    /// Returns the span of the longest matching prefix of `path` with at least `min_length`
+    /// components.
     fn nearest_span(
         &self,
         file: &FileSourceInfo,
@@ -128,8 +127,7 @@ impl SourceInfo {
             .find_map(|length| self.exact_span(file, &path[..length]))
     }
 
-    /// Returns the span of exactly this path. Decodes its top-level declaration if that was not
-    /// done before.
+    /// Returns the span recorded for `path`, decoding its top-level declaration on first use.
     fn exact_span(&self, file: &FileSourceInfo, path: &[i32]) -> Option<LocationSpan> {
         let locations = file.locations.get_or_init(|| self.find_locations(file));
         let top_level = TopLevelPath::new(path.iter().copied());
@@ -143,11 +141,11 @@ impl SourceInfo {
         spans.by_path_hash.get(&path_hash).copied()
     }
 
-    /// Finds the name and the bytes of each file in the set.
+    /// Indexes the files in the set by name.
     fn find_files(&self) -> HashMap<Box<str>, FileSourceInfo> {
         let mut files = HashMap::default();
         for encoded_file in bytes_fields(&self.set, set::FILE) {
-            // If a field occurs several times, the last value counts.
+            // If the field is repeated, the last value wins.
             let name = bytes_fields(encoded_file, file::NAME)
                 .last()
                 .unwrap_or_default();
@@ -160,8 +158,7 @@ impl SourceInfo {
         files
     }
 
-    /// Finds all locations of a file, and sorts them by their top-level declaration. Within one,
-    /// they keep their order.
+    /// Collects a file's locations, stably sorted by top-level declaration.
     fn find_locations(&self, file: &FileSourceInfo) -> Vec<EncodedLocation> {
         let encoded_file = self.bytes_in(&file.range);
 
@@ -179,8 +176,8 @@ impl SourceInfo {
         locations
     }
 
-    /// Decodes those of the sorted `locations` that are in one top-level declaration. If a path
-    /// occurs twice, the first valid span counts.
+    /// Decodes the spans within `top_level`. `locations` must be sorted. If a path occurs twice,
+    /// the first valid span wins.
     fn decode_spans(
         &self,
         locations: &[EncodedLocation],
@@ -200,20 +197,20 @@ impl SourceInfo {
         DeclarationSpans { by_path_hash }
     }
 
-    /// Returns where `part`, which must be a slice of the set, is in the set.
+    /// Returns the byte range of `part`, which must be a subslice of `self.set`.
     fn range_of(&self, part: &[u8]) -> Range<u32> {
         let start = part.as_ptr().addr() - self.set.as_ptr().addr();
         to_u32(start)..to_u32(start + part.len())
     }
 
-    /// Returns the part of the set that [`Self::range_of`] returned `range` for.
+    /// The inverse of [`Self::range_of`].
     fn bytes_in(&self, range: &Range<u32>) -> &[u8] {
         &self.set[range.start as usize..range.end as usize]
     }
 }
 
 impl TopLevelPath {
-    /// Takes the first two numbers of a path. Missing ones become [`INVALID`].
+    /// Takes the first two components of `path`, padding with [`INVALID`].
     fn new(mut path: impl Iterator<Item = i32>) -> Self {
         let field = path.next().unwrap_or(INVALID);
         let index = path.next().unwrap_or(INVALID);
@@ -224,14 +221,14 @@ impl TopLevelPath {
 impl LocationSpan {
     /// Decodes the span of a `SourceCodeInfo.Location`. Returns `None` if it is invalid.
     fn decode(encoded_location: &[u8]) -> Option<Self> {
-        // One extra number is enough to tell that there are too many.
+        // Read one extra number to detect an overlong span.
         let mut numbers = Vec::new();
         for number in repeated_int32(encoded_location, location::SPAN).take(MAX_SPAN_NUMBERS + 1) {
             numbers.push(u32::try_from(number).ok()?);
         }
 
         let span = match numbers[..] {
-            // A span within one line leaves out the second line number.
+            // Single-line spans omit the end line.
             [line, column, end_column] => Self {
                 line,
                 column,
@@ -255,8 +252,8 @@ impl LocationSpan {
     }
 }
 
-/// Returns the values of the repeated `int32` field with the number `wanted` in an encoded message.
-/// Malformed ones become [`INVALID`].
+/// Iterates over the values of the repeated `int32` field `wanted`, yielding [`INVALID`] for
+/// malformed values.
 fn repeated_int32(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
     WireReader::new(message)
         .well_formed_records()

@@ -1,7 +1,7 @@
-//! The text of a `.proto` file, for the few positions that are printed.
+//! On-demand access to the text of a `.proto` file.
 //!
-//! Keeping all texts and positions would need more memory than the declarations. So a text is read
-//! and parsed again when a position in it is needed.
+//! Retaining all text and spans would use more memory than the declarations themselves. Few
+//! locations are ever printed, so a file is reread and reparsed when one is needed.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -10,31 +10,27 @@ use std::sync::{Arc, OnceLock};
 use crate::lang::protobuf::syntax::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
 
-/// The text of a source.
+/// A handle to the text of a source file.
 pub struct SourceText {
-    /// Where it was read.
     pub origin: Origin,
     /// Whether locations must omit the source line, because the file may be a secret.
     pub is_confidential: bool,
-    /// Whether it is only a part of its file, as in the response of a registry.
+    /// Whether the text is embedded in a larger document, such as a registry response.
     is_embedded: bool,
     storage: TextStorage,
-    /// Boxed, because most texts are never parsed again.
+    /// Boxed because most files are never reparsed.
     index: OnceLock<Box<PositionIndex>>,
 }
 
-/// Reads the bytes of a text from where they are stored.
 type ReadText = dyn Fn() -> Result<Vec<u8>> + Send + Sync;
 
-/// How to get the bytes of a text.
 enum TextStorage {
-    /// They stay in memory.
     Kept(Box<[u8]>),
-    /// They are read each time they are needed.
+    /// Reread on every access.
     OnDemand(Box<ReadText>),
 }
 
-/// A text that was parsed again, with what it takes to find positions in it.
+/// A reparsed file with its span and line indexes.
 struct PositionIndex {
     text: Arc<[u8]>,
     outline: Outline,
@@ -42,7 +38,7 @@ struct PositionIndex {
 }
 
 impl SourceText {
-    /// Returns a text that stays in memory.
+    /// Creates a handle that keeps `bytes` in memory.
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
         Self {
             origin,
@@ -53,7 +49,7 @@ impl SourceText {
         }
     }
 
-    /// Returns a text that is only a part of its file, and so cannot be fixed.
+    /// Creates a handle for text embedded in a larger document, which `--fix` cannot edit.
     pub fn embedded(origin: Origin, bytes: Vec<u8>) -> Self {
         Self {
             is_embedded: true,
@@ -61,7 +57,7 @@ impl SourceText {
         }
     }
 
-    /// Returns a text that calls `read` each time its bytes are needed.
+    /// Creates a handle that calls `read` on every access.
     pub fn on_demand(
         origin: Origin,
         read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static,
@@ -75,11 +71,11 @@ impl SourceText {
         }
     }
 
-    /// Returns the bytes of the text.
+    /// Returns the file's contents.
     ///
     /// # Errors
     ///
-    /// If it is read on demand, and that fails.
+    /// Fails if an on-demand read fails.
     pub fn read(&self) -> Result<Cow<'_, [u8]>> {
         match &self.storage {
             TextStorage::Kept(bytes) => Ok(Cow::Borrowed(bytes)),
@@ -87,13 +83,13 @@ impl SourceText {
         }
     }
 
-    /// Returns the bytes of a text that was read successfully before. They are empty if reading
-    /// fails now, such as when the file was removed in the meantime.
+    /// Rereads a previously loaded file. Returns empty contents on failure, for example if the file
+    /// has since been deleted.
     pub(super) fn read_again(&self) -> Cow<'_, [u8]> {
         self.read().unwrap_or_default()
     }
 
-    /// Returns the lines and columns of a range of bytes.
+    /// Converts a byte span to lines and columns.
     pub fn location(&self, span: Span) -> Location {
         let index = self.index();
         let mut location = index.lines.locate(&self.origin, &index.text, span.range());
@@ -103,16 +99,16 @@ impl SourceText {
         location
     }
 
-    /// Returns the position of the element with a descriptor path, or of the innermost element
-    /// around it that has one.
+    /// Locates the element at descriptor path `path`, falling back to its closest ancestor with a
+    /// span.
     pub(super) fn locate(&self, path: &[i32]) -> Option<Location> {
         let index = self.index();
         let span = index.outline.nearest(&index.text, path)?;
         Some(self.location(span))
     }
 
-    /// Returns the place for new statements in the declaration whose name has the descriptor path
-    /// `path`. Returns `None` if there is none, or if the text is embedded.
+    /// Returns the insertion point for the declaration whose name is at descriptor path `path`.
+    /// Returns `None` if there is none or the text is embedded.
     pub fn insertion(&self, path: &[i32]) -> Option<Insertion> {
         if self.is_embedded {
             return None;
@@ -122,12 +118,13 @@ impl SourceText {
         Insertion::new(&index.text, name_span)
     }
 
-    /// Returns the bytes that all positions refer to, even if the file has changed since.
+    /// Returns the snapshot of the text that all spans refer to, even if the file has since
+    /// changed.
     pub fn parsed_text(&self) -> Arc<[u8]> {
         Arc::clone(&self.index().text)
     }
 
-    /// Returns the index of the text. The first call reads and parses it.
+    /// Returns the position index, reading and parsing the file on first use.
     fn index(&self) -> &PositionIndex {
         self.index.get_or_init(|| {
             let text = self.read_again();

@@ -1,5 +1,5 @@
-//! Turns the reservations that a rule suggests into fixes. Before one is written, `verify` checks
-//! it.
+//! Turns the reservations suggested by rules into fixes. `verify` checks each fix before it is
+//! written.
 
 #[cfg(feature = "cli")]
 mod verify;
@@ -14,19 +14,19 @@ use super::schema::{ElementId, Reserved};
 use super::syntax::{Insertion, Span};
 use crate::model::{Fix, FixEffect};
 
-/// Makes the fixes for one version.
+/// Creates the fixes for one schema version.
 #[derive(Default)]
 pub struct Fixer {
-    /// Where statements go in each message or enum, or `None` if no place was found. This is cached
-    /// because a message needs a fix for each removed field, and there may be thousands.
+    /// The insertion point in each message or enum, or `None` if none was found. Cached because a
+    /// message needs one fix per removed field, and there can be thousands.
     insertions: HashMap<ElementId, Option<Insertion>>,
 }
 
 impl Fixer {
-    /// Returns a fix that reserves some numbers and names in the message or enum `owner`.
+    /// Returns a fix that reserves the given numbers and names in the message or enum `owner`.
     ///
-    /// Returns `None` unless `owner` is in a source that the user named. Imports may belong to
-    /// others, and a descriptor set has no text to edit.
+    /// Returns `None` unless `owner` is declared in one of the user's input source files. Imports
+    /// may be third-party code, and a descriptor set has no text to edit.
     pub fn reserve(
         &mut self,
         files: &FileSet,
@@ -51,7 +51,7 @@ impl Fixer {
         let members = Members::of(pool, pool.owner(owner))?;
         let statements = members.reserving(reserved.numbers(), &names);
 
-        // Each statement is a part of its own, so that it is written once if two fixes add it.
+        // Each statement is a separate part, so that it can be deduplicated if two fixes add it.
         let Insertion {
             indentation,
             terminator,

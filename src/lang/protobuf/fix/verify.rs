@@ -11,13 +11,13 @@ use crate::lang::protobuf::descriptor::{EnumDescriptor, MessageDescriptor};
 use crate::lang::protobuf::schema::Reserved;
 use crate::lang::protobuf::syntax;
 
-/// What protox calls the file.
+/// The file name passed to protox.
 const FILE_NAME: &str = "fixed.proto";
 
-/// Returns the error that an edit causes in a source, or `None` if it causes none.
+/// Returns the compile error introduced by an edit, if any.
 ///
-/// Both our parser and protox are asked, but a compiler only counts if it accepts the original.
-/// protox accepts no editions, for example.
+/// Runs both our parser and protox, but ignores a compiler that also rejects the original. For
+/// example, protox does not support editions.
 pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
     for compile in [compile_with_our_parser, compile_with_protox] {
         if let Err(error) = compile(edited)
@@ -29,7 +29,7 @@ pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
     None
 }
 
-/// Checks a source with our parser. The error is the message of the first problem.
+/// Checks `source` with our parser, returning the first error message on failure.
 fn compile_with_our_parser(source: &[u8]) -> Result<(), String> {
     let parsed = syntax::parse("", source);
     if let Some(error) = parsed.errors.first() {
@@ -41,10 +41,10 @@ fn compile_with_our_parser(source: &[u8]) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether any of these messages and enums, or a type nested in them, reserves a number twice.
+/// Whether any of the given types, or their nested types, reserves a number twice.
 ///
-/// `protoc` rejects that, but our parser and protox do not. It can happen when fixes for different
-/// old versions are applied together.
+/// `protoc` rejects overlapping ranges, but our parser and protox do not. Overlaps can occur when
+/// fixes for different old versions are applied together.
 fn reserves_a_number_twice(
     messages: &[MessageDescriptor<'_>],
     enums: &[EnumDescriptor<'_>],
@@ -56,7 +56,7 @@ fn reserves_a_number_twice(
     }
 
     for message in messages {
-        // The ranges of a message exclude their end, whereas those of an enum include it.
+        // Message ranges are half-open, whereas enum ranges are inclusive.
         let ranges = message.reserved_ranges.iter();
         if has_overlap(ranges.map(|&(first, end)| (first, end - 1))) {
             return true;
@@ -68,20 +68,20 @@ fn reserves_a_number_twice(
     false
 }
 
-/// Whether any inclusive ranges overlap, so that merging them leaves fewer.
+/// Whether any of the inclusive `ranges` overlap.
 fn has_overlap(ranges: impl ExactSizeIterator<Item = (i32, i32)>) -> bool {
     let range_count = ranges.len();
     let merged = Reserved::from_ranges(ranges);
     merged.numbers().len() < range_count
 }
 
-/// Checks a source with protox. The error is the message of the first problem.
+/// Checks `source` with protox, returning the first error message on failure.
 ///
-/// A `reserved` statement can only conflict with names and numbers in its own file. So everything
-/// else is stripped before it is compiled, and the imports need not be loaded.
+/// A `reserved` statement can only conflict with names and numbers in the same file. Everything
+/// else is stripped before compiling, which avoids loading imports.
 fn compile_with_protox(source: &[u8]) -> Result<(), String> {
-    // Unlike `protoc`, protox does not let a reserved name start with an underscore, so such names
-    // get a letter in front.
+    // Unlike `protoc`, protox rejects reserved names that start with an underscore, so prefix them
+    // with a letter.
     let source = String::from_utf8_lossy(source).replace("reserved \"_", "reserved \"x_");
     let parsed = File::from_source(FILE_NAME, &source).map_err(|error| error.to_string())?;
     let parsed = parsed.file_descriptor_proto().clone();
@@ -107,8 +107,8 @@ fn compile_with_protox(source: &[u8]) -> Result<(), String> {
     }
 }
 
-/// Removes everything that may refer to another file from a message and its nested types: options,
-/// extensions, and the types of fields. All fields become `bool`.
+/// Recursively strips everything that could refer to another file: options, extensions and field
+/// types. All fields become `bool`.
 fn strip_message(message: &mut DescriptorProto) {
     message.options = None;
     message.extension.clear();
@@ -134,7 +134,7 @@ fn strip_message(message: &mut DescriptorProto) {
     }
 }
 
-/// Removes the options of an enum and its values, which may refer to another file.
+/// Strips the options from an enum and its values, since they could refer to another file.
 fn strip_enum(enumeration: &mut EnumDescriptorProto) {
     // The removed options may include `allow_alias`, so aliases are always allowed.
     enumeration.options = Some(EnumOptions {
@@ -150,7 +150,7 @@ fn strip_enum(enumeration: &mut EnumDescriptorProto) {
 mod tests {
     use super::{compile_with_our_parser, compile_with_protox};
 
-    /// A source that needs an import for its types and options, and whose message reserves this.
+    /// Returns a source file that uses imported types and options and reserves `reserved`.
     fn source_reserving(reserved: &str) -> Vec<u8> {
         let enumeration = "enum E { option allow_alias = true; A = 0; B = 0 [(x) = 1]; }";
         let fields = "oneof o { other.T a = 1 [(y) = 2]; } map<string, E> b = 2; optional E c = 3;";

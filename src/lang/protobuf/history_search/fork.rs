@@ -1,8 +1,8 @@
-//! Tells what a branch has removed from what another branch has added.
+//! Distinguishes members removed on this branch from members added on another.
 //!
-//! In a comparison with `git:main`, both look the same: `main` has a field, and the branch does
-//! not. But if the branch reserves a field that `main` added, their merge does not compile. The
-//! commit where they separated, their *fork point*, shows which it is.
+//! When comparing against `git:main`, the two look the same: `main` has a field and the branch does
+//! not. If the branch reserves a field that `main` added, though, the merge will not compile. The
+//! *fork point*, where the branches diverged, resolves the ambiguity.
 
 use std::collections::hash_map::Entry;
 use std::path::{Path, PathBuf};
@@ -17,11 +17,11 @@ use crate::lang::protobuf::schema::{ElementId, Pool, Reserved};
 use crate::model::{OldNew, Origin, Result};
 use crate::vfs::{CheckedRevision, MaxSize, Repositories, Repository, Snapshot};
 
-/// The fork points of the proposed version of a history. Git only runs once one is needed.
+/// The fork points of the proposed version, computed lazily to avoid running git.
 pub struct ForkPoints<'a> {
     options: &'a EngineOptions,
     repositories: Repositories,
-    /// The key is the name of an existing commit. `None` if it has nothing that the branch lacks.
+    /// Keyed by baseline revision. `None` if the branch already contains that commit.
     by_commit: HashMap<&'a str, Option<ForkPoint>>,
 }
 
@@ -30,16 +30,16 @@ pub struct ForkPoints<'a> {
 pub struct VersionedDeclaration<'a> {
     /// The source files of the version, if it has any.
     pub files: Option<&'a FileSet>,
-    /// Its declarations, as they were compared.
+    /// The version's declarations, as compared.
     pub pool: &'a Pool,
-    /// The declaration in that pool.
+    /// The declaration in `pool`.
     pub id: ElementId,
 }
 
-/// The commit where two branches separated.
+/// The commit where two branches diverged.
 struct ForkPoint {
     snapshot: Snapshot,
-    /// The files that were parsed so far.
+    /// A cache of parsed files.
     files: HashMap<PathBuf, TakenMembers>,
 }
 
@@ -52,8 +52,8 @@ impl<'a> ForkPoints<'a> {
         }
     }
 
-    /// Of some numbers and names that only the old version of a type has, returns those that the
-    /// branch itself has removed.
+    /// Filters `missing`, the numbers and names present only in the old type, down to the ones
+    /// removed by this branch.
     pub fn removed_by_branch(
         &mut self,
         indices: OldNew<usize>,
@@ -65,7 +65,7 @@ impl<'a> ForkPoints<'a> {
             return Ok(missing.clone());
         };
 
-        // Either side may have moved or renamed the type since.
+        // Either side may have moved or renamed the type since the fork.
         let sides = [declarations.new, declarations.old];
         let repository = Rc::clone(&fork.snapshot.repository);
         for path in sides.iter().filter_map(|side| side.path_in(&repository)) {
@@ -79,8 +79,8 @@ impl<'a> ForkPoints<'a> {
         Ok(Reserved::default())
     }
 
-    /// Returns where the proposed version left the existing one. Returns `None`
-    /// unless that is a commit of another branch.
+    /// Returns the commit where the proposed version diverged from the existing one, or `None`
+    /// unless the existing version is a commit on another branch.
     fn fork_point(&mut self, indices: OldNew<usize>) -> Result<Option<&mut ForkPoint>> {
         let options = self.options;
         let origins = indices.map(|index| &options.versions[index].origin);
@@ -106,7 +106,7 @@ impl<'a> ForkPoints<'a> {
 }
 
 impl VersionedDeclaration<'_> {
-    /// Returns the path of its source from the top of a repository, if it has one.
+    /// Returns the path of the source file relative to the repository root, if any.
     fn path_in(&self, repository: &Repository) -> Option<PathBuf> {
         let file = &self.pool[self.pool.file(self.id)];
         let origin = &self.files?.texts.get(&file.name)?.origin;
@@ -125,7 +125,8 @@ impl ForkPoint {
         }
     }
 
-    /// Returns what the types of a file had taken. A file that did not exist has no types.
+    /// Returns the numbers and names taken in a file at the fork point. A missing file is treated
+    /// as empty.
     fn file(&mut self, path: PathBuf, max_size: MaxSize) -> Result<&TakenMembers> {
         let slot = match self.files.entry(path) {
             Entry::Occupied(known) => return Ok(known.into_mut()),

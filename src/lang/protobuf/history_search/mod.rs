@@ -2,12 +2,12 @@
 //!
 //! The search runs after the diff, and only for types that have new members or need a suggestion.
 //!
-//! | file | job |
+//! | module | purpose |
 //! |---|---|
 //! | `texts` | parses the files that an [`Archive`] reads from other commits |
-//! | `moves` | finds a type that another commit has in another file, or under another name |
-//! | `past` | follows types back from the baseline |
-//! | `tips` | finds them on the branches that the change will be merged with |
+//! | `moves` | finds types that were moved or renamed between commits |
+//! | `past` | traces types back from the baseline |
+//! | `tips` | finds types on the branches that the change will be merged with |
 //! | `fork` | distinguishes the branch's removals from another branch's additions |
 
 mod texts;
@@ -26,18 +26,17 @@ use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
 use crate::model::{Incomplete, OldNew, Origin, Result};
 use crate::vfs::{Archive, CheckedRevision, OtherBranches, Repositories};
 
-/// What git knows about the types that have or need new members.
+/// The git history of the types that have or need new members.
 #[derive(Default)]
 pub struct SearchResult {
-    /// Their other versions.
+    /// The versions found in other commits.
     pub earlier: Vec<Earlier>,
-    /// Why there may be more, if the clone lacks something or a limit was reached.
+    /// Set if the clone is missing data or a limit was reached.
     pub incomplete: Option<Incomplete>,
 }
 
-/// Finds the versions that other commits have of some Protobuf types: those with new members, whose
-/// numbers may have been used before, and those with a field of another type, for which a help
-/// suggests a free number.
+/// Searches other commits for two kinds of types: types with added members, whose numbers may have
+/// been used before, and types with a retyped field, where the help text suggests an unused number.
 ///
 /// Finds nothing unless the latest existing version is a commit.
 pub fn search_history(
@@ -70,8 +69,8 @@ pub fn search_history(
     let mut archive = Archive::new(repository);
     let earlier = search_other_commits(&mut archive, &branches, tracked_types)?;
 
-    // Without new members, no finding depends on what the clone hides. If it hides both a branch
-    // and the past, the command that fetches the branch also gets the rest.
+    // Without added members, missing history cannot affect any finding. If both a branch and older
+    // commits are missing, report the branch, since fetching it also fetches the rest.
     let incomplete = if with_added_members.is_empty() {
         None
     } else {
@@ -83,13 +82,13 @@ pub fn search_history(
     })
 }
 
-/// Looks for some types at the tips of other branches, and in the past of the compared commit.
+/// Searches the tips of other branches and the history of the baseline commit.
 fn search_other_commits(
     archive: &mut Archive,
     branches: &OtherBranches,
     tracked_types: Vec<TrackedType>,
 ) -> Result<Vec<Earlier>> {
-    // The tips come first, because a long past may use up the limits.
+    // Search the tips first, because a long history can exhaust the limits.
     let mut earlier = Vec::new();
     for tip in &branches.tips {
         earlier.extend(tips::search(archive, &branches.base, tip, &tracked_types)?);
@@ -98,7 +97,7 @@ fn search_other_commits(
     Ok(earlier)
 }
 
-/// Returns where to start looking for some types, as far as their files are from git.
+/// Returns a starting point for each of `types` whose file comes from git.
 fn tracked_types_in_git(files: &FileSet, types: impl Iterator<Item = Target>) -> Vec<TrackedType> {
     let pool = files.pool();
 

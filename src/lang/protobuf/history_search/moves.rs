@@ -1,7 +1,7 @@
-//! Finds the types that another commit has in another file, or under another name.
+//! Finds types that were moved or renamed between two commits.
 //!
-//! Only the files that differ between the two commits can show that. They are matched like the two
-//! sides of any comparison, so the memory has no idea of its own of what a move is.
+//! Only the files that differ between the commits are read. They go through the normal matcher, so
+//! the history search uses the same definition of a move as any other comparison.
 
 use std::cmp::Reverse;
 use std::path::Path;
@@ -16,30 +16,29 @@ use crate::lang::protobuf::{FileSet, Matching, PackageHistory, TypeAddress};
 use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{Archive, ChangedFile, ReadPurpose};
 
-/// How many of the files that a commit added are read, and how many of those that it changed or
-/// deleted, besides one for each file that a type is missing from.
+/// The maximum number of files read per commit, applied separately to added files and to modified
+/// or deleted files. Each file with a missing type raises the limit by one.
 const MAX_FILES: usize = 1_000;
 
-/// With how many of the files that types are missing from the path of another file is compared.
+/// The maximum number of known paths that each changed file is ranked against.
 const MAX_COMPARED_PATHS: usize = 8;
 
-/// Which of two commits a type is looked for in. The other one has it.
+/// The commit to search. The type is known to exist in the other commit.
 #[derive(Clone, Copy)]
 pub(super) enum SearchedCommit {
     Old,
     New,
 }
 
-/// The outcome of a search.
 #[derive(Default)]
 pub(super) struct MovedTypes {
-    /// The declarations of the files that were read from the searched commit.
+    /// The declarations read from the searched commit.
     pub(super) pool: Arc<Pool>,
-    /// For the place of each type that was found, what it is in `pool`.
+    /// Maps the known address of each type to its counterpart in `pool`.
     pub(super) found: HashMap<TypeAddress, Target>,
 }
 
-/// Looks for the types that one of two commits does not have in the same place as the other.
+/// Searches for the `missing` types, which are not at the same address in both commits.
 pub(super) fn find(
     archive: &mut Archive,
     commits: OldNew<&str>,
@@ -82,13 +81,13 @@ impl SearchedCommit {
     }
 }
 
-/// Reads both versions of the sources that differ between two commits. Returns `None` if they are
-/// out of reach, or if nothing can have moved.
+/// Reads both versions of the changed sources. Returns `None` if they are unavailable or nothing
+/// can have moved.
 fn read_changed_files(
     archive: &mut Archive,
     chosen: Vec<ChangedFile>,
 ) -> Result<Option<OldNew<FileSet>>> {
-    // A commit that only adds files moves nothing.
+    // A commit that only adds files cannot move anything.
     if chosen.iter().all(|file| file.ids.old.is_none()) {
         return Ok(None);
     }
@@ -110,17 +109,17 @@ fn read_changed_files(
 
 struct ChosenFiles {
     files: Vec<ChangedFile>,
-    /// Whether [`MAX_FILES`] left some out.
+    /// Whether any files were dropped because of [`MAX_FILES`].
     is_truncated: bool,
 }
 
-/// Returns the changed sources. Of too many, those count that are most like the files which the
-/// types are missing from.
+/// Selects the changed sources to read. If there are too many, prefers paths similar to the last
+/// known files of the missing types.
 fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> ChosenFiles {
     let known = KnownFiles::new(missing);
 
-    // Added files have a limit of their own. Otherwise, the neighbors of a moved file could crowd
-    // out the place that it came from.
+    // Added files have a separate limit, so that the neighbors of a moved file cannot crowd out its
+    // original location.
     let mut existing = Vec::new();
     let mut added = Vec::new();
     for file in changed {
@@ -143,7 +142,7 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> ChosenFi
     }
 }
 
-/// The files in which some missing types were seen last.
+/// The files where the missing types were last seen.
 struct KnownFiles<'t> {
     missing: &'t [&'t TrackedType],
     paths: HashSet<&'t str>,
@@ -164,14 +163,14 @@ impl<'t> KnownFiles<'t> {
         }
     }
 
-    /// Returns as many of some files as may be read, starting with the one that is most like these.
+    /// Sorts `files` by decreasing similarity to the known files, and truncates them to the limit.
     fn most_alike(&self, mut files: Vec<ChangedFile>) -> Vec<ChangedFile> {
         files.sort_by_cached_key(|file| Reverse(self.likeness(&file.path)));
         files.truncate(MAX_FILES + self.paths.len());
         files
     }
 
-    /// Returns a key that is greater the more a path is like one of these.
+    /// Returns a sort key that increases with similarity to the known paths.
     fn likeness(&self, path: &str) -> impl Ord + use<> {
         let has_same_path = self.paths.contains(path);
         let has_same_name = self.names.contains(file_name(path));

@@ -1,10 +1,11 @@
-//! Follows types back from the compared commit, along its first parents.
+//! Traces types back through the first-parent history of the baseline commit.
 //!
-//! One `git log` serves many files. As long as the version before a commit has a type in the same
-//! file and under the same name, nothing else is read. Where it does not, `moves` looks at the
-//! rest of that commit, and another `git log` continues with the file that the type came from.
+//! A single `git log` covers many files. Nothing else is read as long as a type keeps its file and
+//! name. When a type disappears, `moves` searches the rest of the commit, and a new `git log`
+//! continues from the type's previous file.
 //!
-//! Most commits edit other types of a file. A version is only parsed if its [`Excerpt`] differs.
+//! Most commits only touch other types in a file, so a version is parsed only if its [`Excerpt`]
+//! differs.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -20,7 +21,7 @@ use crate::lang::protobuf::{Earlier, Occasion, TypeAddress};
 use crate::model::{OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, ChangedFile, LoggedCommit, ReadPurpose};
 
-/// Returns what some types of the commit `base` were before it, the newest version of each first.
+/// Returns the versions of `tracked_types` before commit `base`, newest first for each type.
 pub(super) fn search(
     archive: &mut Archive,
     base: &str,
@@ -46,20 +47,20 @@ pub(super) fn search(
     Ok(walk.earlier)
 }
 
-/// A type on its way back through the commits.
+/// A type being traced back through git history.
 struct FollowedType {
     tracked_type: TrackedType,
-    /// Whether the commit that the walk has reached has it. If not, older ones still may, because
-    /// a type can be removed and restored.
+    /// Whether the type exists in the current commit. If not, older commits can still contain it,
+    /// because types can be removed and restored.
     is_present: bool,
     versions_read: usize,
 }
 
-/// What one run of `git log` looks for.
+/// The parameters of one `git log` invocation.
 struct LogQuery {
-    /// The commit to go back from.
+    /// The commit to start from.
     start: String,
-    /// The types that are followed, by the paths of their files.
+    /// The followed types, keyed by file path.
     files: BTreeMap<Arc<str>, FollowedFile>,
 }
 
@@ -77,9 +78,10 @@ impl FollowedFile {
         self.searched = None;
     }
 
-    /// Parses a version, unless it has syntax errors or declares the types like the last one.
+    /// Parses a version of the file. Returns `None` if it has syntax errors or the followed types
+    /// are unchanged.
     fn parse_if_changed(&mut self, text: ArchivedText) -> Option<Arc<Pool>> {
-        // One part of a full name is the name of the enclosing top-level declaration.
+        // One component of each full name identifies the enclosing top-level declaration.
         let mut names = HashSet::default();
         for followed in &self.types {
             names.extend(
@@ -107,14 +109,13 @@ impl FollowedFile {
 /// The state of [`search`].
 struct PastWalk<'a> {
     archive: &'a mut Archive,
-    /// The queries that have not run yet.
     pending: Vec<LogQuery>,
     earlier: Vec<Earlier>,
 }
 
 impl PastWalk<'_> {
-    /// Follows a type from the commit `start` on. Types that moved together share a query while it
-    /// has room.
+    /// Queues a type to be followed from commit `start`. Types that moved together share a query,
+    /// up to the path limit.
     fn queue(&mut self, start: &str, followed: FollowedType) {
         let path = Arc::clone(&followed.tracked_type.place.file);
         for query in self.pending.iter_mut().rev() {
@@ -134,7 +135,7 @@ impl PastWalk<'_> {
         });
     }
 
-    /// Runs `git log` for a query, and takes its types back through each commit.
+    /// Runs `git log` and traces the query's types back through each commit.
     fn run(&mut self, mut query: LogQuery) -> Result<()> {
         let paths: Vec<&str> = query.files.keys().map(|path| &**path).collect();
         let Some(log) = self.archive.log(&query.start, &paths)? else {
@@ -157,8 +158,8 @@ impl PastWalk<'_> {
         Ok(())
     }
 
-    /// Looks for the types of a file in its version before a commit. Removes and returns those that
-    /// the commit added to the file, because they may have been moved.
+    /// Looks up the followed types in the file as it was before `commit`. Removes and returns the
+    /// types that the commit added, since they may have been moved from elsewhere.
     fn undo_change(
         &mut self,
         file: &mut FollowedFile,
@@ -176,7 +177,7 @@ impl PastWalk<'_> {
         }
 
         let Some(text) = self.archive.read(&change.path, id, ReadPurpose::Version)? else {
-            // This version is out of reach, and so are all older ones.
+            // This version is unavailable, and so are all older versions.
             file.types.clear();
             return Ok(Vec::new());
         };
@@ -186,7 +187,7 @@ impl PastWalk<'_> {
         Ok(self.search_version(&mut file.types, &pool, commit))
     }
 
-    /// Counts one more version for each type, and drops those that have reached a limit.
+    /// Increments each type's version count, dropping types that have reached a limit.
     fn count_version(&mut self, types: &mut Vec<FollowedType>) {
         let is_exhausted = self.archive.is_exhausted(ReadPurpose::Version);
         for mut followed in mem::take(types) {
@@ -200,7 +201,7 @@ impl PastWalk<'_> {
         }
     }
 
-    /// Remembers the `types` that `pool` declares. Removes and returns those that `commit` added.
+    /// Records the `types` declared in `pool`. Removes and returns the types added by `commit`.
     fn search_version(
         &mut self,
         types: &mut Vec<FollowedType>,
@@ -218,7 +219,7 @@ impl PastWalk<'_> {
             } else if followed.is_present {
                 missing.push(followed);
             } else {
-                // It is missing on both sides of the commit, but an older version may have it.
+                // The type is absent on both sides of this commit, but may exist further back.
                 types.push(followed);
             }
         }
@@ -226,7 +227,8 @@ impl PastWalk<'_> {
         missing
     }
 
-    /// Looks for where some types were before a commit, and follows them on from there.
+    /// Finds where the `missing` types were before `commit`, and continues following them from
+    /// there.
     fn follow_moves(
         &mut self,
         missing: Vec<FollowedType>,
@@ -255,7 +257,7 @@ impl PastWalk<'_> {
                 followed.is_present = false;
             }
 
-            // If the running query does not cover its file, another `git log` has to.
+            // If the current query does not cover the file, queue another `git log`.
             match query.files.get_mut(&followed.tracked_type.place.file) {
                 Some(file) => file.push(followed),
                 None => self.queue(parent, followed),
@@ -265,7 +267,7 @@ impl PastWalk<'_> {
         Ok(())
     }
 
-    /// Keeps the versions that some types had until a commit.
+    /// Records `types` as they were just before `commit`.
     fn remember(
         &mut self,
         pool: &Arc<Pool>,
@@ -283,7 +285,7 @@ impl PastWalk<'_> {
         });
     }
 
-    /// Notes that there is more to know, if a type is older than the oldest commit of the clone.
+    /// Marks the search as incomplete if a type predates the oldest commit in the clone.
     fn note_end_of_clone(&mut self, oldest: &LoggedCommit, query: &LogQuery) -> Result<()> {
         let mut followed = query.files.values().flat_map(|file| &file.types);
         if followed.any(|followed| followed.is_present) {

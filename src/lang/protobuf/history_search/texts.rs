@@ -1,7 +1,7 @@
-//! Parses the files of other commits than the compared ones.
+//! Parses files from commits other than the two being compared.
 //!
-//! Errors in such a file do not fail a check. Imports are not read, because numbers and names need
-//! none.
+//! Errors in these files do not fail a check. Imports are not loaded, since they do not affect
+//! numbers or names.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,20 +14,20 @@ use crate::model::shared_parts;
 use crate::parallel;
 use crate::vfs::ArchivedText;
 
-/// From this many files on, they are parsed in parallel.
+/// The minimum number of files worth parsing in parallel.
 const MANY_TEXTS: usize = 16;
 
-/// A type that is looked for in other commits.
+/// A type to search for in other commits.
 #[derive(Clone)]
 pub(super) struct TrackedType {
-    /// Where it is among the compared files.
+    /// The type's address in the compared files.
     pub(super) start: TypeAddress,
-    /// Where it was seen last. The name of the file is its path in the repository.
+    /// The last known address, with the file path relative to the repository root.
     pub(super) place: TypeAddress,
 }
 
 impl TrackedType {
-    /// Starts at a type of the compared files, whose file is at `path` in the repository.
+    /// Starts tracking a type whose file is at `path` in the repository.
     pub(super) fn new(start: TypeAddress, path: &str) -> Self {
         let place = TypeAddress {
             file: path.into(),
@@ -37,7 +37,7 @@ impl TrackedType {
     }
 }
 
-/// Parses and links some files of one commit. Those that cannot be parsed are left out.
+/// Parses and links files from a single commit, skipping any that fail to parse.
 pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
     let parsed = parallel::map(texts, MANY_TEXTS, |text| {
         Some((declarations(&text)?, text.path))
@@ -60,7 +60,7 @@ pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
     linked
 }
 
-/// Parses a file, unless nobody can have used it.
+/// Parses a file, returning `None` if it is invalid or pathological.
 fn declarations(text: &ArchivedText) -> Option<Declarations> {
     let parsed = syntax::parse(&text.path, &text.bytes);
 
@@ -72,7 +72,7 @@ fn declarations(text: &ArchivedText) -> Option<Declarations> {
     Some(Declarations::from_source(&parsed.file, name))
 }
 
-/// Chooses the file that an import means: the nearest other one whose path ends like it.
+/// Resolves an import to the nearest other file whose path ends with `import`.
 fn find_import(import: &str, importer: &str, paths: &[&Arc<str>]) -> Option<Arc<str>> {
     let possible = paths
         .iter()
@@ -83,7 +83,6 @@ fn find_import(import: &str, importer: &str, paths: &[&Arc<str>]) -> Option<Arc<
     nearest.cloned()
 }
 
-/// Returns the last part of a path.
 pub(super) fn file_name(path: &str) -> &str {
     path.rsplit_once('/').map_or(path, |(_, name)| name)
 }

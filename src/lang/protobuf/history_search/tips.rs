@@ -1,4 +1,5 @@
-//! Finds types at the tip of another branch, which may have given numbers away in the meantime.
+//! Finds types at the tip of another branch, which may have assigned numbers since the branches
+//! diverged.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,15 +11,15 @@ use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{OldNew, Result};
 use crate::vfs::{Archive, BranchTip, ReadPurpose};
 
-/// What the tip of a branch has at the path of a file.
+/// The state of a file at the tip of a branch.
 enum FileAtTip {
-    /// It is the same as in the compared commit, or out of reach.
+    /// The file is unchanged from the baseline, or unavailable.
     NoNews,
-    /// What it declares. That is nothing if it is gone.
+    /// The file's declarations. Empty if the file was deleted.
     Changed(Arc<Pool>),
 }
 
-/// Returns what some types of the commit `base` are at the tip of a branch.
+/// Returns the counterparts at `tip` of types from commit `base`.
 pub(super) fn search(
     archive: &mut Archive,
     base: &str,
@@ -43,7 +44,7 @@ pub(super) fn search(
             .push(tracked_type);
     }
 
-    // Most types are still in the same file. Only the others are searched for in the whole commit.
+    // Most types stay in the same file. Only the rest need a commit-wide search.
     let mut earlier = Vec::new();
     let mut missing = Vec::new();
     for (path, tracked_types) in by_path {
@@ -77,7 +78,8 @@ pub(super) fn search(
 
 /// Reads a file from the newer of two commits, if it differs between them.
 fn read_file(archive: &mut Archive, commits: OldNew<&str>, path: &str) -> Result<FileAtTip> {
-    // The outer `None` means that the clone cannot tell, and the inner one that there is no file.
+    // An outer `None` means the clone is missing data. An inner `None` means the file does not
+    // exist.
     let old_id = archive.within_reach(archive.repository.file_id(commits.old, path))?;
     let new_id = archive.within_reach(archive.repository.file_id(commits.new, path))?;
     let (Some(old_id), Some(new_id)) = (old_id, new_id) else {

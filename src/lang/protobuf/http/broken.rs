@@ -1,7 +1,7 @@
-//! Finds the HTTP requests that a method no longer treats as it did.
+//! Finds HTTP requests that a method no longer handles the same way.
 //!
-//! Every request that an old route accepts must be accepted by a new one, which fills the same
-//! fields with the same values. Several new routes may share the work of one old route.
+//! Every request accepted by an old route must be accepted by a new route that binds the same
+//! values to the same fields. An old route can be split across several new routes.
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -12,22 +12,22 @@ use crate::lang::protobuf::schema::{ElementId, MessageId, Method, Pool, Target};
 use crate::model::OldNew;
 use crate::wording;
 
-/// The routes of a method that no longer work as they did.
+/// The routes of a method that a change breaks.
 #[derive(Clone, Debug)]
 pub struct BrokenRoutes {
-    /// The lost routes, and those that are new instead: `POST /v1/orders/{id}, body: order`. A
-    /// route is on both sides if it only names a field that is gone.
+    /// The broken routes and their replacements, such as `POST /v1/orders/{id}, body: order`. An
+    /// unchanged route that refers to a removed field appears on both sides.
     pub routes: OldNew<Vec<String>>,
-    /// Whether one of the new ones cannot be read.
+    /// Whether any of the replacement routes is malformed.
     pub is_malformed: bool,
-    /// What happens to one request.
+    /// The effect on a sample request.
     pub consequence: String,
 }
 
-/// Compares the routes of two versions of a method. Returns `None` if every request that worked
-/// still works the same.
+/// Compares the routes of two versions of a method. Returns `None` if every previously valid
+/// request is still handled the same way.
 ///
-/// Routes name fields, so they can also break while the options stay as they are.
+/// Routes refer to fields, so they can break even if the options are unchanged.
 pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option<BrokenRoutes> {
     let declarations = pools.methods(methods)?;
     if !has_route(declarations.old) {
@@ -41,7 +41,8 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     let mut kept_texts = HashSet::default();
     let mut first_consequence = None;
     for binding in &bindings.old {
-        // Nobody knows which requests a malformed route got, so none can be shown to break.
+        // We cannot tell which requests a malformed route accepted, so it is never reported as
+        // broken.
         if let Binding::Valid(route) = binding
             && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
         {
@@ -53,7 +54,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
             kept_texts.insert(binding.to_string());
         }
     }
-    // Without a broken request, no route is lost.
+    // If no request broke, there is nothing to report.
     let consequence = first_consequence?;
 
     let is_new = |binding: &&Binding| !kept_texts.contains(&binding.to_string());
@@ -68,14 +69,13 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     })
 }
 
-/// Whether the new version of a method serves a request that the old one does not, which is when
-/// undoing the edit would break a route.
+/// Whether the new version of a method serves a request that the old version does not, meaning that
+/// reverting the change would break a route.
 pub fn adds_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     broken_routes(pools.swapped(), methods.swapped()).is_some()
 }
 
-/// Whether only one version of a method has some binding that cannot be read. Nobody knows whom
-/// that affects.
+/// Whether a malformed binding was added or removed. The effect on clients is unknown.
 pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     let Some(declarations) = pools.methods(methods) else {
         return false;
@@ -94,7 +94,7 @@ fn malformed_texts(method: &Method) -> HashSet<String> {
     texts
 }
 
-/// A route, with the fields that it names in its version of the schema.
+/// A route with its field references resolved against one schema version.
 struct ResolvedRoute<'r> {
     route: &'r Route,
     variables: Vec<NamedField<'r>>,
@@ -129,11 +129,11 @@ fn resolve_all<'r>(
     routes
 }
 
-/// A field that a route names, such as `order.id`.
+/// A field referenced by a route, such as `order.id`.
 struct NamedField<'r> {
     name: &'r str,
-    /// The number for each part of the name. `None` if there is no such field, or if its message
-    /// comes from a missing import.
+    /// The field number for each component of the name. `None` if the field does not exist or its
+    /// message comes from a missing import.
     numbers: Option<Vec<i32>>,
 }
 
@@ -145,11 +145,11 @@ impl<'r> NamedField<'r> {
         }
     }
 
-    /// Whether a field that a new route names takes the place of this one.
+    /// Whether `new` refers to the new version of this field.
     fn is_continued_by(&self, new: &Self) -> bool {
         let has_same_name = self.name == new.name;
         match (&self.numbers, &new.numbers) {
-            // Requests still fill a field that only got another name, or only another number.
+            // The binding still works if the field was renamed or renumbered, but not both.
             (Some(old), Some(new)) => has_same_name || old == new,
             (Some(_), None) => false,
             (None, _) => has_same_name,
@@ -169,20 +169,20 @@ fn field_numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>
     Some(numbers)
 }
 
-/// A request that worked, and that no new route treats in the same way.
+/// A previously valid request that no new route handles the same way.
 struct BrokenRequest<'r> {
     old_route: &'r Route,
     path: SamplePath<'r>,
-    /// A new route that accepts it, and what that does differently.
+    /// A new route that accepts the request, and how it differs from the old route.
     reached: Option<(&'r Route, RouteDifference)>,
 }
 
-/// What two routes do differently with a request that both accept.
+/// How two routes differ in handling a request that both accept.
 #[derive(Clone, Copy)]
 enum RouteDifference {
-    /// The variables take other parts of the path.
+    /// The variables capture different parts of the path.
     Values,
-    /// The variables fill other fields.
+    /// The variables bind to different fields.
     Fields,
     Body,
     ResponseBody,
@@ -199,7 +199,7 @@ fn first_broken_request<'r>(
         .find_map(|path| broken_request(old, path, new_routes))
 }
 
-/// Tries one path of an old route. Returns `None` if some new route does the same with it.
+/// Tests one sample path of an old route. Returns `None` if a new route handles it the same way.
 fn broken_request<'r>(
     old: &ResolvedRoute<'r>,
     path: SamplePath<'r>,
@@ -222,8 +222,7 @@ fn broken_request<'r>(
     })
 }
 
-/// Returns the first thing that two routes do differently with a request to a path that both
-/// match, or `None` if they do the same.
+/// Returns the first difference in how two routes handle `path`, which both must match.
 fn route_difference(
     routes: OldNew<&ResolvedRoute<'_>>,
     path: SamplePath<'_>,
@@ -258,7 +257,7 @@ fn route_difference(
 }
 
 impl BrokenRequest<'_> {
-    /// Says what happens to the request: `GET /v1/orders/abc no longer reaches shop.Orders.Get`.
+    /// Describes the effect on the request: `GET /v1/orders/abc no longer reaches shop.Orders.Get`.
     fn describe(&self, method_name: &str) -> String {
         let request = self.old_route.request(self.path);
         let Some((new_route, difference)) = self.reached else {
@@ -272,14 +271,14 @@ impl BrokenRequest<'_> {
         let fields = routes.map(describe_variables);
         match difference {
             RouteDifference::Values if fields.old == fields.new => {
-                format!("{request} fills {} with other values", fields.new)
+                format!("{request} fills {} with different values", fields.new)
             }
             RouteDifference::Values | RouteDifference::Fields => {
                 format!("{request} fills {}", instead_of(fields))
             }
             RouteDifference::Body => {
                 let bodies = routes.map(|route| describe_body(&route.body));
-                format!("{request} has a body for {}", instead_of(bodies))
+                format!("{request} maps its body to {}", instead_of(bodies))
             }
             RouteDifference::ResponseBody => {
                 let bodies = routes.map(|route| describe_body(&route.response_body));
@@ -306,10 +305,10 @@ fn describe_body(body: &HttpBody) -> String {
     }
 }
 
-/// Contrasts the fields of two routes. If their names are the same, then a field is gone.
+/// Contrasts the fields of two routes. Identical names mean that a field was removed.
 fn instead_of(OldNew { old, new }: OldNew<String>) -> String {
     if old == new {
-        format!("{new}, which is gone")
+        format!("{new}, which no longer exists")
     } else {
         format!("{new} instead of {old}")
     }

@@ -1,11 +1,11 @@
-//! HTTP routes: the option `google.api.http`, as `google/api/http.proto` specifies it.
+//! HTTP routes declared with the `google.api.http` option, as specified in `google/api/http.proto`.
 //!
-//! Gateways turn the requests of REST clients into calls of methods. These clients know only the
-//! routes, so a change can break them while all gRPC clients still work. Routes are compared by the
-//! requests that they accept, and not by how they are written.
+//! Gateways translate REST requests into method calls. REST clients depend on the routes, so a
+//! change can break them without affecting gRPC clients. Routes are compared by the requests they
+//! accept, not by their spelling.
 //!
-//! `template` parses and matches paths, and `route` reads the bindings of a method. `broken`
-//! compares two versions of one method, and `shadowed` compares a method with its neighbors.
+//! `template` parses and matches paths, and `route` parses a method's bindings. `broken` compares
+//! two versions of a method, and `shadowed` compares a method with the others in its package.
 
 mod template;
 mod route;

@@ -1,7 +1,7 @@
-//! Reads the routes of a method from its options.
+//! Parses a method's routes from its options.
 //!
-//! Nothing here fails. A binding that cannot be read is kept as text, so that a change to it is
-//! still noticed.
+//! Parsing is infallible. A malformed binding is kept as text, so that changes to it are still
+//! detected.
 
 use std::fmt;
 
@@ -10,19 +10,19 @@ use crate::lang::protobuf::descriptor::options::{HTTP, OptionValue};
 use crate::lang::protobuf::schema::{Method, Pool};
 use crate::wording;
 
-/// The name of the option that has the routes of a method.
+/// The name of the option that declares a method's routes.
 pub const OPTION: &str = HTTP;
 
-/// How many bindings of one method are read. All further ones count as malformed.
+/// The maximum number of bindings per method. Any further bindings are treated as malformed.
 const MAX_BINDINGS: usize = 100;
 
-/// Whether a method has the option. This is cheap, because the option is not read.
+/// Whether a method sets `google.api.http`. This is cheap because the value is not parsed.
 pub fn has_route(method: &Method) -> bool {
     method.options.contains(OPTION)
 }
 
-/// Returns the numbers of the top-level fields of the request that no HTTP request of this method
-/// carries by name, because every binding has them in its path or as its `body`.
+/// Returns the numbers of the top-level request fields whose names never appear in an HTTP request,
+/// because every binding maps them to a path variable or to the `body`.
 pub fn fields_without_json_name(pool: &Pool, method: &Method) -> Vec<i32> {
     let bindings = bindings(method);
     if bindings.is_empty() {
@@ -42,7 +42,7 @@ pub fn fields_without_json_name(pool: &Pool, method: &Method) -> Vec<i32> {
     numbers
 }
 
-/// Returns all bindings of a method, in the order in which they are written.
+/// Returns a method's bindings in declaration order.
 pub fn bindings(method: &Method) -> Vec<Binding> {
     if !has_route(method) {
         return Vec::new();
@@ -62,7 +62,7 @@ pub fn bindings(method: &Method) -> Vec<Binding> {
     bindings
 }
 
-/// Returns those bindings of a method that can be read.
+/// Returns a method's well-formed bindings.
 pub fn routes(method: &Method) -> Vec<Route> {
     let mut routes = Vec::new();
     for binding in bindings(method) {
@@ -73,17 +73,15 @@ pub fn routes(method: &Method) -> Vec<Route> {
     routes
 }
 
-/// The option itself, or one of its `additional_bindings`.
+/// The top-level HTTP rule, or one of its `additional_bindings`.
 #[derive(Debug)]
 pub enum Binding {
-    /// One that can be read.
     Valid(Route),
-    /// Any other, in text format.
+    /// A binding that failed to parse, in text format.
     Malformed(String),
 }
 
 impl Binding {
-    /// Whether it cannot be read.
     pub fn is_malformed(&self) -> bool {
         matches!(self, Self::Malformed(_))
     }
@@ -101,19 +99,17 @@ impl fmt::Display for Binding {
 /// One way to call a method over HTTP.
 #[derive(Debug)]
 pub struct Route {
-    /// The HTTP method of its requests.
     pub method: HttpMethod,
-    /// The path of its requests.
     pub path: PathTemplate,
-    /// What the body of a request fills. All other fields are query parameters.
+    /// The part of the request message mapped to the body. Unbound fields are query parameters.
     pub body: HttpBody,
-    /// What the body of a response contains.
+    /// The part of the response message mapped to the body.
     pub response_body: HttpBody,
 }
 
 impl Route {
-    /// Parses a `google.api.HttpRule`, without its additional bindings. Returns `None` if it is
-    /// malformed, which it also is unless it has exactly one HTTP method with a path.
+    /// Parses a `google.api.HttpRule`, ignoring its additional bindings. Returns `None` if the rule
+    /// is malformed or does not specify exactly one HTTP method and path.
     fn parse(rule: &OptionValue) -> Option<Self> {
         let mut patterns = Vec::new();
         let mut body = HttpBody::Empty;
@@ -126,7 +122,7 @@ impl Route {
                 "response_body" => {
                     response_body = HttpBody::parse(value.text()?).unwrap_or(response_body);
                 }
-                // A selector only has a meaning in the configuration of a service.
+                // `selector` is only meaningful in a service configuration.
                 "additional_bindings" | "selector" => {}
                 _ => return None,
             }
@@ -143,23 +139,23 @@ impl Route {
         })
     }
 
-    /// Whether it accepts every request that another route accepts.
+    /// Whether this route accepts every request that `other` accepts.
     pub fn covers(&self, other: &Self) -> bool {
         self.method.covers(&other.method) && self.path.covers(&other.path)
     }
 
-    /// Shows a request to one of its paths: `GET /v1/orders/abc`.
+    /// Formats a sample request to `path`: `GET /v1/orders/abc`.
     pub fn request(&self, path: SamplePath<'_>) -> String {
         wording::cut(&format!("{} {path}", self.method))
     }
 
-    /// Whether a top-level field of the request is all of a variable, or all of the body.
+    /// Whether a top-level request field is bound directly to a path variable or to the body.
     fn carries_without_name(&self, field: &str) -> bool {
         self.body.field() == Some(field) || self.path.fields().any(|name| name == field)
     }
 }
 
-/// Shows a route on one line: `POST /v1/orders/{id}, body: order`.
+/// Formats a route on one line: `POST /v1/orders/{id}, body: order`.
 impl fmt::Display for Route {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} {}", self.method, self.path.text())?;
@@ -178,9 +174,8 @@ impl fmt::Display for Route {
 /// The HTTP methods that a route accepts.
 #[derive(Debug, PartialEq)]
 pub enum HttpMethod {
-    /// All of them.
     Any,
-    /// One, in upper case. A `custom` pattern can name any word.
+    /// A single method, in upper case. A `custom` pattern can use any name.
     Named(String),
 }
 
@@ -192,7 +187,7 @@ impl HttpMethod {
         }
     }
 
-    /// Whether it accepts all that another one accepts.
+    /// Whether this accepts every HTTP method that `other` accepts.
     pub fn covers(&self, other: &Self) -> bool {
         *self == Self::Any || self == other
     }
@@ -207,19 +202,18 @@ impl fmt::Display for HttpMethod {
     }
 }
 
-/// The part of a message that is the body of an HTTP request or response.
+/// The part of a message mapped to the body of an HTTP request or response.
 #[derive(Debug, PartialEq)]
 pub enum HttpBody {
-    /// There is no body.
     Empty,
-    /// All fields that are not in the path.
+    /// All fields not bound by the path.
     WholeMessage,
-    /// The value of the field with this name.
+    /// The value of the named field.
     Field(String),
 }
 
 impl HttpBody {
-    /// Returns `None` for an empty text, which is the same as leaving it out.
+    /// Returns `None` for an empty string, which is equivalent to omitting the setting.
     fn parse(text: &str) -> Option<Self> {
         match text {
             "" => None,
@@ -228,7 +222,7 @@ impl HttpBody {
         }
     }
 
-    /// The name of the field, if the body is one.
+    /// Returns the field name if the body is a single field.
     pub fn field(&self) -> Option<&str> {
         match self {
             Self::Field(name) => Some(name),

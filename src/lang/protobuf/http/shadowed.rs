@@ -1,9 +1,8 @@
-//! Finds new routes that take all requests of a route of another method.
+//! Finds new routes that completely shadow a route of another method.
 //!
-//! Gateways disagree about who wins if two routes match: the first, the last, or the more specific
-//! one. Routes that only overlap are common, such as a new `/orders/search` next to
-//! `/orders/{id}`, so they do not count. Neither do those of other packages, which are usually
-//! served elsewhere.
+//! When two routes match, gateways disagree on whether the first, the last or the most specific
+//! wins. Partial overlaps, such as a new `/orders/search` next to `/orders/{id}`, are common and
+//! are ignored. So are routes in other packages, which are usually served separately.
 
 use std::cell::OnceCell;
 
@@ -13,44 +12,43 @@ use super::route::{Route, has_route, routes};
 use crate::lang::protobuf::schema::{ElementId, Pool};
 use crate::model::OldNew;
 
-/// How much work all comparisons of routes may take, in bytes of their paths. That is enough for
-/// about two thousand new routes next to as many old ones.
+/// The total budget for route comparisons, in path bytes. This is enough to compare about 2,000 new
+/// routes with 2,000 old routes.
 const MAX_WORK: usize = 1_000_000_000;
 
-/// What a comparison costs even if the paths are short.
+/// The fixed cost of a comparison, regardless of path length.
 const WORK_PER_COMPARISON: usize = 50;
 
 /// The result of [`shadowed_routes`].
 #[derive(Debug, Default)]
 pub struct ShadowedRoutes {
-    /// One item for each new route that shadows any others. It names the first of them.
+    /// One entry per shadowing route, naming the first route it shadows.
     pub shadowings: Vec<Shadowing>,
-    /// The methods whose new routes were not compared, because there are too many routes.
+    /// The methods that were skipped because there are too many routes.
     pub unchecked: Vec<ElementId>,
 }
 
-/// A new or wider route that matches all requests of an existing one. Both methods are those of the
-/// new version.
+/// A new or widened route that matches every request to an existing route. Both method ids refer to
+/// the new version.
 #[derive(Clone, Debug)]
 pub struct Shadowing {
     /// The method with the new route.
     pub method: ElementId,
-    /// That route: `GET /v1/orders/{key=**}`.
+    /// The new route: `GET /v1/orders/{key=**}`.
     pub route: String,
-    /// The method that may no longer be reached.
+    /// The method that may become unreachable.
     pub shadowed_method: ElementId,
-    /// Its route, as the old version has it.
+    /// The shadowed route, as declared in the old version.
     pub shadowed_route: String,
-    /// A request that both match: `GET /v1/orders/abc/total`.
+    /// A request that matches both routes: `GET /v1/orders/abc/total`.
     pub request: String,
 }
 
-/// Finds each new or wider route that matches all requests of an existing route of another method
-/// in the same package, and did not before. A route exists if the old version has it, and its
-/// method still accepts its requests.
+/// Finds new or widened routes that start to shadow an existing route of another method in the same
+/// package. An existing route is one from the old version that its method still serves.
 ///
-/// `methods` are those of the new version that are new or have other options. `old_version_of`
-/// answers for any method of the new version.
+/// `methods` lists the methods that were added or whose options changed. `old_version_of` must
+/// accept any method in the new version.
 pub fn shadowed_routes(
     pools: OldNew<&Pool>,
     methods: &[ElementId],
@@ -73,10 +71,10 @@ pub fn shadowed_routes(
     result
 }
 
-/// The routes of the old version, in the packages that may have new ones.
+/// An index of the old routes in packages that may have gained routes.
 struct ShadowSearch<'p> {
     pools: OldNew<&'p Pool>,
-    /// By the name that the package has in the new version.
+    /// Keyed by package name in the new version.
     packages: HashMap<&'p str, Vec<ServedRoute>>,
     allowance: WorkAllowance,
 }
@@ -85,14 +83,14 @@ struct ShadowSearch<'p> {
 struct ServedRoute {
     route: Route,
     old_method: ElementId,
-    /// The new version of that method, unless it was removed.
+    /// The new version of `old_method`, or `None` if it was removed.
     new_method: Option<ElementId>,
-    /// The answer of [`Self::current_method`], which few routes are asked for.
+    /// Caches [`Self::current_method`], which is computed lazily because few routes need it.
     current_method: OnceCell<Option<ElementId>>,
 }
 
 impl ServedRoute {
-    /// The new version of its method, if that still accepts all of its requests.
+    /// Returns the new version of the method if it still serves this entire route.
     fn current_method(&self, new_pool: &Pool) -> Option<ElementId> {
         *self.current_method.get_or_init(|| {
             let method = self.new_method?;
@@ -107,7 +105,7 @@ impl ServedRoute {
 }
 
 impl<'p> ShadowSearch<'p> {
-    /// Collects the old routes of the packages that the new `methods` are in.
+    /// Collects the old routes in the packages that contain `methods`.
     fn new(
         pools: OldNew<&'p Pool>,
         methods: &[ElementId],
@@ -130,7 +128,7 @@ impl<'p> ShadowSearch<'p> {
         let mut packages: HashMap<&str, Vec<ServedRoute>> = HashMap::default();
         for old_method in pools.old.method_ids() {
             let new_method = new_by_old.get(&old_method).copied();
-            // If a method has moved to another package, its routes count there.
+            // The routes of a moved method belong to its new package.
             let package = match new_method {
                 Some(new_method) => package_of(pools.new, new_method),
                 None => package_of(pools.old, old_method),
@@ -155,8 +153,8 @@ impl<'p> ShadowSearch<'p> {
         }
     }
 
-    /// Returns a shadowing for each new route of a `method` that takes all requests of another
-    /// method's route in its package. `old_method` is the old version of `method`, if it has one.
+    /// Returns an entry for each new route of `method` that shadows another method's route in the
+    /// same package. `old_method` is the old version of `method`, if any.
     fn shadowings_by(
         &mut self,
         method: ElementId,
@@ -183,7 +181,7 @@ impl<'p> ShadowSearch<'p> {
             }
 
             for other in covered {
-                // A method does not shadow itself, and what it has shadowed before is no change.
+                // Skip the method's own routes and any routes that it already shadowed.
                 if has_same_name(pools, other.old_method, method)
                     || self.allowance.any_covers(&earlier_routes, &other.route)?
                 {
@@ -206,9 +204,9 @@ impl<'p> ShadowSearch<'p> {
     }
 }
 
-/// Whether a route is only new to its method, and not to the package: the file was copied, the
-/// method was renamed, or another one gave the route up. `covered` are the old routes that it
-/// covers.
+/// Whether a route is new to its method but not to the package, because the file was copied, the
+/// method was renamed, or the route moved from another method. `covered` lists the old routes that
+/// `route` covers.
 fn is_inherited(
     pools: OldNew<&Pool>,
     method: ElementId,
@@ -221,7 +219,7 @@ fn is_inherited(
     })
 }
 
-/// Whether two methods have the same full name. Those in copies of a file do.
+/// Whether two methods have the same full name, as happens when a file is copied.
 fn has_same_name(pools: OldNew<&Pool>, old: ElementId, new: ElementId) -> bool {
     pools.old.simple_name(old) == pools.new.simple_name(new)
         && pools.old.full_name(old) == pools.new.full_name(new)
@@ -235,17 +233,17 @@ fn routes_of(pool: &Pool, method: ElementId) -> Vec<Route> {
     pool.method(method).map(routes).unwrap_or_default()
 }
 
-/// What is left of [`MAX_WORK`]. Each new route is compared with each old one, which would take
-/// quadratic time without a limit.
+/// The remaining [`MAX_WORK`] budget. Every new route is compared with every old route, which would
+/// take quadratic time without a limit.
 struct WorkAllowance {
     left: usize,
 }
 
-/// The allowance is used up.
+/// The work budget is exhausted.
 struct TooManyRoutes;
 
 impl WorkAllowance {
-    /// Returns the old routes all of whose requests a new route matches.
+    /// Returns the old routes that `route` covers completely.
     fn covered_by<'s>(
         &mut self,
         route: &Route,
@@ -256,13 +254,12 @@ impl WorkAllowance {
         Ok(covered.collect())
     }
 
-    /// Whether one of some routes matches all requests of another.
     fn any_covers(&mut self, routes: &[Route], other: &Route) -> Result<bool, TooManyRoutes> {
         self.spend(other, routes.len())?;
         Ok(routes.iter().any(|route| route.covers(other)))
     }
 
-    /// Pays for comparing a route with a number of others.
+    /// Deducts the cost of comparing `route` with `comparisons` other routes.
     fn spend(&mut self, route: &Route, comparisons: usize) -> Result<(), TooManyRoutes> {
         let work = comparisons.saturating_mul(WORK_PER_COMPARISON + route.path.text().len());
         self.left = self.left.checked_sub(work).ok_or(TooManyRoutes)?;

@@ -1,23 +1,23 @@
-//! The path of a route, such as `/v1/{name=orders/*}:cancel`, and the paths that it matches.
+//! Parses and matches path templates, such as `/v1/{name=orders/*}:cancel`.
 //!
-//! A template matches endless paths, but few of them are worth trying: a [`SamplePath`] stands for
-//! all those of one length.
+//! A template matches infinitely many paths, but only a few need testing: one [`SamplePath`]
+//! represents all paths of a given length.
 
 use std::fmt;
 use std::ops::Range;
 
 use crate::lang::protobuf::schema::is_word;
 
-/// How many segments a template may have. A longer one counts as malformed.
+/// The maximum number of segments in a template. Longer templates are treated as malformed.
 const MAX_SEGMENTS: usize = 40;
 
-/// What examples show in the place of wildcards.
+/// Placeholders for wildcards in example paths.
 const EXAMPLE_TEXTS: [&str; 4] = ["abc", "def", "ghi", "jkl"];
 
 /// The path of a route.
 #[derive(Debug)]
 pub struct PathTemplate {
-    /// The template as it is written.
+    /// The template as written.
     text: String,
     segments: Vec<PathSegment>,
     /// The index of `**` in `segments`. There is at most one.
@@ -27,21 +27,20 @@ pub struct PathTemplate {
     verb: Option<String>,
 }
 
-/// What a template has between two slashes.
+/// The part of a template between two slashes.
 #[derive(Debug, PartialEq)]
 enum PathSegment {
-    /// Exactly this text.
     Literal(String),
-    /// `*`: any one segment that is not empty.
+    /// `*`: exactly one non-empty segment.
     One,
-    /// `**`: any number of segments, or none.
+    /// `**`: zero or more segments.
     Many,
 }
 
-/// Some segments whose text fills a field of the request: `{name=orders/*}`.
+/// A run of segments bound to a request field: `{name=orders/*}`.
 #[derive(Debug)]
 struct PathVariable {
-    /// The field, which may be inside of others: `order.id`.
+    /// The dotted path of the field: `order.id`.
     field: String,
     /// Indices into the segments of the template.
     segments: Range<usize>,
@@ -93,7 +92,7 @@ impl PathTemplate {
         Some(())
     }
 
-    /// Adds a segment. Returns `None` if it is malformed, or one too many.
+    /// Adds a segment. Returns `None` if it is malformed or exceeds the segment limit.
     fn push_segment(&mut self, text: &str) -> Option<()> {
         if self.segments.len() == MAX_SEGMENTS || text.contains(['{', '}']) {
             return None;
@@ -105,7 +104,7 @@ impl PathTemplate {
         };
 
         if segment == PathSegment::Many {
-            // With two of them, it would be unclear which one takes a segment.
+            // A second `**` would make matching ambiguous.
             if self.many_index.is_some() {
                 return None;
             }
@@ -137,35 +136,35 @@ fn is_field_path(text: &str) -> bool {
 
 /// Matching.
 impl PathTemplate {
-    /// The template as it is written.
+    /// Returns the template as written.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// How many segments it has. `**` counts as one.
+    /// Returns the number of segments, counting `**` as one.
     pub fn segment_count(&self) -> usize {
         self.segments.len()
     }
 
-    /// The fields that its variables fill, from left to right.
+    /// Returns the fields bound by the variables, from left to right.
     pub fn fields(&self) -> impl Iterator<Item = &str> {
         self.variables.iter().map(|variable| &*variable.field)
     }
 
-    /// The path that looks most like the template, with one segment for each wildcard.
+    /// Returns a sample path with exactly one segment per wildcard.
     pub fn example(&self) -> SamplePath<'_> {
         self.sample(1)
     }
 
-    /// The paths that stand for all of its paths, as far as templates with at most `other_length`
-    /// segments can tell. The best examples come first.
+    /// Returns enough sample paths to compare this template with any template of at most
+    /// `other_length` segments. The best examples come first.
     pub fn samples(&self, other_length: usize) -> Vec<SamplePath<'_>> {
         if self.many_index.is_none() {
             return vec![self.example()];
         }
-        // Once `**` is longer than the other template, more segments change nothing. It takes two
-        // such lengths to tell a place that counts from the start from one that counts from the
-        // end.
+        // Once `**` is longer than the other template, adding segments makes no difference. Two
+        // such lengths are needed to distinguish positions relative to the start from positions
+        // relative to the end.
         let lengths = [1, 2, 0].into_iter().chain(3..=other_length + 2);
         lengths.map(|length| self.sample(length)).collect()
     }
@@ -177,13 +176,15 @@ impl PathTemplate {
         }
     }
 
-    /// Whether it matches every path that another template matches.
+    /// Whether this template matches every path that `other` matches.
     pub fn covers(&self, other: &Self) -> bool {
-        // What matches both the shortest path and a very long one also matches those in between.
+        // A template that matches the shortest path and a very long path matches every length in
+        // between.
         self.matches(other.sample(0)) && self.matches(other.sample(self.segments.len() + 1))
     }
 
-    /// Whether it matches a path. A template without a verb matches no path that has one.
+    /// Whether this template matches `path`. A template without a verb never matches a path with
+    /// one.
     pub fn matches(&self, path: SamplePath<'_>) -> bool {
         let length = path.len();
         let has_right_length = match self.many_index {
@@ -204,7 +205,7 @@ impl PathTemplate {
         })
     }
 
-    /// The segments that each variable takes from a path that the template matches.
+    /// Returns the range of segments that each variable captures from a matching `path`.
     pub fn captures(&self, path: SamplePath<'_>) -> impl Iterator<Item = Range<usize>> {
         let length = path.len();
         self.variables.iter().map(move |variable| {
@@ -213,8 +214,8 @@ impl PathTemplate {
         })
     }
 
-    /// Where the segment with this index starts in a matching path. What follows `**` counts from
-    /// the end.
+    /// Returns the position of segment `index` in a matching path. Segments after `**` are relative
+    /// to the end.
     fn position(&self, index: usize, path_length: usize) -> usize {
         match self.many_index {
             Some(many_index) if index > many_index => index + path_length - self.segments.len(),
@@ -223,12 +224,13 @@ impl PathTemplate {
     }
 }
 
-/// A path that a template matches. For each wildcard, it has a text that is no literal of any
-/// template. So whatever matches it also matches all other paths of that template and length.
+/// A representative path for a template. Each wildcard is replaced by a placeholder that matches no
+/// literal, so a template that matches the sample also matches every other expansion of the same
+/// length.
 #[derive(Clone, Copy)]
 pub struct SamplePath<'t> {
     template: &'t PathTemplate,
-    /// How many segments it has in the place of `**`.
+    /// The number of segments substituted for `**`.
     many_length: usize,
 }
 
@@ -241,7 +243,7 @@ impl<'t> SamplePath<'t> {
         }
     }
 
-    /// The text at a position, or `None` if it stands for a wildcard.
+    /// Returns the literal at `position`, or `None` for a wildcard.
     fn literal(self, position: usize) -> Option<&'t str> {
         let index = match self.template.many_index {
             Some(many_index) if position >= many_index + self.many_length => {
@@ -257,7 +259,7 @@ impl<'t> SamplePath<'t> {
     }
 }
 
-/// Shows the path with made-up texts for the wildcards: `/v1/orders/abc:cancel`.
+/// Formats the path with placeholders for wildcards: `/v1/orders/abc:cancel`.
 impl fmt::Display for SamplePath<'_> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut made_up = EXAMPLE_TEXTS.into_iter().cycle();

@@ -1,4 +1,4 @@
-//! Tables of routes in two versions, and what follows from them.
+//! Table-driven tests for route parsing and comparison.
 
 use itertools::Itertools;
 
@@ -119,7 +119,7 @@ fn a_broken_route_is_shown_with_a_request() {
         (
             "get: '/a/{id}'",
             "get: '/{id=a/*}'",
-            Some("GET /a/abc fills `id` with other values"),
+            Some("GET /a/abc fills `id` with different values"),
         ),
         (
             "get: '/{id}'",
@@ -134,7 +134,7 @@ fn a_broken_route_is_shown_with_a_request() {
         (
             "put: '/a' body: '*'",
             "put: '/a'",
-            Some("PUT /a has a body for no field instead of the whole message"),
+            Some("PUT /a maps its body to no field instead of the whole message"),
         ),
         (
             "get: '/a'",
@@ -232,7 +232,7 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a' | B get: '/a' | C get: '/a'",
             "C A GET /a",
         ),
-        // Some requests are left.
+        // The old route still receives some requests.
         ("A get: '/a/{id}'", "A get: '/a/{id}' | B get: '/a/b'", ""),
         ("A get: '/a'", "A get: '/a' | B put: '/a'", ""),
         (
@@ -240,7 +240,7 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a/*:run' | B get: '/a/**'",
             "",
         ),
-        // The other route is new, gone, or of the same method.
+        // The other route was added, was removed, or belongs to the same method.
         ("A get: '/a'", "A get: '/a' | B get: '/b' | C get: '/b'", ""),
         ("A get: '/a'", "A get: '/b' | B get: '/a/**'", ""),
         ("A get: '/a'", "B get: '/a/**'", ""),
@@ -249,7 +249,7 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a' additional_bindings { get: '/*' }",
             "",
         ),
-        // It was shadowed before.
+        // The route was already shadowed.
         (
             "A get: '/a/b' | B get: '/a/*'",
             "A get: '/a/b' | B get: '/a/**'",

@@ -1,4 +1,4 @@
-//! What happens to the values of an enum that is read as another one.
+//! Computes the impact of reading one enum as another.
 
 use std::collections::BTreeSet;
 
@@ -9,26 +9,26 @@ use super::Impacts;
 use crate::lang::protobuf::schema::{Enum, EnumId, Pool, Target};
 use crate::model::{Impact, Side, WriterReader};
 
-/// Why a reader does not get some values of an enum. Values are named by their indices.
+/// The reason a reader cannot read an enum value. Values are identified by index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UnreadableValue {
-    /// A name has another number.
+    /// The same name maps to different numbers.
     Renumbered(WriterReader<u32>),
-    /// The writer's enum is open, so it may have any number, but the reader's is closed.
+    /// The writer's enum is open and can hold any number, but the reader's is closed.
     AnyNumber,
-    /// The reader's enum is closed, and lacks the number of this value of the writer.
+    /// The reader's enum is closed and does not declare the number of this writer value.
     Unknown(u32),
 }
 
-/// What happens to the values of one enum if it is read as another.
+/// The result of reading one enum as another.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct EnumOutcome {
     pub(super) impact: Impact,
-    /// Whether the reader treats a field with some values as if it were not set.
+    /// Whether some values cause the reader to treat the field as unset.
     pub(super) ignores_values: bool,
 }
 
-/// Returns what a reader does not get, in the broker's order (contract, section 2.4).
+/// Returns the values that the reader cannot read, in the broker's order (contract, section 2.4).
 pub fn unreadable_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
     let WriterReader { writer, reader } = enums;
     let mut unreadable = renumbered_values(enums);
@@ -52,11 +52,11 @@ pub fn unreadable_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
     unreadable
 }
 
-/// Returns the names that have different numbers, in the order of the reader.
+/// Returns the renumbered values, in the reader's declaration order.
 fn renumbered_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
     let WriterReader { writer, reader } = enums;
 
-    // Most values keep their places, so names are only looked up after the first difference.
+    // Most values keep their position, so skip the common prefix before looking up names.
     let in_place = writer.values.iter().zip(&reader.values);
     let in_place_count = in_place
         .take_while(|(written, read)| written.number == read.number && written.name == read.name)
@@ -83,11 +83,11 @@ fn renumbered_values(enums: WriterReader<&Enum>) -> Vec<UnreadableValue> {
 }
 
 impl Impacts<'_> {
-    /// Returns what happens to a value that the reader does not get, in any field.
+    /// Returns the worst impact of an unreadable value across all fields that use the enum.
     pub fn of_enum_value(&mut self, ids: WriterReader<EnumId>, value: UnreadableValue) -> Impact {
         let impact = self.of_optional_enum_value(ids, value);
 
-        // To a reader that does not know the value, the field is missing.
+        // A reader that does not know the value treats the field as missing.
         let reader = self.pools.reader;
         if impact == Impact::Lost && reader[ids.reader].closed {
             let required = self.required_enums.get_or_init(|| required_enums(reader));
@@ -109,7 +109,7 @@ impl Impacts<'_> {
         let written = self.pools.writer[ids.writer].values[indices.writer as usize].number;
         let read = self.pools.reader[ids.reader].values[indices.reader as usize].number;
 
-        // One of the two numbers may belong to another value on the other side.
+        // Either number may belong to a different value on the other side.
         if self.numbers_of(Side::Reader, ids.reader).contains(&written)
             || self.numbers_of(Side::Writer, ids.writer).contains(&read)
         {
@@ -119,7 +119,7 @@ impl Impacts<'_> {
         }
     }
 
-    /// Returns the worst outcome for any value of the writer's enum.
+    /// Returns the worst result for any value of the writer's enum.
     pub(super) fn of_enum(&mut self, ids: WriterReader<EnumId>) -> EnumOutcome {
         let mut outcome = EnumOutcome {
             impact: Impact::None,
@@ -140,7 +140,7 @@ impl Impacts<'_> {
         outcome
     }
 
-    /// Returns the numbers of the values of an enum.
+    /// Returns the numbers declared by an enum, caching the result.
     pub(super) fn numbers_of(&mut self, side: Side, id: EnumId) -> &BTreeSet<i32> {
         let values = &self.pools.of(side)[id].values;
         let known = match side {
@@ -154,7 +154,7 @@ impl Impacts<'_> {
     }
 }
 
-/// Returns the enums that a required field uses.
+/// Returns the enums used by required fields.
 fn required_enums(pool: &Pool) -> HashSet<EnumId> {
     let mut enums = HashSet::default();
     for field in pool.messages.iter().flat_map(|message| &message.fields) {

@@ -1,5 +1,4 @@
-//! What happens to the value of a field that is read as another one. What is inside messages is
-//! left to `messages`.
+//! Computes the impact of reading one field as another. Nested messages are handled in `messages`.
 
 use std::mem;
 use std::ops::RangeInclusive;
@@ -10,7 +9,7 @@ use crate::lang::protobuf::schema::{DefaultValue, EnumId, Field, Kind, Target};
 use crate::model::{Impact, Side, WriterReader};
 
 impl Impacts<'_> {
-    /// Returns the worst outcome for any value, without looking into messages.
+    /// Returns the worst impact on any value, without descending into messages.
     pub(super) fn of_encoding(&mut self, fields: WriterReader<&Field>) -> Impact {
         let impact = self.of_written_value(fields);
 
@@ -36,11 +35,11 @@ impl Impacts<'_> {
         } else if are_encoded_alike {
             return self.of_meaning(fields).max(of_cardinality(fields));
         } else if wire_types.writer == WireType::Length && reader.is_packable() {
-            // The reader takes the bytes for a packed list.
+            // The reader parses the bytes as a packed list.
             return Impact::Refused;
         }
 
-        // The reader skips what has another wire type, as if it were an unknown field.
+        // The reader skips a record with the wrong wire type as an unknown field.
         if reader.must_be_set() {
             Impact::Refused
         } else {
@@ -48,7 +47,7 @@ impl Impacts<'_> {
         }
     }
 
-    /// The bytes of a packed list are read as something else of variable length.
+    /// Returns the impact of reading a packed list as a different length-delimited type.
     fn of_misread_list(&mut self, fields: WriterReader<&Field>) -> Impact {
         let WriterReader { writer, reader } = fields;
         let is_ascii = self
@@ -69,7 +68,8 @@ impl Impacts<'_> {
         }
     }
 
-    /// Both fields are encoded alike, but the bytes may mean something else.
+    /// Returns the impact when two fields share a wire type but may interpret the bytes
+    /// differently.
     fn of_meaning(&mut self, fields: WriterReader<&Field>) -> Impact {
         match (fields.writer.target, fields.reader.target) {
             (Target::Message(_), Target::Message(_)) => Impact::None,
@@ -113,15 +113,15 @@ impl Impacts<'_> {
         match fields.writer.kind {
             Kind::Bool if known.contains(&0) && known.contains(&1) => Impact::None,
             _ if fields.reader.must_be_set() => Impact::Refused,
-            // The upper half is cut off, and what is left may be the number of a value.
+            // Truncating to 32 bits may produce the number of a declared value.
             Kind::Int64 | Kind::Uint64 => Impact::Misread,
-            // Large numbers turn negative.
+            // Large numbers wrap around to negative values.
             Kind::Uint32 if known.first().is_some_and(|number| *number < 0) => Impact::Misread,
             _ => Impact::Lost,
         }
     }
 
-    /// Returns the numbers that a field may have, or `None` unless it is an integer, bool or enum.
+    /// Returns the value range of an integer, bool or enum field, or `None` for other types.
     fn range_of(&mut self, side: Side, field: &Field) -> Option<RangeInclusive<i128>> {
         if let Target::Enum(id) = field.target
             && self.pools.of(side)[id].closed
@@ -143,7 +143,7 @@ impl Impacts<'_> {
     }
 }
 
-/// How the bits of a number stand for its value.
+/// The binary representation of a number.
 #[derive(PartialEq, Eq)]
 enum Notation {
     Plain,
@@ -161,7 +161,7 @@ impl Notation {
     }
 }
 
-/// Both fields are strings, bytes or messages, but not both are messages.
+/// Returns the impact for two length-delimited fields, at most one of which is a message.
 fn of_bytes(fields: WriterReader<&Field>) -> Impact {
     let WriterReader { writer, reader } = fields;
     let reader_checks = reader.kind == Kind::String && reader.utf8_validated;
@@ -179,21 +179,21 @@ fn of_bytes(fields: WriterReader<&Field>) -> Impact {
     }
 }
 
-/// Both fields are encoded alike, but one may be a list or a map.
+/// Returns the impact of a cardinality change between fields with the same wire type.
 fn of_cardinality(fields: WriterReader<&Field>) -> Impact {
     let WriterReader { writer, reader } = fields;
     match (writer.is_repeated, reader.is_repeated) {
-        // The reader merges messages, and keeps the last one of other values.
+        // The reader merges messages. For other types, the last value wins.
         (true, false) if writer.kind.is_message() => Impact::Misread,
         (true, false) => Impact::Lost,
-        // Of several entries with the same key, a map keeps the last one.
+        // A map keeps only the last entry for each key.
         (true, true) if reader.is_map && !writer.is_map => Impact::Lost,
         _ => Impact::None,
     }
 }
 
-/// Adjusts the impact for the key or the value of a map. An entry without one of them has the
-/// default instead, but an entry with an unknown enum value is left out.
+/// Adjusts the impact for a map key or value. A missing key or value is replaced by its default,
+/// but an entry with an unknown enum value is dropped.
 pub(super) fn in_map_entry(impact: Impact, fields: WriterReader<&Field>) -> Impact {
     let is_unknown_value = matches!(fields.reader.target, Target::Enum(_))
         && fields.writer.kind.wire_type() == WireType::Varint;
@@ -204,7 +204,7 @@ pub(super) fn in_map_entry(impact: Impact, fields: WriterReader<&Field>) -> Impa
     }
 }
 
-/// Whether a field without a value means something else to the reader.
+/// Whether an unset field has a different value for the reader than for the writer.
 fn has_other_default(fields: WriterReader<&Field>) -> bool {
     let WriterReader { writer, reader } = fields;
     let (Some(written), Some(read)) = (writer.default_value(), reader.default_value()) else {
@@ -225,7 +225,7 @@ fn has_other_default(fields: WriterReader<&Field>) -> bool {
     }
 }
 
-/// Returns a default as an integer, if it is one. Unsigned ones are stored by their bits.
+/// Converts a default to an integer, if possible. Unsigned defaults are stored bit-cast to signed.
 fn as_integer(kind: Kind, default: &DefaultValue) -> Option<i128> {
     Some(match (kind, default) {
         (Kind::Uint32 | Kind::Fixed32, DefaultValue::Int32(value)) => value.cast_unsigned().into(),

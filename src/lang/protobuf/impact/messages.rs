@@ -1,4 +1,4 @@
-//! What happens to a message that is read as another one, and to the fields that contain messages.
+//! Computes the impact of reading one message as another, including through message fields.
 
 use std::cell::LazyCell;
 
@@ -10,8 +10,8 @@ use crate::lang::protobuf::schema::{Field, Message, MessageId, Oneof, Target};
 use crate::model::{Impact, WriterReader, to_u32};
 
 impl Impacts<'_> {
-    /// Returns the worst outcome for any value of the writer's field that is read as the reader's
-    /// field. `reader_owner` is the message with that field.
+    /// Returns the worst impact of reading the writer's field as the reader's field, which belongs
+    /// to `reader_owner`.
     pub fn of_field(&mut self, fields: WriterReader<&Field>, reader_owner: &Message) -> Impact {
         let mut impact = self.of_encoding(fields);
         if let Some(messages) = used_messages(fields) {
@@ -25,10 +25,10 @@ impl Impacts<'_> {
         }
     }
 
-    /// Returns the worst outcome for a field that has different numbers in two messages.
+    /// Returns the worst impact on a renumbered field.
     ///
-    /// The reader looks for the value at its own number, where it may find that of another field.
-    /// And if another of its fields has the writer's number, that one gets the value.
+    /// The reader's number may hold the value of a different writer field. Conversely, a different
+    /// reader field may use the writer's number and receive the value.
     pub fn of_moved_field(
         &mut self,
         messages: WriterReader<&Message>,
@@ -46,7 +46,7 @@ impl Impacts<'_> {
         impacts.max().unwrap_or(Impact::Lost)
     }
 
-    /// Returns the outcome if the value of one field is read as that of an unrelated one.
+    /// Returns the impact of reading a field's value into an unrelated field.
     fn of_confusion(&mut self, fields: WriterReader<&Field>) -> Impact {
         // Messages of different types often parse, with their fields mixed up.
         if fields.writer.kind.is_message() && fields.writer.kind == fields.reader.kind {
@@ -58,15 +58,16 @@ impl Impacts<'_> {
         }
     }
 
-    /// Returns the worst outcome for any message of the writer's type that is read as the reader's
-    /// type. That includes the messages inside it, at any depth.
+    /// Returns the worst impact of reading the writer's message type as the reader's, including
+    /// nested messages at any depth.
     pub fn of_message(&mut self, start: WriterReader<MessageId>) -> Impact {
         let mut worst = Impact::None;
         let mut seen = HashSet::from_iter([start]);
         let mut pending = vec![start];
 
         while let Some(ids) = pending.pop() {
-            // Nothing is worse than a rejection, and without work left, no result is used.
+            // Nothing is worse than a rejection, and results are discarded once the budget is
+            // exhausted.
             if worst == Impact::Refused || !self.is_complete() {
                 break;
             }
@@ -93,7 +94,8 @@ impl Impacts<'_> {
         worst
     }
 
-    /// Returns the impact of two messages if their fields need not or cannot be looked at.
+    /// Returns the impact for a pair of messages if comparing their fields is unnecessary or
+    /// impossible.
     fn known_impact(&self, ids: WriterReader<MessageId>) -> Option<Impact> {
         if self.is_reported_elsewhere(ids.map(Target::Message)) {
             return Some(Impact::None);
@@ -113,7 +115,8 @@ impl Impacts<'_> {
         }
     }
 
-    /// Returns the worst outcome for the fields of two messages, without looking into other ones.
+    /// Returns the worst impact on the fields of two messages, without descending into nested
+    /// messages.
     fn of_own_fields(&mut self, messages: WriterReader<&Message>) -> Impact {
         let WriterReader { writer, reader } = messages;
         self.spend(1 + writer.fields.len() + reader.fields.len() + reader.oneofs.len());
@@ -141,8 +144,8 @@ impl Impacts<'_> {
         worst
     }
 
-    /// Returns the outcome for a field of `reader_owner`, which gets the values of the `written`
-    /// field with its number, if there is one.
+    /// Returns the impact on a field of `reader_owner`. `written` is the writer's field with the
+    /// same number, if any.
     fn of_same_number(
         &mut self,
         written: Option<&Field>,

@@ -1,10 +1,10 @@
-//! What a reader gets if a field is not declared as the writer declared it.
+//! Computes the impact on data when the reader and the writer declare a field differently.
 //!
-//! The rules say that something changed; this says how bad that is for a value in the worst case.
-//! It follows the wire format, and a test compares it with what another library really reads.
+//! Rules detect a change; this module determines its worst-case effect on a value. The analysis
+//! follows the wire format and is tested against an independent decoder.
 //!
-//! `fields` looks at two fields, `enums` at two enums, and `messages` at everything that two
-//! messages reach.
+//! `fields` compares two fields, `enums` two enums, and `messages` everything reachable from two
+//! messages.
 
 mod enums;
 mod fields;
@@ -22,20 +22,20 @@ use super::matching::Matching;
 use super::schema::{EnumId, MessageId, Pool, Target};
 use crate::model::{Direction, Impact, WriterReader};
 
-/// How many fields and enum values are looked at. This protects against hostile input.
+/// The maximum number of fields and enum values to visit. This protects against hostile input.
 const MAX_WORK: usize = 10_000_000;
 
-/// What counts for the impact of a change to a field.
+/// Which nested changes contribute to the impact of a field change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ImpactDepth {
-    /// Types that are versions of each other do not. Their changes are findings of their own, so
-    /// they do not make another one worse.
+    /// Ignore changes between two versions of the same type. They are reported separately and
+    /// should not make other findings more severe.
     OwnChanges,
-    /// Everything that the field reaches. This is for someone who stops at the first problem.
+    /// Include everything reachable from the field. For callers that stop at the first problem.
     Everything,
 }
 
-/// Finds out what happens to values in one direction, and remembers the results for types.
+/// Computes impacts in one direction, caching the result for each pair of types.
 pub struct Impacts<'a> {
     matching: &'a Matching<'a>,
     direction: Direction,
@@ -43,16 +43,15 @@ pub struct Impacts<'a> {
     pools: WriterReader<&'a Pool>,
     messages: HashMap<WriterReader<MessageId>, Impact>,
     enums: HashMap<WriterReader<EnumId>, EnumOutcome>,
-    /// The numbers of the values of the enums that were needed so far.
+    /// The declared numbers of each enum, populated lazily.
     enum_numbers: WriterReader<HashMap<EnumId, BTreeSet<i32>>>,
-    /// The reader's enums that a required field uses.
+    /// The reader's enums used by required fields.
     required_enums: OnceCell<HashSet<EnumId>>,
-    /// What is left of [`MAX_WORK`].
+    /// The remaining [`MAX_WORK`] budget.
     work_left: usize,
 }
 
 impl<'a> Impacts<'a> {
-    /// Starts with the schemas of a matching.
     pub fn new(matching: &'a Matching<'a>, direction: Direction, depth: ImpactDepth) -> Self {
         Self {
             matching,
@@ -67,12 +66,12 @@ impl<'a> Impacts<'a> {
         }
     }
 
-    /// Whether the results are still reliable.
+    /// Whether any work budget remains. If not, the results are unreliable.
     pub fn is_complete(&self) -> bool {
         self.work_left > 0
     }
 
-    /// Whether the changes between two types are reported on their own.
+    /// Whether the changes between two types are reported separately.
     fn is_reported_elsewhere(&self, types: WriterReader<Target>) -> bool {
         self.depth == ImpactDepth::OwnChanges
             && self.matching.accounts_for(types.versions(self.direction))

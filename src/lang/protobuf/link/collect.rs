@@ -1,7 +1,8 @@
-//! Walks the descriptor of one file, checks it, and collects its [`Declarations`].
+//! Validates a file's descriptor and collects its [`Declarations`].
 //!
-//! This accepts what the reference runtime accepts, which is more than `protoc` does (contract,
-//! section 7). An error does not end the walk. It is kept, and [`link`](super::link) reports it.
+//! Validation matches the reference runtime, which is more lenient than `protoc` (contract, section
+//! 7). Errors do not stop the traversal. They are stored and reported later by
+//! [`link`](super::link).
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -25,22 +26,22 @@ use crate::lang::protobuf::schema::{
 };
 use crate::model::to_u32;
 
-/// The number of `name`, which is the same in the descriptors of all kinds of elements.
+/// The field number of `name`, which is the same in every descriptor type.
 const NAME: u32 = numbers::message::NAME;
 
 impl Declarations {
-    /// Collects what a decoded descriptor declares. Errors are kept, and reported by
+    /// Collects the declarations in a decoded descriptor. Errors are deferred until
     /// [`link`](super::link).
     pub fn from_descriptor(file: &FileDescriptor<'_>) -> Self {
         Self::from_renamed_descriptor(file, file.name.as_ref().into())
     }
 
-    /// Like [`Self::from_descriptor`], but the file is called `name`, whatever its descriptor says.
+    /// Like [`Self::from_descriptor`], but overrides the file name.
     pub fn from_renamed_descriptor(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
         Collector::collect(file, name, MemberNames::Unchecked)
     }
 
-    /// Collects what a parsed source declares, for a file that is called `name`.
+    /// Collects the declarations in the parsed source file `name`.
     pub fn from_source(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
         Collector::collect(file, name, MemberNames::CheckedByParser)
     }
@@ -55,26 +56,25 @@ enum MemberNames {
 
 /// The package or message that contains a declaration.
 struct EnclosingScope {
-    /// The full name, which is empty at the top of a file without a package.
+    /// The full name. Empty at the top level of a file with no package.
     name: Arc<str>,
-    /// `None` at the top of a file.
+    /// `None` at the top level.
     message: Option<MessageId>,
     /// The features that declarations in the scope inherit.
     features: Features,
 }
 
-/// The state of a walk over one file.
+/// Traversal state for a single file.
 struct Collector {
     declarations: Declarations,
     field_builder: FieldBuilder,
     member_names: MemberNames,
     default_visibility: DefaultVisibility,
-    /// The path of the current element, as `google.protobuf.SourceCodeInfo` identifies it.
+    /// The `google.protobuf.SourceCodeInfo` path of the current element.
     path: Vec<u32>,
 }
 
 impl Collector {
-    /// Walks a whole file.
     fn collect(
         descriptor: &FileDescriptor<'_>,
         name: Arc<str>,
@@ -105,7 +105,7 @@ impl Collector {
         declarations
     }
 
-    /// Adds the top-level declarations of a file, and everything inside them.
+    /// Recursively adds all declarations in `file`.
     fn add_file(&mut self, file: &FileDescriptor<'_>, package: &EnclosingScope) {
         use numbers::file::{ENUM_TYPE, EXTENSION, MESSAGE_TYPE, SERVICE};
 
@@ -115,17 +115,17 @@ impl Collector {
         self.add_each(ENUM_TYPE, &file.enums, package, Self::add_enum);
         self.add_each(SERVICE, &file.services, package, Self::add_service);
 
-        // `add_extension` does not check names, because `check_message_members` does that for the
-        // extensions inside a message.
+        // Check top-level extension names here rather than in `add_extension`, because
+        // `check_message_members` already covers nested extensions.
         for (index, extension) in (0..).zip(&file.extensions) {
             self.check_name(&[EXTENSION, index, NAME], &extension.name);
         }
         self.add_each(EXTENSION, &file.extensions, package, Self::add_extension);
     }
 
-    /// Calls `add` for each of the `elements`, with `self.path` pointing at that element.
+    /// Calls `add` on each element, with `self.path` pointing at it.
     ///
-    /// `list_number` is the field number that the list has in `descriptor.proto`.
+    /// `list_number` is the list's field number in `descriptor.proto`.
     fn add_each<T>(
         &mut self,
         list_number: u32,
@@ -146,7 +146,7 @@ impl Collector {
         self.path.last().copied().unwrap_or(0)
     }
 
-    /// Returns the visibility of a type that has this keyword, and is declared in `parent`.
+    /// Returns a type's explicit visibility, or the default for its nesting level.
     fn visibility(&self, keyword: Option<Visibility>, parent: Option<MessageId>) -> Visibility {
         match (keyword, parent) {
             (Some(visibility), _) => visibility,
@@ -155,13 +155,13 @@ impl Collector {
         }
     }
 
-    /// Whether it is an error if another file uses a type that has this keyword. The reference
-    /// runtime ignores the visibility in descriptors.
+    /// Whether referencing the type from another file is an error. The reference runtime ignores
+    /// visibility in descriptors.
     fn is_hidden_from_other_files(&self, keyword: Option<Visibility>) -> bool {
         keyword == Some(Visibility::Local) && self.declarations.header.format == FileFormat::Source
     }
 
-    /// Adds a message, followed by everything that is declared inside it.
+    /// Adds a message, followed by its nested declarations.
     fn add_message(&mut self, descriptor: &MessageDescriptor<'_>, outer: &EnclosingScope) {
         use numbers::message::{ENUM_TYPE, EXTENSION, NESTED_TYPE};
 
@@ -190,8 +190,8 @@ impl Collector {
         );
     }
 
-    /// Builds the current message with its fields and oneofs, and reports their errors. `scope` is
-    /// the scope that the message itself opens.
+    /// Builds and validates the current message, including its fields and oneofs. `scope` is the
+    /// message's own scope, not its parent's.
     fn build_message(
         &mut self,
         descriptor: &MessageDescriptor<'_>,
@@ -230,14 +230,14 @@ impl Collector {
             extensions: nested_extensions(descriptor),
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
             extension_ranges: Reserved::from_ranges(extension_ranges),
-            // These are set when the files are linked.
+            // Filled in during linking.
             file: FileId(0),
             map_field: 0,
         }
     }
 
-    /// Builds the fields of the current message, sorted by number. An invalid field is reported and
-    /// left out.
+    /// Builds the current message's fields, sorted by number. Invalid fields are reported and
+    /// skipped.
     fn build_fields(
         &mut self,
         message: &MessageDescriptor<'_>,
@@ -262,8 +262,7 @@ impl Collector {
         fields
     }
 
-    /// Splits the partial fields of a message. The fields are returned, and the types that still
-    /// have to be looked up go to [`Declarations::unresolved_fields`].
+    /// Moves unresolved types to [`Declarations::unresolved_fields`] and returns the fields.
     fn set_aside_unresolved_types(
         &mut self,
         message: MessageId,
@@ -283,7 +282,6 @@ impl Collector {
         fields
     }
 
-    /// Checks and adds an enum with its values.
     fn add_enum(&mut self, descriptor: &EnumDescriptor<'_>, scope: &EnclosingScope) {
         let name = full_name(&scope.name, &descriptor.name);
         self.check_name(&[NAME], &descriptor.name);
@@ -314,12 +312,12 @@ impl Collector {
             unsupported_feature: features::unsupported(encoded_features),
             is_deprecated: descriptor.is_deprecated,
             options: descriptor.options.clone(),
-            // This is set when the files are linked.
+            // Filled in during linking.
             file: FileId(0),
         });
     }
 
-    /// Checks and adds a service. The types of its methods are kept for resolving them later.
+    /// Validates and adds a service, queuing its request and response types for resolution.
     fn add_service(&mut self, descriptor: &ServiceDescriptor<'_>, scope: &EnclosingScope) {
         let name = full_name(&scope.name, &descriptor.name);
         self.check_name(&[NAME], &descriptor.name);
@@ -338,7 +336,7 @@ impl Collector {
                 server_streaming: method.server_streaming,
                 is_deprecated: method.is_deprecated,
                 options: method.options.clone(),
-                // These are set when their names are resolved.
+                // Filled in during name resolution.
                 request: MessageId(0),
                 response: MessageId(0),
             });
@@ -350,12 +348,12 @@ impl Collector {
             methods,
             is_deprecated: descriptor.is_deprecated,
             options: descriptor.options.clone(),
-            // This is set when the files are linked.
+            // Filled in during linking.
             file: FileId(0),
         });
     }
 
-    /// Keeps an extension field for resolving it later, or reports why it is invalid.
+    /// Validates an extension field and queues it for resolution.
     fn add_extension(&mut self, descriptor: &FieldDescriptor<'_>, scope: &EnclosingScope) {
         match self.build_extension(descriptor, scope) {
             Ok(extension) => self.declarations.unresolved_extensions.push(extension),
@@ -367,19 +365,18 @@ impl Collector {
         }
     }
 
-    /// Builds the current element, which is an extension field.
     fn build_extension(
         &self,
         descriptor: &FieldDescriptor<'_>,
         scope: &EnclosingScope,
     ) -> Result<UnresolvedExtension, ElementError> {
         let Some(extendee) = descriptor.extendee.as_deref() else {
-            let problem = "does not say which message it extends";
+            let problem = "does not specify which message it extends";
             return Err(ElementError::new(numbers::field::EXTENDEE, problem));
         };
 
-        // Apart from naming the message that it extends, an extension is an ordinary field. So it
-        // is built as if it were the first field of an otherwise empty message.
+        // Apart from its extendee, an extension is an ordinary field, so build it as the first
+        // field of an empty message.
         let as_field = FieldDescriptor {
             extendee: None,
             ..descriptor.clone()
@@ -401,9 +398,9 @@ impl Collector {
     }
 }
 
-/// The checks. Each one reports errors in the current element.
+/// Validation. Errors are reported relative to the current element.
 impl Collector {
-    /// Checks that every index in the list of public imports is that of an import.
+    /// Checks that every public import index is in bounds.
     fn check_public_imports(&mut self, file: &FileDescriptor<'_>) {
         let import_count = i32::try_from(file.dependencies.len()).unwrap_or(i32::MAX);
         let mut public_indices = file.public_dependencies.iter();
@@ -413,7 +410,7 @@ impl Collector {
         }
     }
 
-    /// Reports the lowest number that two fields share. `fields` must be sorted by number.
+    /// Reports the lowest duplicate field number. `fields` must be sorted by number.
     fn check_field_numbers(&mut self, fields: &[PartialField]) {
         let mut neighbors = fields.iter().map(|partial| &partial.field).tuple_windows();
         let Some((first, second)) = neighbors.find(|(first, second)| first.number == second.number)
@@ -447,8 +444,8 @@ impl Collector {
         }
     }
 
-    /// Checks the names of the fields and extensions in the message that is called `owner`. They
-    /// must be valid, and differ from each other and from the names of its nested types.
+    /// Checks that the field and extension names in the message `owner` are valid and do not
+    /// conflict with each other or with nested types.
     fn check_message_members(&mut self, message: &MessageDescriptor<'_>, owner: &str) {
         use numbers::message::{EXTENSION, FIELD};
 
@@ -471,10 +468,10 @@ impl Collector {
         }
     }
 
-    /// Checks that the names of an enum's values or a service's methods are valid and unique.
+    /// Checks that enum value or method names are valid and unique.
     ///
-    /// `list_number` is the field number that their list has in `descriptor.proto`, and `owner` is
-    /// the name of the enum or service.
+    /// `list_number` is the list's field number in `descriptor.proto`, and `owner` is the name of
+    /// the enum or service.
     fn check_members<'n>(
         &mut self,
         list_number: u32,
@@ -495,7 +492,8 @@ impl Collector {
         }
     }
 
-    /// Checks that a name is an identifier. `subpath` leads from the current element to the name.
+    /// Checks that `name` is a valid identifier. `subpath` is its path relative to the current
+    /// element.
     fn check_name(&mut self, subpath: &[u32], name: &str) {
         if !is_name(name) {
             let message =
@@ -511,22 +509,21 @@ impl Collector {
         );
     }
 
-    /// Reports an error. `subpath` leads from the current element to the faulty place.
+    /// Reports an error at `subpath`, relative to the current element.
     fn report(&mut self, subpath: &[u32], message: String) {
         let error = LinkError::new(self.declarations.name(), &self.path_to(subpath), message);
         self.declarations.errors.push(error);
     }
 
-    /// Returns the path of the current element, followed by `subpath`.
     fn path_to(&self, subpath: &[u32]) -> Vec<u32> {
         [&self.path, subpath].concat()
     }
 }
 
-/// Builds what the pool knows about a file itself, as opposed to its declarations.
+/// Builds the file-level metadata stored in the pool.
 fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
     let error = features::rejected_edition(descriptor).map(|edition| {
-        let message = format!("the reference runtime cannot build its edition, {edition}");
+        let message = format!("the reference runtime does not support {edition}");
         Arc::new(LinkError::new(&descriptor.name, &[], message))
     });
 
@@ -546,7 +543,7 @@ fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
     }
 }
 
-/// Returns what a file imports: first the files that are loaded, then those only for options.
+/// Returns the file's regular imports, followed by its option imports.
 fn build_imports(file: &FileDescriptor<'_>) -> Vec<Import> {
     let mut imports = Vec::with_capacity(file.dependencies.len() + file.option_dependencies.len());
     for path in &file.dependencies {
@@ -563,7 +560,7 @@ fn build_imports(file: &FileDescriptor<'_>) -> Vec<Import> {
     imports
 }
 
-/// Changes the kind of the imports with these indices. An index that is out of range is ignored.
+/// Sets the kind of the imports at `indices`, ignoring any that are out of bounds.
 fn set_import_kind(imports: &mut [Import], indices: &[i32], kind: ImportKind) {
     for &index in indices {
         if let Ok(index) = usize::try_from(index)
@@ -582,8 +579,8 @@ fn file_features(file: &FileDescriptor<'_>, edition: i32) -> Features {
     features.merge(file.features.as_bytes())
 }
 
-/// Creates declarations whose empty lists have exactly the room that a file needs. Lists that grow
-/// by themselves would waste much memory.
+/// Creates empty declarations with the exact capacity the file needs. Letting the vectors grow
+/// would waste a lot of memory.
 fn empty_declarations(header: File, descriptor: &FileDescriptor<'_>) -> Declarations {
     let messages = &descriptor.messages;
     let message_count = sum_over_nested(messages, |_| 1);
@@ -603,7 +600,7 @@ fn empty_declarations(header: File, descriptor: &FileDescriptor<'_>) -> Declarat
     }
 }
 
-/// Adds up `count` over some messages and all messages nested in them.
+/// Sums `count` over `messages` and all their nested messages.
 fn sum_over_nested(
     messages: &[MessageDescriptor<'_>],
     count: fn(&MessageDescriptor<'_>) -> usize,
@@ -614,7 +611,7 @@ fn sum_over_nested(
         .sum()
 }
 
-/// Builds the oneofs of a message, and enters each of its `fields` into the oneof that it names.
+/// Builds a message's oneofs and populates them from `fields`.
 fn build_oneofs(message: &MessageDescriptor<'_>, fields: &[Field]) -> Box<[Oneof]> {
     let mut oneofs: Box<[Oneof]> = message.oneofs.iter().map(build_empty_oneof).collect();
     for (position, field) in (0..).zip(fields) {
@@ -624,7 +621,7 @@ fn build_oneofs(message: &MessageDescriptor<'_>, fields: &[Field]) -> Box<[Oneof
         let oneof = &mut oneofs[oneof_index as usize];
         oneof.members.push(position);
 
-        // A oneof is synthetic as long as its only member is a proto3 `optional` field.
+        // A oneof is synthetic if its only member is a proto3 `optional` field.
         let descriptor = &message.fields[field.index as usize];
         oneof.synthetic = descriptor.proto3_optional && oneof.members.len() == 1;
     }
@@ -641,7 +638,7 @@ fn build_empty_oneof(oneof: &OneofDescriptor<'_>) -> Oneof {
     }
 }
 
-/// The extension fields that are declared inside a message, ordered by name.
+/// Returns the extensions declared inside `message`, sorted by name.
 fn nested_extensions(message: &MessageDescriptor<'_>) -> Box<[NestedExtension]> {
     let mut extensions: Box<[NestedExtension]> = message
         .extensions
@@ -665,7 +662,7 @@ fn build_enum_value(value: &EnumValueDescriptor<'_>) -> EnumValue {
     }
 }
 
-/// Returns all indices in `values`, ordered by the names of the values.
+/// Returns the indices of `values`, sorted by value name.
 fn indices_by_name(values: &[EnumValue]) -> Box<[u32]> {
     let mut indices: Box<[u32]> = (0..to_u32(values.len())).collect();
     indices.sort_by_key(|index| &*values[*index as usize].name);

@@ -1,7 +1,7 @@
-//! What one file declares, between reading it and linking it.
+//! The intermediate representation of a file between parsing and linking.
 //!
-//! `collect` fills [`Declarations`] from a descriptor. The names of types are then still text, and
-//! wait in lists of their own for `resolve`.
+//! `collect` builds [`Declarations`] from a descriptor. Type references are still strings at this
+//! stage, and are queued in separate lists for `resolve`.
 
 use std::sync::Arc;
 
@@ -12,10 +12,10 @@ use crate::lang::protobuf::schema::{
 };
 use crate::model::to_u32;
 
-/// What one file declares.
+/// The unlinked declarations of a single file.
 ///
-/// Unless noted otherwise, a message id or enum id in here is an index into this file's own
-/// `messages` or `enums`. [`IdOffset`] translates it to the id in the pool.
+/// Unless noted otherwise, message and enum IDs are local indices into `messages` or `enums`. Use
+/// [`IdOffset`] to convert them to pool IDs.
 #[derive(Debug, Default)]
 pub struct Declarations {
     /// The name, package, imports and options of the file.
@@ -29,20 +29,19 @@ pub struct Declarations {
 
     /// The fields whose type is a message or enum.
     pub(super) unresolved_fields: Vec<UnresolvedField>,
-    /// One item for each method, in the order of the services and their methods.
+    /// One entry per method across all services, in declaration order.
     pub(super) unresolved_methods: Vec<UnresolvedMethod>,
     pub(super) unresolved_extensions: Vec<UnresolvedExtension>,
 
-    /// The extension fields once they are resolved, each with the id that the extended message has
-    /// in the pool.
+    /// Resolved extension fields, each paired with the pool ID of its extendee.
     pub(super) extensions: Vec<(MessageId, ExtensionField)>,
-    /// The fields that turned out to be maps when they were resolved.
+    /// The fields that resolved to maps.
     pub(super) map_fields: Vec<MapField>,
 
     pub(super) errors: Vec<LinkError>,
 }
 
-/// A field of a message whose type still has to be looked up.
+/// A field awaiting type resolution.
 #[derive(Debug)]
 pub(super) struct UnresolvedField {
     pub(super) message: MessageId,
@@ -51,26 +50,26 @@ pub(super) struct UnresolvedField {
     pub(super) field_type: FieldType,
 }
 
-/// The names of a method's types, as they are written.
+/// A method's request and response type names, as written.
 #[derive(Debug, Default)]
 pub(super) struct UnresolvedMethod {
     pub(super) request: Box<str>,
     pub(super) response: Box<str>,
 }
 
-/// An extension field for which the extended message still has to be looked up.
+/// An extension field whose extendee has not been resolved yet.
 #[derive(Debug)]
 pub(super) struct UnresolvedExtension {
-    /// The path of the field in the descriptor of the file.
+    /// The field's descriptor path.
     pub(super) path: Vec<u32>,
-    /// The full name of the package or message that declares it.
+    /// The full name of the enclosing package or message.
     pub(super) scope: Arc<str>,
-    /// The message that declares it.
+    /// The enclosing message, if any.
     pub(super) parent: Option<MessageId>,
-    /// The name of the extended message, as it is written.
+    /// The name of the extended message, as written.
     pub(super) extendee: Box<str>,
     pub(super) field: Field,
-    /// The type of the field, unless it is a scalar.
+    /// `None` for scalar fields.
     pub(super) field_type: Option<FieldType>,
 }
 
@@ -80,7 +79,7 @@ impl UnresolvedExtension {
         full_name(&self.scope, &self.field.name)
     }
 
-    /// The references to the field's type, unless it is a scalar, and to the extended message.
+    /// Returns the references to the field's type (if not a scalar) and its extendee.
     fn type_references(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let field_type = self.field_type.iter().map(FieldType::name);
         let names = field_type.chain([&*self.extendee]);
@@ -88,21 +87,21 @@ impl UnresolvedExtension {
     }
 }
 
-/// Connects a map field with its entry, the generated message that holds a key and a value.
+/// Associates a map field with its generated key-value entry message.
 #[derive(Debug)]
 pub(super) struct MapField {
-    /// The id that the entry has in the pool.
+    /// The pool ID of the entry message.
     pub(super) entry: MessageId,
     /// The index of the field in [`Message::fields`].
     pub(super) position: u32,
 }
 
-/// A place where a file names a message or enum.
+/// A reference to a message or enum by name.
 #[derive(Clone, Copy)]
 pub(super) struct TypeReference<'d> {
-    /// The name as it is written. An absolute name starts with a dot.
+    /// The name as written. Absolute names start with a dot.
     pub(super) name: &'d str,
-    /// The full name of the package, message or service in which it is written.
+    /// The full name of the enclosing package, message or service.
     pub(super) scope: &'d str,
 }
 
@@ -123,12 +122,12 @@ impl Declarations {
         &self.header.package
     }
 
-    /// The imports in source order, with those for options last.
+    /// Returns the imports in source order, with option imports last.
     pub fn imports_mut(&mut self) -> &mut [Import] {
         &mut self.header.imports
     }
 
-    /// All places where fields, methods and extensions name a type that is not resolved yet.
+    /// Iterates over the unresolved type references in fields, methods and extensions.
     pub(super) fn type_references(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let in_fields = self.unresolved_fields.iter().map(|field| {
             let message = &self.messages[field.message.index()];
@@ -144,7 +143,7 @@ impl Declarations {
             .chain(in_extensions)
     }
 
-    /// The references to the request type and the response type of each method.
+    /// Iterates over each method's request and response type references.
     fn type_references_in_methods(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let service_of_each_method = self
             .services
@@ -175,7 +174,7 @@ impl Declarations {
     }
 }
 
-/// Describes the syntax, edition or feature of a file, if the contract does not cover it.
+/// Describes the file's unsupported syntax, edition or feature, if any.
 fn unsupported_in_file(file: &File) -> Option<String> {
     if let Some(language) = &file.unsupported_syntax {
         return Some(format!("syntax or edition: {language}"));
@@ -184,7 +183,7 @@ fn unsupported_in_file(file: &File) -> Option<String> {
     Some(format!("file options: {feature}"))
 }
 
-/// Describes the first feature of a message, its fields or its oneofs that is not covered.
+/// Describes the first unsupported feature on a message, its fields or its oneofs.
 fn unsupported_in_message(message: &Message) -> Option<String> {
     if let Some(feature) = &message.unsupported_feature {
         return Some(format!("{}: {feature}", message.name));
@@ -202,7 +201,7 @@ fn unsupported_in_message(message: &Message) -> Option<String> {
     None
 }
 
-/// Describes the first feature of an enum or its values that is not covered.
+/// Describes the first unsupported feature on an enum or its values.
 fn unsupported_in_enum(enumeration: &Enum) -> Option<String> {
     if let Some(feature) = &enumeration.unsupported_feature {
         return Some(format!("{}: {feature}", enumeration.name));
@@ -215,8 +214,8 @@ fn unsupported_in_enum(enumeration: &Enum) -> Option<String> {
     None
 }
 
-/// Describes a feature of a member, which is a field, oneof or enum value. If the descriptor gives
-/// the member no name, only its owner is named.
+/// Describes a feature on a field, oneof or enum value. Unnamed members are identified by `owner`
+/// alone.
 fn describe_in_member(owner: &str, member: &str, feature: &Unsupported) -> String {
     if member.is_empty() {
         format!("{owner}: {feature}")
@@ -225,12 +224,12 @@ fn describe_in_member(owner: &str, member: &str, feature: &Unsupported) -> Strin
     }
 }
 
-/// Translates the ids within one file to those in the pool, where the files follow each other.
+/// Converts file-local IDs to pool IDs. Each file occupies a contiguous range in the pool.
 #[derive(Clone, Copy, Default)]
 pub(super) struct IdOffset {
-    /// How many messages the earlier files declare.
+    /// The number of messages in preceding files.
     messages: u32,
-    /// How many enums the earlier files declare.
+    /// The number of enums in preceding files.
     enums: u32,
 }
 
@@ -247,12 +246,12 @@ impl IdOffset {
         offsets
     }
 
-    /// The id that a message of the file has in the pool.
+    /// Converts a local message ID to a pool ID.
     pub(super) fn message(self, id: MessageId) -> MessageId {
         MessageId(self.messages + id.0)
     }
 
-    /// The id that a message or enum of the file has in the pool.
+    /// Converts a local message or enum ID to a pool ID.
     pub(super) fn target(self, target: Target) -> Target {
         match target {
             Target::Message(id) => Target::Message(self.message(id)),
@@ -262,7 +261,7 @@ impl IdOffset {
     }
 }
 
-/// Puts the full name of a package or message, which may be empty, in front of a name.
+/// Qualifies `name` with `scope`, which can be empty.
 pub(super) fn full_name(scope: &str, name: &str) -> Arc<str> {
     if scope.is_empty() {
         name.into()

@@ -1,20 +1,19 @@
-//! Errors in a field, method or extension, before it is known where that element is.
+//! Field, method and extension errors that do not have a location yet.
 //!
-//! Building the name and the path of an element takes time, so it is left to the caller, and only
-//! done if there is an error.
+//! Building an element's name and path is expensive, so callers attach them only on failure.
 
 use crate::lang::protobuf::schema::LinkError;
 
-/// How many errors one step of linking reports for a file.
+/// The maximum number of errors per file in each linking step.
 pub(super) const MAX_ERRORS_PER_FILE: usize = 100;
 
-/// What is wrong with a field, method or extension.
+/// An error in a field, method or extension.
 #[derive(Debug)]
 pub(super) struct ElementError {
-    /// Which part of the element is wrong, as a field number of `descriptor.proto`. For example,
-    /// `numbers::field::DEFAULT_VALUE` makes a report point at the default value.
+    /// The offending part of the element, as a `descriptor.proto` field number. For example,
+    /// `numbers::field::DEFAULT_VALUE` points the error at the default value.
     part: u32,
-    /// The rest of a sentence that starts with the element: "is repeated and cannot have …".
+    /// The message without its subject, such as "is repeated and cannot have …".
     problem: String,
     help: Option<String>,
 }
@@ -28,13 +27,12 @@ impl ElementError {
         }
     }
 
-    /// Adds what to do about the error, if anything is known.
     pub(super) fn with_help(self, help: Option<String>) -> Self {
         Self { help, ..self }
     }
 
-    /// Completes the error. `path` leads to the element in the descriptor of `file`, and `subject`
-    /// starts the sentence, as in "field `shop.Order.id`".
+    /// Attaches a location. `path` is the element's descriptor path in `file`, and `subject` begins
+    /// the message, as in "field `shop.Order.id`".
     pub(super) fn into_link_error(self, file: &str, path: &[u32], subject: &str) -> LinkError {
         let path = [path, &[self.part]].concat();
         let message = format!("{subject} {}", self.problem);

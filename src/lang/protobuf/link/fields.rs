@@ -1,8 +1,8 @@
 //! Determines the type, cardinality, presence and default value of fields (contract, section 6).
 //!
-//! Much of that depends on the type, and a message or enum may be declared in another file. So
-//! [`FieldBuilder::build`] first does what the descriptor alone allows, and [`FieldType::apply_to`]
-//! does the rest once the type is known.
+//! Many of these depend on the field's type, which can be declared in another file. Fields are
+//! therefore built in two phases: [`FieldBuilder::build`] uses only the descriptor, and
+//! [`FieldType::apply_to`] completes the field once its type is resolved.
 
 use ecow::EcoString;
 
@@ -16,22 +16,20 @@ use crate::lang::protobuf::schema::{DefaultValue, Enum, Field, RareFacts, Target
 pub(super) struct FieldBuilder {
     /// The edition whose defaults apply.
     pub(super) edition: i32,
-    /// Whether the file imports anything.
     pub(super) has_imports: bool,
 }
 
-/// A field that may still lack its type.
+/// A field whose type might not be resolved yet.
 pub(super) struct PartialField {
     pub(super) field: Field,
-    /// The type, if it has a name that must be resolved. With `None`, the field is complete.
+    /// The named type to resolve, or `None` if the field is already complete.
     pub(super) unresolved_type: Option<FieldType>,
 }
 
 impl FieldBuilder {
-    /// Checks the descriptor of a field, and builds as much of the field as is possible without
-    /// other declarations.
+    /// Validates a field descriptor and builds the parts that do not depend on other declarations.
     ///
-    /// `index` is the place of the field among the fields of `message`.
+    /// `index` is the field's declaration index in `message`.
     pub(super) fn build(
         &self,
         descriptor: &FieldDescriptor<'_>,
@@ -58,7 +56,7 @@ impl FieldBuilder {
             number: descriptor.number,
             is_repeated,
             is_required: features.required,
-            // Members of a oneof, even of a synthetic one, always have presence.
+            // Oneof members always have presence, even in synthetic oneofs.
             has_presence: !is_repeated && (features.explicit || oneof.is_some()),
             utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
             // The reference runtime ignores this feature in files without imports.
@@ -89,12 +87,12 @@ impl FieldBuilder {
         })
     }
 
-    /// Returns the features of a field: the inherited ones, overridden by what its label and
-    /// options imply, overridden by those that it sets itself.
+    /// Resolves a field's features. Explicit features override those implied by its label and
+    /// options, which in turn override inherited features.
     fn effective_features(&self, field: &FieldDescriptor<'_>, inherited: Features) -> Features {
         let mut features = inherited;
 
-        // proto2 and proto3 say with labels and options what editions say with features.
+        // proto2 and proto3 use labels and options in place of features.
         if self.edition < EDITION_2023 {
             if field.label == Some(Label::Required) {
                 features.required = true;
@@ -111,8 +109,8 @@ impl FieldBuilder {
     }
 }
 
-/// Checks what does not depend on the type of a field: its number is positive, it is no extension,
-/// and its oneof exists.
+/// Runs the type-independent checks: the number must be positive, the extendee unset and the oneof
+/// index in bounds.
 fn check_field(
     field: &FieldDescriptor<'_>,
     message: &MessageDescriptor<'_>,
@@ -123,7 +121,7 @@ fn check_field(
     }
 
     if field.extendee.is_some() {
-        let problem = "is not an extension, but names a message that it extends";
+        let problem = "has an extendee but is not an extension";
         return Err(ElementError::new(numbers::field::EXTENDEE, problem));
     }
 
@@ -131,16 +129,16 @@ fn check_field(
     if let Some(oneof) = field.oneof_index
         && oneof.cast_unsigned() as usize >= oneof_count
     {
-        let problem = format!("is in oneof number {oneof}, but the message has {oneof_count}");
+        let problem = format!("has oneof index {oneof}, but the oneof count is {oneof_count}");
         return Err(ElementError::new(numbers::field::ONEOF_INDEX, problem));
     }
     Ok(())
 }
 
-/// Returns the JSON name, the unsupported feature and the options of a field, or `None` if it has
-/// none of them. The default value is added later, with the type.
+/// Collects a field's JSON name, unsupported feature and options, or returns `None` if all are
+/// absent. The default value is added once the type is resolved.
 fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
-    // This runs for every field, and hardly any of them sets features.
+    // Fast path: this runs for every field, and very few set features.
     let unsupported_feature = match field.features.as_bytes() {
         [] => None,
         encoded => features::unsupported(encoded),
@@ -159,34 +157,31 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
     }))
 }
 
-/// What the descriptor of a field says about its type. If the type has a name, this is kept until
-/// the name is resolved.
+/// The type information from a field descriptor, retained until the type name is resolved.
 #[derive(Debug)]
 pub(super) struct FieldType {
-    /// The name of a message or enum, as it is written.
+    /// The message or enum name, as written.
     name: Option<Box<str>>,
-    /// Sources do not say whether a name is that of a message or of an enum, so this may be unset.
+    /// Can be unset, because source files do not distinguish message names from enum names.
     kind: Option<Kind>,
     packed_option: Option<bool>,
-    /// The default value as text. It is boxed, because it is rare.
+    /// The default value as text. Boxed because it is rarely set.
     default: Option<Box<EcoString>>,
     features: Features,
     /// Whether the field is the key or value of a map.
     in_map_entry: bool,
 }
 
-/// What the name of a field's type turned out to mean.
+/// The result of resolving a field's type name.
 #[derive(Clone, Copy)]
 pub(super) struct ResolvedType<'e> {
     pub(super) target: Target,
-    /// Whether the target is the entry of a map.
     pub(super) is_map_entry: bool,
     /// The declaration of the target, if it is an enum.
     pub(super) enumeration: Option<&'e Enum>,
 }
 
 impl ResolvedType<'_> {
-    /// The type of a field that names no message or enum.
     const SCALAR: Self = Self {
         target: Target::Scalar,
         is_map_entry: false,
@@ -211,21 +206,22 @@ impl FieldType {
         }
     }
 
-    /// The name of the message or enum as it is written. It is empty for a scalar type.
+    /// Returns the message or enum name as written, or an empty string for scalars.
     pub(super) fn name(&self) -> &str {
         self.name.as_deref().unwrap_or_default()
     }
 
-    /// Gives a field whose type is from a missing import the text of its default value, if any.
+    /// Stores the unparsed default value, if any, for a field whose type comes from a missing
+    /// import.
     pub(super) fn keep_default_as_written(&self, field: &mut Field) {
         if let Some(text) = &self.default {
             field.rare.get_or_insert_default().unresolved_default = Some(text.clone());
         }
     }
 
-    /// Completes a field with everything that depends on its type.
+    /// Fills in the type-dependent properties of `field`.
     ///
-    /// Fails, and leaves the field as it is, if the type does not fit the rest of the descriptor.
+    /// Fails without modifying `field` if the type is inconsistent with the rest of the descriptor.
     pub(super) fn apply_to(
         &self,
         field: &mut Field,
@@ -242,7 +238,7 @@ impl FieldType {
             Some(text) => Some(parse_default(text, field, kind, resolved.enumeration)?),
             None => implicit_default(field, resolved.enumeration),
         };
-        // A default of zero is implied. Not storing it saves most fields the allocation of `rare`.
+        // Zero defaults are implicit, which avoids allocating `rare` for most fields.
         if default.is_some() && default.as_ref() != DefaultValue::zero(kind) {
             field.rare.get_or_insert_default().default = default;
         }
@@ -261,9 +257,8 @@ impl FieldType {
         Ok(())
     }
 
-    /// Determines the kind of the field's type. `target` is what the name of the type refers to.
-    ///
-    /// If the descriptor states a kind, it has to agree with `target`. Otherwise, `target` decides.
+    /// Infers the field's kind from the resolved `target`. If the descriptor specifies a kind, the
+    /// two must agree.
     fn resolve_kind(&self, target: Target) -> Result<Kind, ElementError> {
         let Some(kind) = self.kind else {
             return match target {
@@ -288,7 +283,7 @@ impl FieldType {
         }
     }
 
-    /// Says how the stated kind of type contradicts what the name refers to.
+    /// Creates the error for a declared `kind` that conflicts with the resolved `target`.
     fn mismatch_error(&self, kind: Kind, target: Target) -> ElementError {
         if target == Target::Scalar {
             let problem = format!("has type {} but no type name", kind.name());
@@ -305,7 +300,7 @@ impl FieldType {
     }
 }
 
-/// Parses the default value that a field declares. `enumeration` is its type, if that is an enum.
+/// Parses an explicit default value. `enumeration` must be set for enum fields.
 fn parse_default(
     text: &str,
     field: &Field,
@@ -337,8 +332,8 @@ fn parse_default(
     })
 }
 
-/// The default of a singular enum field that declares none: the first value of the enum. `None` for
-/// any other field.
+/// Returns the implicit default of a singular enum field, which is the enum's first value. Returns
+/// `None` for all other fields.
 fn implicit_default(field: &Field, enumeration: Option<&Enum>) -> Option<DefaultValue> {
     if field.is_repeated {
         return None;

@@ -1,4 +1,4 @@
-//! Orders files by their imports, and finds out whose names each file can use.
+//! Sorts files topologically by imports, and computes which files are visible to each.
 
 use foldhash::{HashMap, HashMapExt};
 
@@ -7,15 +7,15 @@ use crate::lang::protobuf::descriptor::numbers;
 use crate::lang::protobuf::schema::{FileId, Import, ImportKind, LinkError};
 use crate::model::to_u32;
 
-/// How many times an `import public` may be followed, for all files together. Without a limit, long
-/// chains of them would take quadratic time and memory.
+/// The maximum number of `import public` edges to follow across all files. Without a limit, long
+/// chains would take quadratic time and memory.
 const MAX_PUBLIC_IMPORTS: usize = 5_000_000;
 
-/// Sorts files so that each one comes after its imports.
+/// Sorts files so that each comes after its imports.
 ///
-/// With a `root`, only that file and what it imports, directly or indirectly, are returned. Of
-/// several files with the same name, the last one counts. A file gets an error if one of its
-/// imports is not there or closes a cycle.
+/// If `root` is given, returns only that file and its transitive imports. If several files share a
+/// name, the last one wins. Missing and cyclic imports are recorded as errors on the importing
+/// file.
 pub(super) fn sort_by_imports(
     mut files: Vec<Declarations>,
     root: Option<&str>,
@@ -38,32 +38,30 @@ pub(super) fn sort_by_imports(
         .collect()
 }
 
-/// A depth-first search along imports. It refers to files by their indices in `files`.
+/// A depth-first search over imports. Files are identified by their index in `files`.
 struct ImportSorter<'f> {
     files: &'f [Declarations],
     by_name: HashMap<&'f str, usize>,
-    /// Whether the files from `import option` are visited, too.
     follows_option_imports: bool,
     states: Vec<SortState>,
-    /// The files that are in progress, each importing the next one. Chains of imports can be too
-    /// long for recursion.
+    /// The current import chain. The stack is explicit because chains can be too deep for
+    /// recursion.
     stack: Vec<ImportCursor>,
-    /// The files that are done, with imports first.
+    /// The finished files, in dependency order.
     order: Vec<usize>,
-    /// The first error of each file that has one.
+    /// The first error in each file.
     errors: HashMap<usize, LinkError>,
 }
 
-/// How far the search has got with a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SortState {
     Unvisited,
-    /// Its imports are being visited. To reach it again means that there is a cycle.
+    /// The file is on the stack. Reaching it again indicates a cycle.
     InProgress,
     Done,
 }
 
-/// A file that is in progress, and the index of the import to visit next.
+/// A stack frame: a file and the index of its next import.
 #[derive(Clone, Copy)]
 struct ImportCursor {
     file: usize,
@@ -83,17 +81,17 @@ impl<'f> ImportSorter<'f> {
         }
     }
 
-    /// Visits the root file of a topic's schema and what it imports. Does nothing if no file has
-    /// this name.
+    /// Visits the root file of a topic schema and its imports. Does nothing if the file does not
+    /// exist.
     fn visit_root(&mut self, name: &str) {
-        // The schema of a topic does not contain the files from `import option`.
+        // Topic schemas do not include `import option` files.
         self.follows_option_imports = false;
         if let Some(&root) = self.by_name.get(name) {
             self.visit(root);
         }
     }
 
-    /// Visits every file, except those that a later file with the same name replaces.
+    /// Visits every file that is not shadowed by a later file with the same name.
     fn visit_all(&mut self) {
         for (index, file) in self.files.iter().enumerate() {
             let is_replaced = self.by_name[file.name()] != index;
@@ -103,11 +101,11 @@ impl<'f> ImportSorter<'f> {
         }
     }
 
-    /// Appends a file to the order, after all its imports that are not in it yet.
+    /// Appends `start` to `order`, preceded by any unvisited imports.
     fn visit(&mut self, start: usize) {
         self.enter(start);
         while let Some(top) = self.stack.last_mut() {
-            // The cursor on the stack moves on first, because `follow` may push another one.
+            // Advance the cursor first, because `follow` can push a new frame.
             let cursor = *top;
             top.import += 1;
 
@@ -121,27 +119,25 @@ impl<'f> ImportSorter<'f> {
         }
     }
 
-    /// Makes a file the next one whose imports are visited.
     fn enter(&mut self, file: usize) {
         self.states[file] = SortState::InProgress;
         self.stack.push(ImportCursor { file, import: 0 });
     }
 
-    /// The import that a cursor points at, or `None` if the file has no more to follow.
+    /// Returns the import at `cursor`, or `None` if there are no more to follow.
     fn import_at(&self, cursor: ImportCursor) -> Option<&'f Import> {
         let import = self.files[cursor.file].header.imports.get(cursor.import)?;
-        // Imports for options come last, so the first of them ends the list.
+        // Option imports come last, so stop at the first one.
         if import.kind == ImportKind::Option && !self.follows_option_imports {
             return None;
         }
         Some(import)
     }
 
-    /// Enters the imported file, unless it was visited before. If that file does not exist or the
-    /// import closes a cycle, the importing file gets an error instead.
+    /// Descends into the imported file if it is unvisited. Records an error on the importing file
+    /// if the import is missing or cyclic.
     fn follow(&mut self, import: &Import, cursor: ImportCursor) {
-        // The code that loaded the files already knows that this import is missing. The file is
-        // linked without it.
+        // The loader has already flagged this import as missing, so link without it.
         if import.is_missing {
             return;
         }
@@ -163,7 +159,7 @@ impl<'f> ImportSorter<'f> {
         }
     }
 
-    /// Describes the problem of an import, in an error that points at the `import` statement.
+    /// Creates an error that points at the `import` statement.
     fn import_error(
         &self,
         import: &Import,
@@ -182,13 +178,12 @@ impl<'f> ImportSorter<'f> {
             }
             ImportProblem::NoSuchFile => {
                 LinkError::new(file, &path, format!("import `{name}` is missing"))
-                    .help("add the file to the descriptor set: `protoc --include_imports` does")
+                    .help("rebuild the descriptor set with `protoc --include_imports`")
             }
         }
     }
 }
 
-/// Why an import cannot be followed.
 #[derive(Clone, Copy)]
 enum ImportProblem {
     NoSuchFile,
@@ -196,19 +191,19 @@ enum ImportProblem {
     ClosesCycle,
 }
 
-/// How sorted files depend on each other.
+/// The dependencies between topologically sorted files.
 pub(super) struct ImportGraph {
-    /// For each file, the files that it imports directly, except with `import option`.
+    /// Each file's direct imports, excluding `import option`.
     pub(super) imports: Vec<Vec<FileId>>,
-    /// For each file, the other files whose names it can use, in ascending order. These are its
-    /// imports and everything that they import publicly.
+    /// The files visible to each file, sorted by ID: its direct imports and their transitive public
+    /// imports.
     pub(super) visible: Vec<Vec<FileId>>,
-    /// The files whose list of visible files is incomplete because of [`MAX_PUBLIC_IMPORTS`].
+    /// The files whose `visible` list was truncated by [`MAX_PUBLIC_IMPORTS`].
     cut_off: Vec<FileId>,
 }
 
 impl ImportGraph {
-    /// Follows the imports of files that [`sort_by_imports`] has sorted.
+    /// Builds the graph. `files` must already be sorted by [`sort_by_imports`].
     pub(super) fn build(files: &[Declarations]) -> Self {
         let ids_by_name: HashMap<&str, FileId> = (0..)
             .zip(files)
@@ -232,29 +227,27 @@ impl ImportGraph {
         }
     }
 
-    /// Adds an error to each file whose chains of `import public` were not followed to the end.
+    /// Adds an error to each file that hit the `import public` limit.
     pub(super) fn report_long_chains(&self, files: &mut [Declarations]) {
         for id in &self.cut_off {
             let file = &mut files[id.index()];
             let first_import = [numbers::file::DEPENDENCY, 0];
-            let message = "the chains of `import public` are too long";
+            let message = "`import public` chains are too long";
             let error = LinkError::new(file.name(), &first_import, message);
             file.errors.push(error.help("import the files directly"));
         }
     }
 }
 
-/// The files that the import statements of one file name.
+/// A file's resolved direct imports.
 #[derive(Default)]
 struct DirectImports {
     all: Vec<FileId>,
-    /// Those of them that are imported with `import public`.
     public: Vec<FileId>,
 }
 
 impl DirectImports {
-    /// Looks up the imports of `file`, which has the id `id`. Those that cannot provide types are
-    /// left out.
+    /// Resolves the imports of `file`, skipping any that cannot provide types.
     fn find(file: &Declarations, id: FileId, ids_by_name: &HashMap<&str, FileId>) -> Self {
         let mut found = Self::default();
         for import in &file.header.imports {
@@ -264,7 +257,7 @@ impl DirectImports {
             let Some(&imported) = ids_by_name.get(&*import.path) else {
                 continue;
             };
-            // Files are sorted with their imports first, so this import closes a cycle.
+            // Imports sort before their importers, so this one must be part of a cycle.
             if imported >= id {
                 continue;
             }
@@ -278,17 +271,16 @@ impl DirectImports {
     }
 }
 
-/// Follows chains of `import public`, for one file after the other.
+/// Follows `import public` chains, one file at a time.
 struct VisibilitySearch {
-    /// The public imports of each file that was searched so far. Imports are searched before the
-    /// files that import them.
+    /// The public imports of each file processed so far. Files are processed in dependency order.
     public_imports: Vec<Vec<FileId>>,
-    /// For each file, the last file whose search reached it. This serves as the set of visited
-    /// files, but need not be cleared between searches.
+    /// For each file, the last file whose search reached it. Acts as a visited set that does not
+    /// need clearing between searches.
     last_seen_by: Vec<Option<FileId>>,
-    /// How many public imports were followed so far.
+    /// The number of public imports followed so far.
     steps: usize,
-    /// The files whose search ended early, at [`MAX_PUBLIC_IMPORTS`].
+    /// The files whose search was cut short by [`MAX_PUBLIC_IMPORTS`].
     cut_off: Vec<FileId>,
 }
 
@@ -302,10 +294,10 @@ impl VisibilitySearch {
         }
     }
 
-    /// Returns the direct `imports` of a file and all files that those import publicly, however
-    /// long the chain is. Each occurs once, in ascending order.
+    /// Returns `imports` plus their transitive public imports, sorted and deduplicated.
     ///
-    /// Past [`MAX_PUBLIC_IMPORTS`], the result is incomplete and the file is added to `cut_off`.
+    /// Once [`MAX_PUBLIC_IMPORTS`] is exceeded, the result is incomplete and `file` is added to
+    /// `cut_off`.
     fn visible_files(&mut self, file: FileId, imports: &[FileId]) -> Vec<FileId> {
         let mut visible = Vec::with_capacity(imports.len());
         let mut pending = imports.to_vec();
@@ -330,8 +322,8 @@ impl VisibilitySearch {
     }
 }
 
-/// Guesses the directory where the imports of a file start: `proto` for `proto/shop/order.proto`
-/// with the package `shop`. Returns `None` if the directories are not named after the package.
+/// Infers a file's import root from its package: `proto` for `proto/shop/order.proto` in package
+/// `shop`. Returns `None` if the directory layout does not match the package.
 pub fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
     let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
     if package.is_empty() {
@@ -347,7 +339,7 @@ pub fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
         return None;
     }
 
-    // The package has to match whole directories: `workshop` is not named after `shop`.
+    // Match whole path components only, so that `workshop` does not match `shop`.
     if root.is_empty() {
         Some(root)
     } else {

@@ -1,7 +1,7 @@
-//! Runs the steps of linking, and moves the declarations of all files into one [`Pool`].
+//! Drives the linking steps and merges all declarations into a single [`Pool`].
 //!
-//! A file with errors stays in the pool but is marked as broken. If an import is missing, the types
-//! that it may declare are known only by their names.
+//! Files with errors stay in the pool but are marked as broken. Types from missing imports are
+//! known only by name.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -21,21 +21,21 @@ use crate::lang::protobuf::schema::{
 use crate::model::to_u32;
 use crate::parallel;
 
-/// With fewer files than this, starting threads is not worth it.
+/// The minimum number of files for which parallelism pays off.
 const MIN_FILES_FOR_THREADS: usize = 64;
 
-/// Links a root file and everything that it imports, or all files if there is no root.
+/// Links `root` and its transitive imports, or all files if `root` is `None`.
 ///
-/// Linking never fails as a whole. A file with errors is marked as broken in the pool, and the
-/// errors are returned too, in the order of the files.
+/// Always produces a pool. Files with errors are marked as broken, and their errors are returned in
+/// file order.
 pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
-    // Put the files in order, and give each a range of ids for its types.
+    // Sort the files and assign each a range of type IDs.
     let mut files = sort_by_imports(files, root);
     let graph = ImportGraph::build(&files);
     graph.report_long_chains(&mut files);
     let offsets = IdOffset::for_files(&files);
 
-    // Enter the names that they declare into one table.
+    // Build the symbol table.
     let packages: Vec<Arc<str>> = files
         .iter()
         .map(|file| file.header.package.clone())
@@ -43,7 +43,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     let mut symbols = SymbolTable::new(&packages, &graph.visible, count_types(&files));
     declare_all_names(&mut symbols, &mut files, &offsets);
 
-    // Look up the names that they use. A type from a missing import gets a stand-in.
+    // Resolve type references, using placeholders for types from missing imports.
     let unknown_types = UnknownTypes::find(&files, &graph.visible, &symbols);
     let enums = take_enums(&mut files, &offsets);
     let resolver = TypeResolver::new(&files, &offsets, &symbols, &unknown_types, &enums);
@@ -51,7 +51,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         resolver.resolve_file(FileId(to_u32(index)), file);
     });
 
-    // Freeing a large symbol table takes a while, so another thread does it meanwhile.
+    // Dropping a large symbol table is slow, so do it in parallel.
     let ((), linked) = parallel::join_if(
         files.len() >= MIN_FILES_FOR_THREADS,
         || drop(symbols),
@@ -60,7 +60,6 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     linked
 }
 
-/// Counts the messages and enums of all files.
 fn count_types(files: &[Declarations]) -> usize {
     files
         .iter()
@@ -68,7 +67,7 @@ fn count_types(files: &[Declarations]) -> usize {
         .sum()
 }
 
-/// Fills the table. A file gets an error for each of its names that is already taken.
+/// Populates the symbol table, recording an error for each name conflict.
 fn declare_all_names(
     symbols: &mut SymbolTable<'_>,
     files: &mut [Declarations],
@@ -82,8 +81,8 @@ fn declare_all_names(
     }
 }
 
-/// Adds the messages, enums, services and top-level extensions of a file to the table. Returns
-/// those whose names were already taken.
+/// Adds a file's messages, enums, services and top-level extensions to the symbol table, and
+/// returns any conflicts.
 fn declare_names<'f>(
     symbols: &mut SymbolTable<'_>,
     id: FileId,
@@ -113,7 +112,7 @@ fn declare_names<'f>(
     }
 
     for extension in &file.unresolved_extensions {
-        // An extension inside a message was already checked against that message's other members.
+        // Nested extensions were already checked against the other members of their message.
         if extension.parent.is_some() {
             continue;
         }
@@ -133,7 +132,7 @@ enum TakenName<'f> {
 }
 
 impl TakenName<'_> {
-    /// Returns an error that points at the name of the declaration in its `file`.
+    /// Creates an error that points at the declaration's name.
     fn to_error(&self, file: &Declarations) -> LinkError {
         let (name, mut path) = match *self {
             Self::Message(id) => (
@@ -151,17 +150,17 @@ impl TakenName<'_> {
             Self::Extension(extension) => (extension.full_name(), extension.path.clone()),
         };
 
-        // The name has the same number in the descriptors of all kinds of declarations.
+        // `name` has the same field number in every descriptor type.
         path.push(numbers::message::NAME);
         let message = format!("`{name}` is declared twice, or is also the name of a package");
         LinkError::new(file.name(), &path, message)
     }
 }
 
-/// Moves the enums out of all files into one list, where an enum's index is its id in the pool.
+/// Moves the enums of all files into a single list indexed by pool ID.
 ///
-/// This happens before the fields are resolved, because the default value of an enum field is
-/// looked up in its enum, which may belong to another file.
+/// This must happen before field resolution, which looks up default values in enums that can belong
+/// to other files.
 fn take_enums(files: &mut [Declarations], offsets: &[IdOffset]) -> Vec<Enum> {
     let mut enums = Vec::with_capacity(files.iter().map(|file| file.enums.len()).sum());
     for (id, file) in (0..).map(FileId).zip(files) {
@@ -175,8 +174,8 @@ fn take_enums(files: &mut [Declarations], offsets: &[IdOffset]) -> Vec<Enum> {
     enums
 }
 
-/// Moves resolved files into a pool, where the ids of their messages are shifted by the `offsets`.
-/// Each file has to come after its imports. Returns the pool with the errors of all files.
+/// Moves resolved files into a pool, shifting their message IDs by `offsets`. `files` must be in
+/// dependency order. Returns the pool and all errors.
 fn build_pool(
     files: Vec<Declarations>,
     enums: Vec<Enum>,
@@ -206,7 +205,7 @@ fn build_pool(
         add_messages(&mut pool, id, file.messages, offset);
         add_services(&mut pool, id, file.services);
 
-        // Each entry of a map learns which field it belongs to.
+        // Point each map entry back at its field.
         for map_field in file.map_fields {
             pool.messages[map_field.entry.index()].map_field = map_field.position;
         }
@@ -220,7 +219,7 @@ fn build_pool(
         }
     }
 
-    // An extension may extend a message of any file or an unknown type, so extensions come last.
+    // Apply extensions last, since they can target an unknown type or a message in any file.
     add_unknown_types(&mut pool, unknown_types);
     pool.extended = extend_messages(&pool, extensions_by_message);
     (pool, errors)
@@ -234,8 +233,8 @@ fn mark_as_broken(file: &mut Declarations) {
     }
 }
 
-/// Returns why the reference runtime cannot build a file, or `None` if it can. The file's `imports`
-/// must be in the pool already.
+/// Returns the error that prevents the reference runtime from building `file`, if any. Its
+/// `imports` must already be in the pool.
 fn runtime_error(pool: &Pool, file: &Declarations, imports: &[FileId]) -> Option<Arc<LinkError>> {
     if let Some(error_in_import) = imports.iter().find_map(|id| pool[*id].error.as_ref()) {
         return Some(Arc::clone(error_in_import));
@@ -246,7 +245,7 @@ fn runtime_error(pool: &Pool, file: &Declarations, imports: &[FileId]) -> Option
     file.errors.first().cloned().map(Arc::new)
 }
 
-/// Appends the messages of a file to the pool, and translates the ids of their parents.
+/// Appends a file's messages to the pool, converting their parent IDs to pool IDs.
 fn add_messages(
     pool: &mut Pool,
     file: FileId,
@@ -260,7 +259,6 @@ fn add_messages(
     }
 }
 
-/// Appends the services of a file to the pool.
 fn add_services(pool: &mut Pool, file: FileId, services: Vec<Service>) {
     for mut service in services {
         service.file = file;
@@ -268,7 +266,8 @@ fn add_services(pool: &mut Pool, file: FileId, services: Vec<Service>) {
     }
 }
 
-/// Adds an empty message for each unknown type. They belong to a last, broken file without a name.
+/// Adds an empty placeholder message for each unknown type. Placeholders live in an extra unnamed
+/// file that is marked as broken.
 fn add_unknown_types(pool: &mut Pool, unknown_types: UnknownTypes) {
     let names = unknown_types.into_names();
     if names.len() == 0 {
@@ -290,16 +289,16 @@ fn add_unknown_types(pool: &mut Pool, unknown_types: UnknownTypes) {
     }
 }
 
-/// Copies each message that is extended, and adds its extension fields to the copy. The copies are
-/// sorted by the id of the original.
+/// Creates a copy of each extended message that includes its extension fields. The result is sorted
+/// by original message ID.
 fn extend_messages(
     pool: &Pool,
     extensions: BTreeMap<MessageId, Vec<ExtensionField>>,
 ) -> Vec<ExtendedMessage> {
     let mut extended = Vec::with_capacity(extensions.len());
     for (id, mut fields) in extensions {
-        // Of two extensions with the same number and name, the first one wins. Sorting by file name
-        // keeps the winner independent of the order of imports.
+        // If two extensions share a number and name, the first wins. Sort by file name so that the
+        // result does not depend on import order.
         fields.sort_by_key(|extension| &pool[extension.location.file].name);
         extended.push(ExtendedMessage::new(id, &pool[id], fields));
     }

@@ -1,12 +1,12 @@
-//! Turns descriptors into a [`Pool`](super::schema::Pool), as the reference runtime does.
+//! Links descriptors into a [`Pool`](super::schema::Pool), matching the reference runtime.
 //!
-//! There are two steps. First, each descriptor becomes [`Declarations`] (`collect`, `fields`). They
-//! depend only on their own file, so files can be read in parallel. Then [`link`] joins them:
+//! First, `collect` and `fields` convert each descriptor to [`Declarations`]. This involves no
+//! other files, so it can run in parallel. [`link`] then combines the results:
 //!
-//! 1. `imports` sorts the files, and finds out whose names each of them can use.
-//! 2. `symbols` puts the names of all files into one table.
-//! 3. `unknown` makes up a message for each type that a missing import may declare.
-//! 4. `resolve` looks up the types of fields, methods and extensions.
+//! 1. `imports` sorts the files and computes which are visible to each other.
+//! 2. `symbols` builds a shared symbol table.
+//! 3. `unknown` creates placeholders for types from missing imports.
+//! 4. `resolve` resolves the types of fields, methods and extensions.
 //! 5. `linker` moves everything into the pool.
 
 mod error;

@@ -1,7 +1,7 @@
-//! Replaces the names of types in fields, methods and extensions with ids.
+//! Resolves the type names in fields, methods and extensions to IDs.
 //!
-//! Files are resolved in parallel. A thread changes its own file, so it cannot read the files of
-//! other threads. Whatever it needs from them is gathered beforehand in a shared [`TypeResolver`].
+//! Files are resolved in parallel. Each thread mutates its own file and cannot read the others, so
+//! all cross-file data is gathered up front in a shared [`TypeResolver`].
 
 use std::mem;
 use std::sync::Arc;
@@ -24,35 +24,34 @@ use crate::lang::protobuf::schema::{
 };
 use crate::lang::protobuf::syntax;
 
-/// What the files need to know about each other. All ids in it are those of the pool.
+/// Read-only data shared by all files during resolution. All IDs are pool IDs.
 pub(super) struct TypeResolver<'a> {
     symbols: &'a SymbolTable<'a>,
     unknown_types: &'a UnknownTypes,
-    /// All enums, which are needed for default values.
+    /// Used to resolve default values.
     enums: &'a [Enum],
     files: Vec<FileIdentity>,
-    /// For each declared message, whether it is the entry of a map.
+    /// Indexed by message ID.
     is_map_entry: Vec<bool>,
-    /// The messages that can be extended.
     extensible_messages: HashMap<MessageId, ExtensibleMessage>,
-    /// The file of each message and enum that is declared as `local`.
+    /// The declaring file of each `local` message and enum.
     local_types: HashMap<Target, FileId>,
 }
 
-/// What errors and their help need to know about a file.
+/// A file's name and package, for use in diagnostics.
 struct FileIdentity {
     name: Arc<str>,
     package: Arc<str>,
 }
 
-/// What an extension needs to know about the message that it extends.
+/// The properties of a message that are needed to resolve its extensions.
 struct ExtensibleMessage {
     ranges: Reserved,
     is_message_set: bool,
 }
 
 impl<'a> TypeResolver<'a> {
-    /// Gathers the facts about all files. `offsets` has an item for each of them.
+    /// Creates a resolver. `offsets` must be parallel to `files`.
     pub(super) fn new(
         files: &[Declarations],
         offsets: &[IdOffset],
@@ -77,7 +76,6 @@ impl<'a> TypeResolver<'a> {
         resolver
     }
 
-    /// Records what other files need to know about the next file and its types.
     fn add_file(&mut self, file_id: FileId, file: &Declarations, offset: IdOffset) {
         self.files.push(FileIdentity {
             name: Arc::clone(&file.header.name),
@@ -101,23 +99,22 @@ impl<'a> TypeResolver<'a> {
         }
     }
 
-    /// Resolves all names of types in a file, which empties its lists of unresolved fields, methods
-    /// and extensions. Each name that fails adds an error to the file.
+    /// Resolves every type reference in `file`, draining its unresolved lists and recording an
+    /// error for each failure.
     pub(super) fn resolve_file(&self, file_id: FileId, file: &mut Declarations) {
         let mut errors = self.resolve_fields(file_id, file);
         errors.extend(self.resolve_methods(file_id, file));
         errors.extend(self.resolve_extensions(file_id, file));
         errors.truncate(MAX_ERRORS_PER_FILE);
 
-        // If an import could not be linked, it probably declares the types that were not found.
-        // The error about that import is then enough.
+        // If an import failed to link, it probably declares the unresolved types, so skip the
+        // cascading errors.
         if !file.errors.iter().any(LinkError::is_in_import) {
             file.errors.extend(errors);
         }
     }
 
-    /// Gives the fields of a file's messages their types, and notes which of them are maps. Returns
-    /// the errors, and gives up once there are too many.
+    /// Resolves field types and records which fields are maps. Stops early at the error limit.
     fn resolve_fields(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         let mut errors = Vec::new();
         for unresolved in mem::take(&mut file.unresolved_fields) {
@@ -142,8 +139,8 @@ impl<'a> TypeResolver<'a> {
         errors
     }
 
-    /// Looks up the type of a field, and completes the field with it. `scope` is the full name of
-    /// the message or package around the field.
+    /// Resolves a field's type and applies it to the field. `scope` is the full name of the
+    /// enclosing message or package.
     fn resolve_field(
         &self,
         file_id: FileId,
@@ -154,8 +151,8 @@ impl<'a> TypeResolver<'a> {
         let reference = TypeReference::new(field_type.name(), scope);
         let target = self.look_up_type(file_id, reference, numbers::field::TYPE_NAME)?;
 
-        // A type from a missing import is treated as a message. It may really be an enum, so the
-        // checks in `apply_to` are skipped.
+        // Treat a type from a missing import as a message. It could actually be an enum, so skip
+        // the checks in `apply_to`.
         if let Target::Message(id) = target
             && self.unknown_types.contains(id)
         {
@@ -169,7 +166,6 @@ impl<'a> TypeResolver<'a> {
         field_type.apply_to(field, self.describe_type(target))
     }
 
-    /// Returns what a field needs to know about a declared message or enum.
     fn describe_type(&self, target: Target) -> ResolvedType<'_> {
         let is_map_entry = target
             .message()
@@ -185,7 +181,7 @@ impl<'a> TypeResolver<'a> {
         }
     }
 
-    /// Gives the methods of a file's services their requests and responses. Returns the errors.
+    /// Resolves the request and response types of every method in `file`.
     fn resolve_methods(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         use numbers::file::SERVICE;
         use numbers::service::METHOD;
@@ -208,7 +204,8 @@ impl<'a> TypeResolver<'a> {
         errors
     }
 
-    /// Looks up the request and the response of a method, and sets them if both are found.
+    /// Resolves a method's request and response types. Leaves `method` unchanged unless both
+    /// resolve.
     fn resolve_method(
         &self,
         file_id: FileId,
@@ -227,8 +224,7 @@ impl<'a> TypeResolver<'a> {
         Ok(())
     }
 
-    /// Resolves the extensions of a file, and moves those without an error to
-    /// [`Declarations::extensions`]. Returns the errors.
+    /// Resolves a file's extensions, moving the valid ones to [`Declarations::extensions`].
     fn resolve_extensions(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         let mut errors = Vec::new();
         for mut extension in mem::take(&mut file.unresolved_extensions) {
@@ -259,9 +255,9 @@ impl<'a> TypeResolver<'a> {
         errors
     }
 
-    /// Completes the field of an extension, and returns the message that it extends.
+    /// Resolves an extension field and returns its extendee.
     ///
-    /// On success, the field is also renamed to its full name in brackets: `[shop.priority]`.
+    /// On success, also renames the field to its bracketed full name, such as `[shop.priority]`.
     fn resolve_extension(
         &self,
         file_id: FileId,
@@ -274,7 +270,7 @@ impl<'a> TypeResolver<'a> {
         let field = &mut extension.field;
         if !self.allows_extension(message, field.number) {
             let problem = format!(
-                "has number {}, which is in no extension range of `{}`",
+                "has number {}, which is outside the extension ranges of `{}`",
                 field.number, extendee.name
             );
             return Err(ElementError::new(numbers::field::NUMBER, problem));
@@ -285,16 +281,16 @@ impl<'a> TypeResolver<'a> {
         }
         field.name = format!("[{}]", full_name(scope, &field.name)).into();
 
-        // A MessageSet has its own encoding for extensions, which the reader of an ordinary field
-        // does not see. That reader does not see a group either, so they are treated as groups.
+        // MessageSet extensions use a special encoding that a reader expecting an ordinary field
+        // skips. The same is true of groups, so model the extensions as groups.
         if self.is_message_set(message) {
             field.kind = Kind::Group;
         }
         Ok(message)
     }
 
-    /// Whether a number is in an extension range of a message. For a type from a missing import,
-    /// the ranges are not known, so every number is allowed.
+    /// Whether `number` is within one of the message's extension ranges. Always true for types from
+    /// missing imports, whose ranges are unknown.
     fn allows_extension(&self, message: MessageId, number: i32) -> bool {
         match self.extensible_messages.get(&message) {
             Some(extensible) => extensible.ranges.has_number(number),
@@ -308,7 +304,7 @@ impl<'a> TypeResolver<'a> {
             .is_some_and(|extensible| extensible.is_message_set)
     }
 
-    /// Like [`Self::look_up_type`], but also fails if the name is that of an enum.
+    /// Like [`Self::look_up_type`], but rejects enums.
     fn look_up_message(
         &self,
         file_id: FileId,
@@ -322,10 +318,10 @@ impl<'a> TypeResolver<'a> {
         })
     }
 
-    /// Finds the message or enum that a name in a file refers to, which may be an unknown type.
+    /// Resolves `reference` to a message, enum or unknown type.
     ///
-    /// Fails if there is no such type, or if it is `local` in another file. `part` says where the
-    /// error points: it is the number of the field in `descriptor.proto` that holds the name.
+    /// Fails if the type does not exist or is `local` to another file. The error points at `part`,
+    /// the number of the `descriptor.proto` field that holds the name.
     fn look_up_type(
         &self,
         file_id: FileId,
@@ -355,8 +351,8 @@ impl<'a> TypeResolver<'a> {
         Ok(target)
     }
 
-    /// Says what to do about a name that cannot be resolved: import the file that declares it, or
-    /// correct the spelling of a scalar type. Returns `None` if neither seems to apply.
+    /// Suggests a fix for an unresolved name: either adding an import or correcting a misspelled
+    /// scalar type.
     fn help_for_undeclared(&self, file_id: FileId, reference: TypeReference<'_>) -> Option<String> {
         let import = match self.symbols.declaring_file(reference) {
             Some(declaring) => Some(self.import_path(file_id, declaring).to_owned()),
@@ -370,10 +366,10 @@ impl<'a> TypeResolver<'a> {
         Some(format!("did you mean `{scalar}`?"))
     }
 
-    /// Returns the path that `importer` has to write to import `dependency`.
+    /// Returns the path that `importer` must use to import `dependency`.
     ///
-    /// Files are named from the top of the repository, but imports may start further down. For
-    /// example, `proto/shop/order.proto` imports `proto/shop/item.proto` as `shop/item.proto`.
+    /// File names are relative to the repository root, but the import root can be a subdirectory.
+    /// For example, `proto/shop/order.proto` imports `proto/shop/item.proto` as `shop/item.proto`.
     fn import_path(&self, importer: FileId, dependency: FileId) -> &str {
         let importer = &self.files[importer.index()];
         let name = &*self.files[dependency.index()].name;
@@ -388,8 +384,8 @@ impl<'a> TypeResolver<'a> {
     }
 }
 
-/// Adds the name and the path of a field to an error in it. `position` is the field's index in the
-/// sorted `fields` of its message.
+/// Attaches a field's name and path to `error`. `position` is an index into the message's sorted
+/// `fields`.
 fn field_error(
     error: ElementError,
     file: &Declarations,

@@ -1,6 +1,7 @@
-//! Finds what the name of a type refers to, as the reference runtime does (contract, section 7).
+//! Type name lookup, matching the reference runtime (contract, section 7).
 //!
-//! All files share one table, but each of them only sees its own names and those of its imports.
+//! All files share one symbol table, but each file can only see names declared in itself or its
+//! imports.
 
 use std::hash::BuildHasher as _;
 use std::sync::Arc;
@@ -12,25 +13,25 @@ use crate::lang::protobuf::schema::{FileId, Target};
 use crate::model::to_u32;
 use crate::wording::simple_name;
 
-/// The names of all files that are linked together.
+/// The symbols declared by all files being linked.
 pub(super) struct SymbolTable<'a> {
     /// The first declaration of each full name.
     first_declarations: HashMap<Arc<str>, DeclaredSymbol>,
     /// All other declarations. Files that do not import each other may declare the same name.
     later_declarations: HashMap<Arc<str>, Vec<DeclaredSymbol>>,
     /// The [`fingerprint`] of each full name and package. A relative name is tried in every
-    /// enclosing scope, and most tries fail. This set rules them out without building a string.
+    /// enclosing scope and most lookups miss, so this set filters them out without allocating.
     fingerprints: HashSet<u64>,
     /// All packages and their prefixes.
     packages: HashMap<&'a str, PackageId>,
-    /// For each file, the packages that it sees, in ascending order: its own, those of the visible
-    /// files, and all their prefixes.
+    /// The packages visible to each file, sorted by ID: its own package, the packages of its
+    /// visible files, and all their prefixes.
     visible_packages: Vec<Vec<PackageId>>,
-    /// For each file, the other files whose names it can use, in ascending order.
+    /// The other files visible to each file, sorted by ID.
     visible_files: &'a [Vec<FileId>],
 }
 
-/// What a full name refers to. Packages are not symbols.
+/// The declaration that a full name refers to. Packages are not symbols.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Symbol {
     /// A message or enum.
@@ -44,27 +45,26 @@ impl Symbol {
         matches!(self, Self::Type(_))
     }
 
-    /// Whether it can be the first part of a relative name.
+    /// Whether the symbol can be the first component of a relative name.
     fn is_scope(self) -> bool {
         self != Self::Extension
     }
 }
 
-/// A symbol, and the file that declares it.
 #[derive(Clone, Copy)]
 struct DeclaredSymbol {
     file: FileId,
     symbol: Symbol,
 }
 
-/// A number that stands for a package, or for a prefix of one.
+/// An interned package name or prefix.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct PackageId(u32);
 
 impl<'a> SymbolTable<'a> {
-    /// Creates a table that knows only packages so far, and has room for `capacity` names.
+    /// Creates a table containing only packages, with room for `capacity` names.
     ///
-    /// Both lists have an item for each file: its package, and the files whose names it can use.
+    /// Both slices are indexed by file ID.
     pub(super) fn new(
         file_packages: &'a [Arc<str>],
         visible_files: &'a [Vec<FileId>],
@@ -86,11 +86,13 @@ impl<'a> SymbolTable<'a> {
         table
     }
 
-    /// Declares a full name. All names of one file have to be declared before those of the next.
+    /// Declares a full name. Calls must be grouped by file.
     ///
-    /// Returns `false` if the file already declares the name, or sees a package with that name.
+    /// Returns `false` if the name conflicts with a visible package or another declaration in the
+    /// same file.
     pub(super) fn declare(&mut self, file: FileId, name: &Arc<str>, symbol: Symbol) -> bool {
-        // Every package has its fingerprint in the set, so a name with a new one is no package.
+        // All package fingerprints are already in the set, so a new fingerprint cannot be a
+        // package.
         let may_be_package = !self.fingerprints.insert(self.fingerprint_of(name));
         if may_be_package
             && let Some(&package) = self.packages.get(&**name)
@@ -106,20 +108,20 @@ impl<'a> SymbolTable<'a> {
             return true;
         };
 
-        // Different files may declare the same name, but one file must not do so twice. Files are
-        // declared one after the other, so only the latest declaration can be from this file.
+        // Duplicates are allowed across files but not within a file. Calls are grouped by file, so
+        // only the latest declaration needs checking.
         let later = self.later_declarations.entry(Arc::clone(name)).or_default();
         let previous_file = later.last().unwrap_or(first).file;
         later.push(declaration);
         previous_file != file
     }
 
-    /// Finds the message or enum that a name in a file refers to. Returns `None` if there is no
-    /// such type, or if something else hides it.
+    /// Resolves `reference` to a message or enum. Returns `None` if the type does not exist or is
+    /// shadowed.
     ///
-    /// A relative name is looked up by its first part, from the innermost scope outwards. Inside
-    /// `shop.Order`, the name `Item.Kind` means `shop.Order.Item.Kind` if there is a
-    /// `shop.Order.Item`, else `shop.Item.Kind` if there is a `shop.Item`, and else `Item.Kind`.
+    /// A relative name is looked up by its first component, from the innermost scope outward.
+    /// Inside `shop.Order`, `Item.Kind` resolves to `shop.Order.Item.Kind` if `shop.Order.Item`
+    /// exists, then to `shop.Item.Kind` if `shop.Item` exists, and finally to `Item.Kind`.
     pub(super) fn resolve(&self, file: FileId, reference: TypeReference<'_>) -> Option<Target> {
         let name = reference.name;
         if let Some(absolute_name) = name.strip_prefix('.') {
@@ -129,7 +131,8 @@ impl<'a> SymbolTable<'a> {
         let first_part = first_part(name);
         let first_part_hash = self.hash(first_part);
         for scope in prefixes(reference.scope) {
-            // Most scopes do not contain the first part, and a missing fingerprint proves that.
+            // Most scopes do not contain the first component, and the fingerprint rules them out
+            // cheaply.
             let length_with_first_part = scope.len() + ".".len() + first_part.len();
             let fingerprint = fingerprint(first_part_hash, length_with_first_part);
             if !self.fingerprints.contains(&fingerprint) {
@@ -140,7 +143,8 @@ impl<'a> SymbolTable<'a> {
             if let Some(target) = self.find_type(file, &candidate) {
                 return Some(target);
             }
-            // If the scope has the first part but not the rest, outer scopes are not tried.
+            // A match on the first component shadows outer scopes, even if the rest does not
+            // resolve.
             if self.has_scope(file, &candidate[..length_with_first_part]) {
                 return None;
             }
@@ -148,7 +152,7 @@ impl<'a> SymbolTable<'a> {
         self.find_type(file, name)
     }
 
-    /// Finds a file that declares a type that the name could mean, even if it is not imported.
+    /// Finds a file that declares a type matching `reference`, whether or not it is imported.
     pub(super) fn declaring_file(&self, reference: TypeReference<'_>) -> Option<FileId> {
         let name = reference.name.trim_start_matches('.');
         prefixes(reference.scope)
@@ -162,7 +166,7 @@ impl<'a> SymbolTable<'a> {
             .map(|declaration| declaration.file)
     }
 
-    /// Finds the message or enum with this full name, if the file can use it.
+    /// Looks up a message or enum visible to `file`.
     fn find_type(&self, file: FileId, full_name: &str) -> Option<Target> {
         match self.find_symbol(file, full_name, Symbol::is_type)? {
             Symbol::Type(target) => Some(target),
@@ -170,7 +174,7 @@ impl<'a> SymbolTable<'a> {
         }
     }
 
-    /// Whether a file can use a type, a service or a package with this full name.
+    /// Whether `full_name` is a type, service or package visible to `file`.
     fn has_scope(&self, file: FileId, full_name: &str) -> bool {
         self.has_package(file, full_name)
             || self
@@ -178,8 +182,7 @@ impl<'a> SymbolTable<'a> {
                 .is_some()
     }
 
-    /// Whether there is a package with this name that the file, or one of the files that are
-    /// visible to it, can see.
+    /// Whether the package `name` is visible to `file` or to any of its visible files.
     fn has_package(&self, file: FileId, name: &str) -> bool {
         let Some(&package) = self.packages.get(name) else {
             return false;
@@ -189,10 +192,9 @@ impl<'a> SymbolTable<'a> {
             || visible_files.any(|other| self.sees_package(*other, package))
     }
 
-    /// Finds a symbol that has this full name and satisfies `is_wanted`.
+    /// Finds a symbol named `full_name` that satisfies `is_wanted`.
     ///
-    /// A declaration in `file` itself wins. Otherwise, the first one in a file that is visible to
-    /// `file` is returned.
+    /// Prefers a declaration in `file` itself, then the first declaration in a visible file.
     fn find_symbol(
         &self,
         file: FileId,
@@ -214,11 +216,11 @@ impl<'a> SymbolTable<'a> {
         imported
     }
 
-    /// All declarations of a full name, in the order of their files.
+    /// Iterates over all declarations of `full_name`, in file order.
     fn declarations_of(&self, full_name: &str) -> impl Iterator<Item = &DeclaredSymbol> {
         let first = self.first_declarations.get(full_name);
 
-        // Names are rarely declared twice, so the second lookup is avoided where possible.
+        // Duplicate names are rare, so avoid the second lookup when possible.
         let may_have_more = first.is_some() && !self.later_declarations.is_empty();
         let mut later: &[DeclaredSymbol] = &[];
         if may_have_more && let Some(declarations) = self.later_declarations.get(full_name) {
@@ -237,7 +239,6 @@ impl<'a> SymbolTable<'a> {
         visible.binary_search(&package).is_ok()
     }
 
-    /// The [`fingerprint`] of a full name or package.
     fn fingerprint_of(&self, full_name: &str) -> u64 {
         fingerprint(self.hash(simple_name(full_name)), full_name.len())
     }
@@ -247,14 +248,13 @@ impl<'a> SymbolTable<'a> {
     }
 }
 
-/// Summarizes a full name by the hash of its last part and its total length.
-///
-/// Equal names have equal fingerprints, but different names may have them too.
+/// Computes a cheap fingerprint of a full name from its length and the hash of its last component.
+/// Collisions are possible.
 fn fingerprint(last_part_hash: u64, length: usize) -> u64 {
     last_part_hash ^ length as u64
 }
 
-/// Gives a number to each package and to each prefix of one.
+/// Assigns an ID to every package and package prefix.
 fn number_packages(file_packages: &[Arc<str>]) -> HashMap<&str, PackageId> {
     let mut ids = HashMap::new();
     for package in file_packages {
@@ -266,21 +266,21 @@ fn number_packages(file_packages: &[Arc<str>]) -> HashMap<&str, PackageId> {
     ids
 }
 
-/// Returns for each file the packages that it sees, in ascending order: its own, those of its
+/// Returns the packages visible to each file, sorted by ID: its own package, the packages of its
 /// visible files, and all their prefixes.
 fn find_visible_packages(
     file_packages: &[Arc<str>],
     visible_files: &[Vec<FileId>],
     ids: &HashMap<&str, PackageId>,
 ) -> Vec<Vec<PackageId>> {
-    // For each file, its package followed by ever shorter prefixes.
+    // Each file's package and its prefixes, longest first.
     let package_chains: Vec<Vec<PackageId>> = file_packages
         .iter()
         .map(|package| prefixes(package).map(|prefix| ids[prefix]).collect())
         .collect();
 
-    // For each package, the last file whose list got it. This keeps duplicates out of a list like
-    // a set would, but need not be cleared between files.
+    // The last file that added each package. Deduplicates like a set, but does not need clearing
+    // between files.
     let mut last_seen_by: Vec<Option<FileId>> = vec![None; ids.len()];
 
     let mut visible_packages = Vec::with_capacity(visible_files.len());
@@ -289,7 +289,7 @@ fn find_visible_packages(
         for source in others.iter().chain([&file]) {
             for &package in &package_chains[source.index()] {
                 let seen_by = &mut last_seen_by[package.0 as usize];
-                // If a package is in the list already, so are its prefixes: the rest of the chain.
+                // If a package was already added, so were all its prefixes.
                 if *seen_by == Some(file) {
                     break;
                 }

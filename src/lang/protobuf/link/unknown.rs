@@ -1,7 +1,7 @@
-//! Lets a file link although one of its imports is missing.
+//! Allows files with missing imports to link.
 //!
-//! If such a file uses a type that nothing declares, the missing import probably does. An empty
-//! message then stands in for this *unknown type*, so that at least its name can be compared.
+//! An unresolved type in these files most likely comes from the missing import. Each *unknown type*
+//! is represented by an empty placeholder message, so it can still be compared by name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,19 +13,19 @@ use super::symbols::SymbolTable;
 use crate::lang::protobuf::schema::{FileId, Import, ImportKind, Kind, MessageId};
 use crate::model::to_u32;
 
-/// The types that no file declares, but that a missing import may.
+/// Undeclared types that are assumed to come from missing imports.
 pub(super) struct UnknownTypes {
-    /// The id of each type, by its name as it is written but without a leading dot.
+    /// Placeholder IDs, keyed by the name as written minus any leading dot.
     ids: BTreeMap<Box<str>, MessageId>,
-    /// The lowest of those ids. They follow the ids of all declared messages.
+    /// The first placeholder ID. Placeholders come after all declared messages.
     first_id: MessageId,
-    /// For each file, whether it lacks an import, and so may use unknown types.
+    /// Whether each file has a missing import, which allows it to use unknown types.
     lacks_import: Vec<bool>,
 }
 
 impl UnknownTypes {
-    /// Finds the names that cannot be resolved in files that lack an import. `visible_files` lists
-    /// for each file the others whose names it can use.
+    /// Collects the unresolved names in files with missing imports. `visible_files` is indexed by
+    /// file ID.
     pub(super) fn find(
         files: &[Declarations],
         visible_files: &[Vec<FileId>],
@@ -55,8 +55,8 @@ impl UnknownTypes {
         }
     }
 
-    /// The message that stands in for a name in a file. `None` if no unknown type has that name, or
-    /// if the file has all its imports.
+    /// Returns the placeholder for `name`, or `None` if it is not an unknown type or `file` has no
+    /// missing imports.
     pub(super) fn stand_in(&self, file: FileId, name: &str) -> Option<MessageId> {
         if !self.lacks_import[file.index()] {
             return None;
@@ -64,21 +64,20 @@ impl UnknownTypes {
         self.ids.get(name.trim_start_matches('.')).copied()
     }
 
-    /// Whether a message only stands in for an unknown type.
+    /// Whether `id` is a placeholder.
     pub(super) fn contains(&self, id: MessageId) -> bool {
         id >= self.first_id
     }
 
-    /// The names of the types, in the order of their ids.
+    /// Returns the type names in ID order.
     pub(super) fn into_names(self) -> impl ExactSizeIterator<Item = Box<str>> {
         self.ids.into_keys()
     }
 }
 
-/// Returns for each file whether it may use types from a missing import.
+/// Determines which files might use types from a missing import.
 ///
-/// The import can be the file's own. It can also be an `import public` in one of the file's
-/// `visible_files`, because that passes the types on.
+/// The missing import can be direct, or re-exported by an `import public` in a visible file.
 fn files_lacking_imports(files: &[Declarations], visible_files: &[Vec<FileId>]) -> Vec<bool> {
     let passes_on_missing_import: Vec<bool> = files
         .iter()
@@ -102,15 +101,15 @@ fn missing_imports(file: &Declarations) -> impl Iterator<Item = &Import> {
         .filter(|import| import.is_missing)
 }
 
-/// Whether one of a file's own imports is missing, and may declare a type that the file uses.
+/// Whether `file` has a missing direct import that could declare a type it uses.
 fn may_need_missing_import(file: &Declarations) -> bool {
-    // Repeated imports are removed, because `is_only_for_options` may go through the whole file.
+    // Deduplicate the imports, because `is_only_for_options` can scan the whole file.
     let paths: HashSet<&str> = missing_imports(file).map(|import| &*import.path).collect();
     paths.iter().any(|path| !is_only_for_options(path, file))
 }
 
-/// Whether `file` needs an import only for options. That is the case if the import is one of the
-/// [`OPTION_FILES`], and no type that `file` uses can come from its package.
+/// Whether `file` needs `import` only for options: it is one of the [`OPTION_FILES`], and no type
+/// reference in `file` could resolve to its package.
 fn is_only_for_options(import: &str, file: &Declarations) -> bool {
     let Some(option_file) = OPTION_FILES.iter().find(|known| known.path == import) else {
         return false;
@@ -131,11 +130,11 @@ fn is_only_for_options(import: &str, file: &Declarations) -> bool {
 pub struct OptionFile {
     /// The import path.
     pub path: &'static str,
-    /// Its package, followed by a dot.
+    /// The package, followed by a dot.
     prefix: &'static str,
 }
 
-/// Common imports that define options. Repositories often lack them.
+/// Commonly imported option definitions that are often absent from the repository.
 pub const OPTION_FILES: [OptionFile; 8] = [
     OptionFile {
         path: "buf/validate/validate.proto",
@@ -176,9 +175,9 @@ fn is_misspelled_scalar(name: &str) -> bool {
     name.starts_with(char::is_lowercase) && nearest_scalar(name).is_some()
 }
 
-/// Returns the scalar type that a misspelled name probably means, or `None` if none is close.
+/// Returns the scalar type closest in spelling to `name`, if any is close enough.
 pub(super) fn nearest_scalar(name: &str) -> Option<String> {
-    // Other languages call the types like this.
+    // Common spellings from other languages.
     let name = match name {
         "int" | "integer" => "int32",
         "long" => "int64",
@@ -194,7 +193,7 @@ pub(super) fn nearest_scalar(name: &str) -> Option<String> {
         .map(|scalar| (strsim::osa_distance(&scalar, name), scalar))
         .min()?;
 
-    // One typo is allowed for every three letters.
+    // Allow one edit per three characters.
     let max_distance = name.len() / 3;
     if distance > max_distance {
         return None;

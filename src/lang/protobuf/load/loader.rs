@@ -1,6 +1,6 @@
-//! Reads `.proto` sources and everything that they import, and links them.
+//! Reads and links `.proto` files and their transitive imports.
 //!
-//! Files are read and parsed in parallel. Only their declarations stay in memory, not their texts.
+//! Files are read and parsed in parallel. Only declarations are kept in memory, not source text.
 
 use std::borrow::Cow;
 use std::collections::VecDeque;
@@ -21,35 +21,35 @@ use crate::{base_64, parallel, wording};
 /// The maximum number of files in one input, including imports.
 const MAX_FILES: usize = 40_000;
 
-/// How many files are read and parsed before the limits are checked again.
+/// The number of files to read and parse between limit checks.
 const BATCH_SIZE: usize = 512;
 
-/// A batch with fewer files is parsed on one thread.
+/// Smaller batches are parsed on a single thread.
 const MIN_PARALLEL_FILES: usize = 8;
 
-/// The input's own files: the sources that it consists of, as opposed to those that it imports.
-/// Each has the name that it gets in the [`Pool`](crate::lang::protobuf::schema::Pool).
+/// An input's own files, excluding imports, under the names they will have in the
+/// [`Pool`](crate::lang::protobuf::schema::Pool).
 pub enum InputSources {
     /// Files in a repository or on disk.
     Files {
         files: Vec<NamedFile>,
-        /// How they were chosen, unless they are all files of their directory.
+        /// `None` if `files` covers the whole directory.
         selection: Option<FileSelection>,
     },
-    /// One text that was already read.
+    /// A single file that is already in memory.
     Text {
         name: String,
         /// `None` if the text is from standard input or from a registry.
         place: Option<TreePlace>,
-        /// The text itself under `name`, and any imported texts that came from the same registry.
+        /// The file's text under `name`, plus any imports fetched from the same registry.
         texts: HashMap<String, SourceText>,
     },
 }
 
-/// Reads the sources of an input and everything that they import.
+/// Loads an input's source files and their transitive imports.
 ///
-/// A missing import is no error: if a type is missing, only its name is compared. Errors in some of
-/// the files are kept in the result.
+/// Missing imports are not errors. Their types are compared by name only. Errors in individual
+/// files are stored in the result.
 pub fn load(
     sources: InputSources,
     resolver: &ImportResolver<'_>,
@@ -84,52 +84,50 @@ struct ImportLoader<'a, 'context> {
     loaded: LoadedFiles,
 }
 
-/// A file that has its name, and is yet to be read.
+/// A file that has been assigned a name but not read yet.
 struct QueuedFile {
     name: Arc<str>,
-    /// `None` if the file is bundled with this program, like `google/protobuf/any.proto`.
+    /// `None` for bundled files, such as `google/protobuf/any.proto`.
     text: Option<SourceText>,
     /// `None` if the file is bundled, or comes from a registry or from standard input.
     place: Option<TreePlace>,
-    /// The first import statement for it. `None` for the input's own files.
+    /// The first statement that imports the file, or `None` for the input's own files.
     imported_by: Option<ImportStatement>,
 }
 
-/// Where an import statement is.
+/// The location of an import statement.
 struct ImportStatement {
-    /// The name of the file that contains it.
+    /// The name of the importing file.
     file: Arc<str>,
     span: Span,
 }
 
-/// A file that was read and parsed.
 struct ParsedFile {
     declarations: Declarations,
-    /// The position of each import, in the order of the imports in `declarations`.
+    /// Parallel to the imports in `declarations`.
     import_spans: Vec<Span>,
     syntax_errors: Vec<InputError>,
     /// The size of the text in bytes.
     size: usize,
-    /// How many declarations count towards [`MAX_DECLARED`].
+    /// The file's cost toward [`MAX_DECLARED`].
     declaration_count: usize,
 }
 
-/// What an import statement refers to.
+/// The result of resolving an import.
 enum ImportTarget {
-    /// The file with this name, which was already read or queued.
+    /// The name of a file that is already read or queued.
     Known(Arc<str>),
-    /// A file that nothing has imported so far.
+    /// A file imported for the first time.
     New(QueuedFile),
-    /// There is no such file.
     Missing,
 }
 
 impl ImportLoader<'_, '_> {
-    /// Names the input's own files, and returns them as the first files to read.
+    /// Registers the input's own files and returns them as the initial queue.
     fn queue_sources(&mut self, sources: InputSources) -> Result<Vec<QueuedFile>> {
         match sources {
             InputSources::Files { files, .. } => {
-                // Large inputs need less memory if their tables do not grow step by step.
+                // Preallocate to reduce memory use on large inputs.
                 self.loaded.declarations.reserve(files.len());
                 self.loaded.texts.reserve(files.len());
 
@@ -152,8 +150,8 @@ impl ImportLoader<'_, '_> {
         }
     }
 
-    /// Reads the queued files and all that they import, in batches. While other threads parse one
-    /// batch, this thread looks up the imports of the previous one.
+    /// Reads the queued files and their transitive imports in batches. The calling thread resolves
+    /// the imports of one batch while other threads parse the next.
     fn read_with_imports(&mut self, mut queue: VecDeque<QueuedFile>) -> Result<()> {
         let input = self.input;
         let mut previous_batch = Vec::new();
@@ -168,7 +166,7 @@ impl ImportLoader<'_, '_> {
                 || self.add_batch(previous_batch),
             );
 
-            // The new imports are read next, in the order in which they were found.
+            // Read the new imports next, in discovery order.
             for file in new_imports?.into_iter().rev() {
                 queue.push_front(file);
             }
@@ -177,8 +175,8 @@ impl ImportLoader<'_, '_> {
         Ok(())
     }
 
-    /// Adds parsed files to those that are loaded. Returns the files that they import, unless these
-    /// are already known. Fails at the first file that could not be read.
+    /// Adds a batch of parsed files and returns their newly discovered imports. Fails on the first
+    /// unreadable file.
     fn add_batch(
         &mut self,
         batch: Vec<(QueuedFile, Result<ParsedFile>)>,
@@ -191,10 +189,10 @@ impl ImportLoader<'_, '_> {
         Ok(new_imports)
     }
 
-    /// Adds one parsed file, and resolves its imports. Imported files that are not known yet are
-    /// pushed to `new_imports`. Of a file with syntax errors, only the text and errors are kept.
+    /// Adds a parsed file and resolves its imports, pushing newly discovered files to
+    /// `new_imports`. If the file has syntax errors, only its text and errors are kept.
     ///
-    /// Fails if the input has become too large.
+    /// Fails if the input exceeds a size limit.
     fn add_file(
         &mut self,
         file: QueuedFile,
@@ -218,8 +216,8 @@ impl ImportLoader<'_, '_> {
         Ok(())
     }
 
-    /// Returns the syntax errors of a file, unless they would quote a secret. Anything can be
-    /// imported, such as `.env`.
+    /// Redacts syntax errors that could leak a secret. An import can name any file, including
+    /// `.env`.
     fn errors_to_show(
         &self,
         file: &QueuedFile,
@@ -234,8 +232,8 @@ impl ImportLoader<'_, '_> {
         Ok(errors)
     }
 
-    /// Tells each import of a parsed file which file it means. `file_name` and `place` are those of
-    /// the parsed file. Imported files that are not known yet are pushed to `new_imports`.
+    /// Resolves each import in `parsed`, pushing newly discovered files to `new_imports`.
+    /// `file_name` and `place` identify the importing file.
     fn resolve_imports(
         &mut self,
         parsed: &mut ParsedFile,
@@ -264,11 +262,11 @@ impl ImportLoader<'_, '_> {
         Ok(())
     }
 
-    /// Finds the file that an import means. A file that is imported for the first time is recorded
-    /// under a unique name, and returned as [`ImportTarget::New`] for the caller to queue.
+    /// Resolves an import. A newly discovered file is registered under a unique name and returned
+    /// as [`ImportTarget::New`] for the caller to queue.
     ///
-    /// `importer` is the place of the file with the import statement. It is `None` if that file is
-    /// not on disk or in git. For `import_root`, see [`ImportResolver::find`].
+    /// `importer` is the location of the importing file, or `None` if it is neither on disk nor in
+    /// git. See [`ImportResolver::find`] for `import_root`.
     fn find_target(
         &mut self,
         import: &str,
@@ -277,19 +275,19 @@ impl ImportLoader<'_, '_> {
     ) -> Result<ImportTarget> {
         let loaded = &mut self.loaded;
 
-        // The meaning of an import can depend on the directory of the importer. If the importer is
-        // in no directory, any file that already has this name will do.
+        // Resolution normally depends on the importer's directory. If it has none, reuse any file
+        // with a matching name.
         if importer.is_none() && loaded.taken_names.contains(import) {
             return Ok(ImportTarget::Known(import.into()));
         }
 
-        // The texts that came from a registry take precedence.
+        // Files from a registry take precedence.
         if let Some(text) = loaded.registry_texts.remove(import) {
             let file = loaded.record_file(import.into(), Some(text), None);
             return Ok(ImportTarget::New(file));
         }
 
-        // Next are the files on disk or in git.
+        // Otherwise, search on disk or in git.
         if let Some(place) = self.resolver.find(import, importer, import_root)? {
             if let Some(name) = loaded.names_by_place.get(&place) {
                 return Ok(ImportTarget::Known(Arc::clone(name)));
@@ -303,10 +301,10 @@ impl ImportLoader<'_, '_> {
         Ok(loaded.find_bundled(import))
     }
 
-    /// Fails if the files that are known so far are too many or too large, or declare too much.
+    /// Enforces the limits on file count, declaration count and total size.
     fn check_limits(&self) -> Result<()> {
         if self.loaded.taken_names.len() > MAX_FILES {
-            let message = format!("has more than {MAX_FILES} files with its imports");
+            let message = format!("has more than {MAX_FILES} files, including imports");
             return Err(too_large(self.input, message));
         }
         if self.loaded.declaration_count > MAX_DECLARED {
@@ -316,7 +314,7 @@ impl ImportLoader<'_, '_> {
         max_size.check(self.loaded.size, self.input)
     }
 
-    /// Moves the error of an unreadable file to the import statement for it, if there is one.
+    /// Attributes a read error to the statement that imports the file, if any.
     fn point_at_import(&self, error: InputError, file: &QueuedFile) -> InputError {
         let Some(statement) = &file.imported_by else {
             return error;
@@ -332,33 +330,31 @@ impl ImportLoader<'_, '_> {
     }
 }
 
-/// The files of an input that are known so far.
+/// The files discovered so far for an input.
 #[derive(Default)]
 struct LoadedFiles {
-    /// The texts of a registry response that were not imported yet.
+    /// Files from a registry response that have not been imported yet.
     registry_texts: HashMap<String, SourceText>,
-    /// The name of each file with a place that was read or is queued.
+    /// The names of read and queued files, keyed by location.
     names_by_place: HashMap<TreePlace, Arc<str>>,
-    /// All names, including those of files without a place.
+    /// All assigned names, including files with no location.
     taken_names: HashSet<Arc<str>>,
-    /// What the paths of the input's own files have before their names: `proto/` if the file
+    /// The prefix that turns the names of the input's own files into paths: `proto/` if
     /// `proto/shop/order.proto` is named `shop/order.proto`.
     path_prefix: Option<String>,
     /// The total size of the files in bytes.
     size: u64,
-    /// The total number of declarations.
     declaration_count: usize,
-    /// What each file without syntax errors declares.
+    /// The declarations of each successfully parsed file.
     declarations: Vec<Declarations>,
-    /// How to get the text of each file again, by name.
+    /// Handles for rereading each file, keyed by name.
     texts: HashMap<Arc<str>, SourceText>,
     /// The files with syntax errors.
     broken_files: Vec<BrokenFile>,
 }
 
 impl LoadedFiles {
-    /// Looks for an import among the files that are bundled with this program, and records the file
-    /// if it is imported for the first time.
+    /// Resolves `import` to a bundled file, registering the file on first use.
     fn find_bundled(&mut self, import: &str) -> ImportTarget {
         if syntax::bundled(import).is_none() {
             return ImportTarget::Missing;
@@ -372,8 +368,8 @@ impl LoadedFiles {
         ImportTarget::New(self.record_file(import.into(), text, place))
     }
 
-    /// Like [`Self::record_file`], for one of the input's own files. The first such file whose path
-    /// ends with its name also sets [`Self::path_prefix`].
+    /// Like [`Self::record_file`], but for the input's own files. Also infers [`Self::path_prefix`]
+    /// from the first file whose path ends with its name.
     fn record_own_file(
         &mut self,
         name: String,
@@ -388,7 +384,7 @@ impl LoadedFiles {
         self.record_file(name.into(), text, place)
     }
 
-    /// Records that a file has this name, and returns the file for the queue.
+    /// Registers a file under `name` and returns its queue entry.
     fn record_file(
         &mut self,
         name: Arc<str>,
@@ -407,11 +403,11 @@ impl LoadedFiles {
         }
     }
 
-    /// Chooses a name for an imported file that no other file has.
+    /// Picks a unique name for an imported file.
     ///
-    /// Usually, the name is the import itself. But `import "money.proto"` may mean different files
-    /// in different directories. The second such file is named by its path or, if that is taken
-    /// too, with a number: `money.proto (2)`.
+    /// This is usually the import path. However, `import "money.proto"` can resolve to different
+    /// files in different directories. On conflict, falls back to the full path and then to a
+    /// numeric suffix, as in `money.proto (2)`.
     fn unused_name(&self, import: &str, place: &TreePlace) -> Arc<str> {
         if !self.taken_names.contains(import) {
             return import.into();
@@ -430,7 +426,7 @@ impl LoadedFiles {
         }
     }
 
-    /// Counts a file towards the limits of the input.
+    /// Counts a file toward the input limits.
     fn add_to_totals(&mut self, file: &ParsedFile) {
         self.size += file.size as u64;
         self.declaration_count = self
@@ -450,13 +446,13 @@ impl LoadedFiles {
         self.broken_files.push(BrokenFile { name, errors });
     }
 
-    /// Links all files. `own_names` are the names of those that the input consists of.
+    /// Links all loaded files. `own_names` lists the input's own files.
     fn link(mut self, own_names: &[Arc<str>], input: &Origin) -> FileSet {
-        // Linking needs the most memory, so what it does not use is freed first.
+        // Memory use peaks during linking, so free unneeded tables first.
         drop(self.names_by_place);
         drop(self.taken_names);
 
-        // The linker does not get the files with syntax errors, so imports of them are missing.
+        // Files with syntax errors are not linked, so mark any imports of them as missing.
         let broken_names: HashSet<&str> =
             self.broken_files.iter().map(|file| &*file.name).collect();
         for file in &mut self.declarations {
@@ -485,8 +481,8 @@ fn parse_batch(batch: Vec<QueuedFile>, input: &Origin) -> Vec<(QueuedFile, Resul
     })
 }
 
-/// Reads and parses one file. Syntax errors are part of the result: this only fails if the file
-/// cannot be read, or declares too much.
+/// Reads and parses a file. Syntax errors are stored in the result. Fails only if the file is
+/// unreadable or exceeds the declaration limit.
 fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
     let bytes = if let Some(text) = &file.text {
         text.read()?
@@ -495,9 +491,8 @@ fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
         Cow::Borrowed(bundled.as_bytes())
     };
 
-    // A file on disk or in git is an ordinary source. Any other text may come from a registry,
-    // perhaps through standard input. It can then be a descriptor in base64, or a source that the
-    // registry has printed from a descriptor.
+    // Files on disk or in git are ordinary source. Anything else might come from a registry,
+    // possibly via stdin, and can be a base64 descriptor or source generated from a descriptor.
     let parsed = if file.place.is_some() {
         syntax::parse(&file.name, &bytes)
     } else if let Some(descriptor) = decode_base64_descriptor(&file.name, &bytes) {
@@ -519,8 +514,8 @@ fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
     })
 }
 
-/// Reads a `FileDescriptorProto` in base64, which Confluent's clients upload instead of a source.
-/// Returns `None` if the text is anything else.
+/// Decodes a base64 `FileDescriptorProto`, which Confluent clients upload instead of source text.
+/// Returns `None` for any other input.
 fn decode_base64_descriptor(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
     let bytes = base_64::decode(text).ok()?;
     if bytes.is_empty() {
@@ -540,15 +535,14 @@ fn decode_base64_descriptor(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> 
     })
 }
 
-/// Turns what the parser reported about the `text` of a `file` into errors of the `input`, each
-/// with its line and column.
+/// Converts parser diagnostics to input errors with line and column numbers.
 fn locate_syntax_errors(
     diagnostics: &[Diagnostic],
     text: &[u8],
     file: &Origin,
     input: &Origin,
 ) -> Vec<InputError> {
-    // Most files have no errors, and their lines need not be counted.
+    // Most files have no errors, so avoid building a line index.
     if diagnostics.is_empty() {
         return Vec::new();
     }

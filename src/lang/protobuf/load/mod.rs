@@ -27,7 +27,7 @@ pub fn is_proto(path: impl AsRef<Path>) -> bool {
     has_suffix(path.as_ref(), ".proto")
 }
 
-/// Loads a single file. Fails if it cannot be compared because of errors.
+/// Loads a single file. Fails if errors prevent comparing it.
 pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, Vec<InputError>> {
     let FileInput {
         version,
@@ -58,7 +58,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
     )
 }
 
-/// Loads a text that has been read. Fails if it cannot be compared because of errors.
+/// Loads source text that is already in memory. Fails if errors prevent comparing it.
 pub fn load_text(
     text: InputSources,
     resolver: &ImportResolver<'_>,
@@ -73,7 +73,7 @@ pub fn load_text(
     }
 }
 
-/// Loads the files of a directory, or only the affected ones if those were selected.
+/// Loads a directory, restricted to the affected files if a selection was made.
 pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<Arc<FileSet>> {
     let resolver = ImportResolver::new(loader, directory.tree, directory.path)?;
     let chosen = directory
@@ -132,7 +132,7 @@ impl SetContents for FileSet {
     }
 
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
-        // Files that were not parsed are the same in both versions, so they count as compared.
+        // Skipped files are identical in both versions, so they count as compared.
         let has_valid_file = self.is_partial()
             || self.excluded_count() > 0
             || self

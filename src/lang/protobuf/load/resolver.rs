@@ -1,12 +1,12 @@
-//! Finds the files that imports mean.
+//! Resolves import paths to files.
 //!
-//! This needs no settings. An import means a file in a directory around the file that imports it,
-//! or else the nearest file of the repository whose path ends with the import. `-I` directories are
-//! searched first. A file from a git commit imports files from the same commit.
+//! No configuration is required. Any `-I` directories are searched first, then the ancestor
+//! directories of the importing file. The fallback is the nearest file in the repository whose path
+//! ends with the import. Imports in a git commit resolve within the same commit.
 //!
-//! Imports cannot leave the repository and the `-I` directories: like `protoc`, this rejects
-//! absolute paths, `.`, `..` and backslashes, and it follows symlinks only inside. It also
-//! rejects everything in `.git`.
+//! Imports cannot escape the repository or the `-I` directories. Like `protoc`, the resolver
+//! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
+//! and anything in `.git`.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -25,37 +25,37 @@ use crate::vfs::{
     is_in_git_directory, reject_escaping_symlinks, reject_secret_import, repository_top,
 };
 
-/// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
-/// takes longer than reading them all from git.
+/// The file count at which querying git for changed files becomes cheaper than reading every file
+/// from git.
 const MANY_FILES: usize = 200;
 
-/// Finds the imports of one input.
+/// Resolves imports for a single input.
 pub struct ImportResolver<'a> {
     pub loader: &'a Loader,
-    /// The files around the input, and then the `-I` directories that are elsewhere.
+    /// The tree containing the input, followed by any `-I` directories outside it.
     trees: Vec<ImportTree>,
-    /// The `-I` directories, in the order in which they are searched.
+    /// The `-I` directories, in search order.
     import_directories: Vec<TreePlace>,
-    /// The schema files that git knows, if the input is in a repository.
+    /// The schema files known to git, if the input is in a repository.
     file_index: OnceCell<Option<Rc<FileIndex>>>,
-    /// For each place that was looked up, where its file really is. `None` if it has no file.
+    /// Caches the canonical location for each lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
-    /// For a large input in git: the files that differ on disk. The others can be read from disk,
-    /// which is faster.
+    /// The files that differ in the working tree. Only set for large inputs in git, so that
+    /// unchanged files can be read from disk, which is faster.
     changed_on_disk: OnceCell<HashSet<String>>,
-    /// For directories on disk, their paths without symlinks.
+    /// Caches the canonical paths of directories on disk.
     real_directories: Cache<PathBuf, Option<PathBuf>>,
 }
 
-/// A file of a directory that is read as one input.
+/// A file within a directory input.
 #[derive(Clone)]
 pub struct NamedFile {
-    /// The path from that directory.
+    /// The path relative to the input directory.
     pub name: String,
     pub place: TreePlace,
 }
 
-/// Where the text of a file is read from.
+/// The storage that a file is read from.
 enum FileLocation<'a> {
     Disk(PathBuf),
     /// A tree that only this thread can read.
@@ -63,8 +63,7 @@ enum FileLocation<'a> {
 }
 
 impl<'a> ImportResolver<'a> {
-    /// Creates the resolver for an input in `directory`. For standard input, that is the working
-    /// directory.
+    /// Creates a resolver for an input in `directory`, which is the working directory for stdin.
     ///
     /// Fails if an `-I` directory does not exist.
     pub fn new(loader: &'a Loader, files: &FileTree, directory: &Path) -> Result<Self> {
@@ -90,7 +89,7 @@ impl<'a> ImportResolver<'a> {
         Ok(resolver)
     }
 
-    /// Creates the resolver for a single file or, for `None`, for standard input.
+    /// Creates a resolver for a single file, or for stdin if `file` is `None`.
     pub fn for_file(loader: &'a Loader, tree: &FileTree, file: Option<&Path>) -> Result<Self> {
         Self::new(
             loader,
@@ -99,10 +98,10 @@ impl<'a> ImportResolver<'a> {
         )
     }
 
-    /// Returns the file that an import means, or `None` if there is no such file.
+    /// Resolves `import` to a file, or returns `None` if it is not found.
     ///
-    /// `importer` is the file with the import statement; standard input and registry responses have
-    /// no place. `import_root` is the directory where the imports of that file probably start.
+    /// `importer` is the importing file, or `None` for stdin and registry responses. `import_root`
+    /// is the directory that its imports are probably relative to.
     pub fn find(
         &self,
         import: &str,
@@ -119,7 +118,7 @@ impl<'a> ImportResolver<'a> {
             .map(|directory| directory.join(import));
         let in_import_directory = self.first_file(candidates, None)?;
 
-        // Only an `-I` directory can replace a file that is bundled with this program.
+        // Only an `-I` directory can override a bundled file.
         if syntax::bundled(import).is_some() {
             return Ok(in_import_directory);
         }
@@ -127,8 +126,8 @@ impl<'a> ImportResolver<'a> {
             return self.find_nearest(import, importer, import_root);
         };
 
-        // The input may be an old commit that still has its own copy of the file, which has since
-        // moved out of the repository. Today's version in the `-I` directory must not replace it.
+        // An old commit can contain a file that has since moved out of the repository. Prefer that
+        // copy over the current version in the `-I` directory.
         if !file.is_in_input_tree()
             && let Some(old_copy) = self.find_since_deleted(import, importer, import_root)?
         {
@@ -137,10 +136,10 @@ impl<'a> ImportResolver<'a> {
         Ok(Some(file))
     }
 
-    /// Returns the text of a file, or a way to get it.
+    /// Returns a handle to a file's text.
     ///
-    /// Whenever the right text is on disk, it is only read later, so that many files can be read in
-    /// parallel. Any other text is read at once.
+    /// Files available on disk are read lazily, so they can be read in parallel. All others are
+    /// read immediately.
     pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
         let max_size = self.loader.options.max_size;
         let tree = &self.trees[file.tree];
@@ -169,8 +168,8 @@ impl<'a> ImportResolver<'a> {
         }
     }
 
-    /// Returns a place if a file is there, and not behind a link. The place may be from the
-    /// resolver of another version.
+    /// Returns `place` if it names a file without traversing a symlink. `place` can come from
+    /// another version's resolver.
     pub fn existing_file(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
         if place.tree >= self.trees.len() {
             return Ok(None);
@@ -179,14 +178,14 @@ impl<'a> ImportResolver<'a> {
         Ok(file.filter(|file| file == place))
     }
 
-    /// Whether errors must not show the text of a file.
+    /// Whether the file's contents must be omitted from error messages.
     pub fn is_confidential(&self, file: &TreePlace) -> Result<bool> {
         let tree = &self.trees[file.tree];
         let path = tree.path_to_read(&file.path);
         tree.files.is_confidential(&path, is_schema)
     }
 
-    /// Returns the place of a file or directory of the input. Fails if its path is not UTF-8.
+    /// Converts a path within the input to a tree location. Fails if the path is not UTF-8.
     pub fn place_of(&self, path: &Path) -> Result<TreePlace> {
         let tree = self.input_tree();
         match tree.path_from_top(path) {
@@ -195,8 +194,8 @@ impl<'a> ImportResolver<'a> {
         }
     }
 
-    /// Returns the name of a source that the user named: its path from the first `-I` directory
-    /// that contains it, or else its file name.
+    /// Returns the import name for a user-specified file: its path relative to the first `-I`
+    /// directory containing it, falling back to its file name.
     pub fn import_name<'f>(&self, file: &'f TreePlace) -> &'f str {
         for directory in &self.import_directories {
             if let Some(name) = file.path_from(directory) {
@@ -206,13 +205,13 @@ impl<'a> ImportResolver<'a> {
         file.path.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns the places of some files of a `directory`.
+    /// Computes the tree location of each of the `files` in `directory`.
     pub fn named_files<'f>(
         &self,
         directory: &Path,
         files: impl IntoIterator<Item = &'f DirectoryFile>,
     ) -> Result<Vec<NamedFile>> {
-        // A symlink may lead into another repository, whose paths do not start at this tree.
+        // A symlink can point into another repository, whose paths are not relative to this tree.
         let tree = self.input_tree();
         let is_same_repository = !tree.files.is_disk()
             || disk::real(directory)?.and_then(|real| repository_top(&real))
@@ -229,17 +228,17 @@ impl<'a> ImportResolver<'a> {
         Ok(files.collect())
     }
 
-    /// Remembers that these files exist, so that imports of them need no lookup.
+    /// Seeds the lookup cache with `files`, which are known to exist.
     ///
-    /// If there are many and they are in a commit, this also asks git which files differ in the
-    /// work tree. All other files can then be read from disk, which is faster.
+    /// For a large input in a commit, also queries git for the files that differ in the working
+    /// tree. The rest can then be read from disk, which is faster.
     pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
-        // The index says which of them a sparse checkout leaves out.
+        // Load the index, which lists the files omitted by a sparse checkout.
         if self.input_tree().files.is_disk() {
             self.file_index()?;
         }
 
-        // A bare repository has no `top`, and no work tree.
+        // A bare repository has no working tree, so `top` is `None`.
         if files.len() >= MANY_FILES
             && let Some(snapshot) = self.snapshot()
             && snapshot.repository.top.is_some()
@@ -257,13 +256,13 @@ impl<'a> ImportResolver<'a> {
         Ok(())
     }
 
-    /// Frees the memory of earlier lookups.
+    /// Clears the lookup cache to free memory.
     pub(super) fn forget_lookups(&self) {
         self.lookups.take();
     }
 
-    /// Adds an `-I` directory. If the input's tree lacks it, for example because it is not
-    /// committed, the directory on disk becomes a tree of its own.
+    /// Adds an `-I` directory. If it is not in the input's tree, for example because it is
+    /// uncommitted, it becomes a separate on-disk tree.
     fn add_import_directory(&mut self, path: &Path) -> Result<()> {
         let target = self.loader.repositories.follow_text_symlinks(path)?;
         let path = target.as_deref().unwrap_or(path);
@@ -287,13 +286,12 @@ impl<'a> ImportResolver<'a> {
         Ok(())
     }
 
-    /// Returns the place that a directory on disk has in the input's tree, or `None` if that tree
-    /// has no such directory.
+    /// Maps a directory on disk to its location in the input's tree, if it exists there.
     fn directory_in_input_tree(&self, path: &Path) -> Result<Option<TreePlace>> {
         let tree = self.input_tree();
         let from_top = match &tree.files {
             FileTree::Disk => match disk::real(path)? {
-                // A symlink may lead out of the tree, so the real path must be inside, too.
+                // A symlink can point outside the tree, so also check the canonical path.
                 Some(real) if real.is_dir() && tree.path_from_top(&real).is_some() => {
                     tree.path_from_top(path)
                 }
@@ -308,8 +306,8 @@ impl<'a> ImportResolver<'a> {
         Ok(from_top.map(TreePlace::in_input_tree))
     }
 
-    /// Looks for an import without the `-I` directories: in the `import_root`, then in the
-    /// directories around the `importer`, from the innermost one, and then in the whole repository.
+    /// Resolves an import without using `-I` directories. Searches `import_root`, then the
+    /// ancestors of `importer` from the innermost outward, then the whole repository.
     fn find_nearest(
         &self,
         import: &str,
@@ -330,8 +328,8 @@ impl<'a> ImportResolver<'a> {
         self.find_in_repository(import, importer)
     }
 
-    /// Like [`Self::find_nearest`], but only finds a file that the input's commit has and the work
-    /// tree no longer has. Returns `None` if the input is not read from git.
+    /// Like [`Self::find_nearest`], but only matches a file that exists in the input's commit and
+    /// not in the working tree. Returns `None` if the input is not in git.
     fn find_since_deleted(
         &self,
         import: &str,
@@ -350,26 +348,25 @@ impl<'a> ImportResolver<'a> {
         Ok(was_deleted.then_some(file))
     }
 
-    /// Looks in the whole repository for files whose path ends with the import, and returns the one
-    /// that is nearest to the `importer`.
+    /// Searches the repository for paths ending with `import`, and returns the closest match to
+    /// `importer`.
     fn find_in_repository(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
         let Some(index) = self.file_index()? else {
             return Ok(None);
         };
         let path = if !importer.is_in_input_tree() {
-            // The importer has no path in the repository, so distances count from the top.
+            // The importer is outside the repository, so measure distance from the root.
             index.find(import, "")
         } else if index.contains(&importer.path) {
             index.find(import, &importer.path)
         } else {
-            // Git does not know the importer, for example because it is ignored.
+            // The importer is unknown to git, for example because it is ignored.
             None
         };
         Ok(path.map(TreePlace::in_input_tree))
     }
 
-    /// Returns the file at the first of the `candidates` that has one. The file `except` does not
-    /// count, which keeps a file from importing itself.
+    /// Returns the first candidate that exists. Skips `except` so that a file cannot import itself.
     fn first_file(
         &self,
         candidates: impl Iterator<Item = TreePlace>,
@@ -384,10 +381,10 @@ impl<'a> ImportResolver<'a> {
         Ok(None)
     }
 
-    /// Returns where the file at a place really is. Symlinks are followed, because the file
-    /// could otherwise be read twice, under two names.
+    /// Returns the canonical location of the file at `place`. Resolving symlinks avoids loading a
+    /// file twice under different names.
     ///
-    /// Returns `None` if there is no file, or if it is in `.git` or outside of all trees.
+    /// Returns `None` if the file does not exist, is in `.git`, or is outside every tree.
     fn file_at(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
         let tree = &self.trees[place.tree];
         let path = tree.top.join(&*place.path);
@@ -401,7 +398,7 @@ impl<'a> ImportResolver<'a> {
             return Ok(None);
         };
 
-        // A link may lead into another tree, but only on disk.
+        // Symlinks can cross into another tree, but only on disk.
         for (index, other_tree) in self.trees.iter().enumerate() {
             if other_tree.files.is_disk() != tree.files.is_disk() {
                 continue;
@@ -417,8 +414,7 @@ impl<'a> ImportResolver<'a> {
         Ok(None)
     }
 
-    /// Returns the path of a file on disk without symlinks, or `None` if there is nothing or
-    /// a directory at `path`.
+    /// Canonicalizes a file path on disk. Returns `None` if `path` is missing or a directory.
     fn real_file_on_disk(&self, path: &Path) -> Result<Option<PathBuf>> {
         if let Some(target) = self.loader.repositories.follow_text_symlinks(path)? {
             return self.real_file_on_disk(&Path::new(".").join(target));
@@ -430,8 +426,8 @@ impl<'a> ImportResolver<'a> {
             return Ok(None);
         }
 
-        // If the file itself is no link, only its directory must be resolved, and many files share
-        // that work.
+        // Unless the file itself is a symlink, only its directory needs resolving, and that result
+        // can be cached.
         if !file_type.is_symlink()
             && let Some(directory) = path.parent()
             && let Some(name) = path.file_name()
@@ -445,8 +441,7 @@ impl<'a> ImportResolver<'a> {
         Ok(real_path.filter(|path| !path.is_dir()))
     }
 
-    /// Returns the schema files that git knows, or `None` if the input is in no repository. Git is
-    /// asked when they are first needed.
+    /// Lazily lists the schema files known to git. Returns `None` outside a repository.
     fn file_index(&self) -> Result<Option<&FileIndex>> {
         if let Some(index) = self.file_index.get() {
             return Ok(index.as_deref());
@@ -467,12 +462,12 @@ impl<'a> ImportResolver<'a> {
         Ok(self.file_index.get_or_init(|| index).as_deref())
     }
 
-    /// Decides whether the text of a file is read from disk or from its tree. `path` is the result
-    /// of [`ImportTree::path_to_read`] for the file.
+    /// Decides whether to read `file` from disk or from its tree. `path` must come from
+    /// [`ImportTree::path_to_read`].
     fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<FileLocation<'_>> {
         let tree = &self.trees[file.tree];
 
-        // A file in a commit is faster to read from the work tree, if it is unchanged there.
+        // If a committed file is unchanged, reading it from the working tree is faster.
         if let Some(snapshot) = tree.files.snapshot()
             && self.is_same_on_disk(file)
             && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
@@ -483,7 +478,7 @@ impl<'a> ImportResolver<'a> {
             return Ok(FileLocation::Tree(Cow::Borrowed(&tree.files)));
         }
 
-        // A file of the work tree is not on disk if a sparse checkout leaves it out.
+        // Files omitted by a sparse checkout must be read from the index.
         if self.is_outside_sparse_checkout(file) {
             let repository = self.loader.repositories.open(&tree.top)?;
             let git_index = Snapshot::of_index(&repository)?;
@@ -492,15 +487,15 @@ impl<'a> ImportResolver<'a> {
         Ok(FileLocation::Disk(path))
     }
 
-    /// Whether a file in git is known to have the same text in the work tree.
+    /// Whether a file in git is known to be unchanged in the working tree.
     fn is_same_on_disk(&self, file: &TreePlace) -> bool {
         self.changed_on_disk
             .get()
             .is_some_and(|changed| !changed.contains(&*file.path))
     }
 
-    /// Whether a file is known to be only in the git index, because a sparse checkout leaves it
-    /// out. This does not ask git.
+    /// Whether a file is known to be omitted by a sparse checkout. Uses only the cached index and
+    /// never runs git.
     fn is_outside_sparse_checkout(&self, file: &TreePlace) -> bool {
         let Some(Some(index)) = self.file_index.get() else {
             return false;
@@ -518,7 +513,7 @@ impl<'a> ImportResolver<'a> {
     }
 }
 
-/// Whether a path is allowed in an import, because it stays inside the directory where it starts.
+/// Whether `path` is a valid import path, which cannot escape its base directory.
 pub fn is_import_path(path: &str) -> bool {
     let has_only_names = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
     has_only_names && !path.contains(['\\', '\0']) && !Path::new(path).is_absolute()

@@ -1,7 +1,7 @@
-//! The directory trees in which imports are looked up, and the places in them.
+//! Directory trees searched for imports, and locations within them.
 //!
-//! One file can be reached by many paths: relative or absolute ones, or through an `-I` directory.
-//! A [`TreePlace`] spells them all the same way, so that the file is recognized and read only once.
+//! The same file can be reached by a relative path, an absolute path or an `-I` directory. A
+//! [`TreePlace`] normalizes all of these, so each file is read only once.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,17 +11,17 @@ use crate::vfs::{FileTree, path_below, relative_to, working_directory};
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
 pub(super) const INPUT_TREE: usize = 0;
 
-/// Where a file or directory is.
+/// The normalized location of a file or directory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TreePlace {
-    /// The index of its tree among those of the resolver.
+    /// An index into the resolver's `trees`.
     pub(super) tree: usize,
-    /// The path from the top of the tree, with `/` as the separator. Empty for the top itself.
+    /// The `/`-separated path relative to the tree root. Empty for the root itself.
     pub path: Arc<str>,
 }
 
 impl TreePlace {
-    /// Returns the place of `file` below a `directory` of a tree.
+    /// Creates the location of `directory/file` in `tree`.
     pub(super) fn new(tree: usize, directory: &str, file: &str) -> Self {
         let path = if directory.is_empty() {
             file.into()
@@ -31,7 +31,7 @@ impl TreePlace {
         Self { tree, path }
     }
 
-    /// Returns the top directory of a tree.
+    /// Returns the root of `tree`.
     pub(super) fn top_of(tree: usize) -> Self {
         Self {
             tree,
@@ -39,7 +39,6 @@ impl TreePlace {
         }
     }
 
-    /// Returns the place with this path in the tree that contains the input.
     pub(super) fn in_input_tree(path: impl Into<Arc<str>>) -> Self {
         Self {
             tree: INPUT_TREE,
@@ -47,17 +46,16 @@ impl TreePlace {
         }
     }
 
-    /// Returns the place of a file in this directory.
     pub fn join(&self, file: &str) -> Self {
         Self::new(self.tree, &self.path, file)
     }
 
-    /// Whether it is in the same tree as the input, and not in an `-I` directory elsewhere.
+    /// Whether this location is in the input's tree rather than an external `-I` directory.
     pub fn is_in_input_tree(&self) -> bool {
         self.tree == INPUT_TREE
     }
 
-    /// Returns the path from `directory` to this place, or `None` if it is not below `directory`.
+    /// Returns this path relative to `directory`, or `None` if it is outside `directory`.
     pub(super) fn path_from(&self, directory: &Self) -> Option<&str> {
         if self.tree != directory.tree {
             return None;
@@ -69,17 +67,17 @@ impl TreePlace {
     }
 }
 
-/// All files below a directory, in any tree.
+/// A directory tree on disk, in git or in memory.
 pub(super) struct ImportTree {
     pub(super) files: FileTree,
-    /// The directory. On disk, this is an absolute path. Elsewhere, it is empty.
+    /// The root directory: an absolute path for trees on disk, and empty otherwise.
     pub(super) top: PathBuf,
     /// The working directory, if paths are shown relative to it.
     working_directory: Option<PathBuf>,
 }
 
 impl ImportTree {
-    /// Returns the tree of all files in memory, in a commit or in the git index.
+    /// Wraps an entire in-memory tree, commit or git index.
     pub(super) fn whole(files: FileTree) -> Self {
         Self {
             files,
@@ -88,8 +86,8 @@ impl ImportTree {
         }
     }
 
-    /// Returns the tree below the directory `top`. Its paths are shown relative to the working
-    /// directory if the path that the user typed is relative.
+    /// Creates a tree rooted at `top`. If the user's `typed_path` is relative, paths are displayed
+    /// relative to the working directory.
     pub(super) fn on_disk(top: PathBuf, typed_path: &Path) -> Self {
         let working_directory = if typed_path.is_absolute() {
             None
@@ -103,18 +101,18 @@ impl ImportTree {
         }
     }
 
-    /// Turns a path from the top into the path with which the file is read and shown.
+    /// Converts a root-relative path to the path used for reading and display.
     pub(super) fn path_to_read(&self, file: &str) -> PathBuf {
         match &self.working_directory {
-            // This is the usual case, and much faster than the general one.
+            // Fast path for the common case.
             Some(directory) if directory.as_os_str() == self.top => file.into(),
             Some(directory) => relative_to(directory, &self.top.join(file)),
             None => self.top.join(file),
         }
     }
 
-    /// Returns the path from the top to a file or directory, with `/` as the separator. Returns
-    /// `None` if it is outside of the tree, or if its path is not UTF-8.
+    /// Converts `path` to a `/`-separated path relative to the root. Returns `None` if it is
+    /// outside the tree or not UTF-8.
     pub(super) fn path_from_top(&self, path: &Path) -> Option<Arc<str>> {
         let relative = if self.files.is_disk() {
             path_below(&self.top, path)?

@@ -1,20 +1,19 @@
-//! Decides which declarations of two schemas are versions of each other. Nothing else does.
+//! Matches declarations between two versions of a schema. All matching decisions are made here.
 //!
-//! Two messages or enums are versions of each other if:
+//! Two messages or enums match if any of the following holds:
 //!
 //! - they have the same full name (`trees/names`);
-//! - they have the same simple name, and also the same file, or a package most of which was renamed
+//! - they have the same simple name, and either share a file or moved with most of their package
 //!   (`trees/moves`);
-//! - their file moved, and kept its base name and most of its types (`trees/moved_files`);
-//! - they have the same simple name, and a field or method uses first one and then the other
-//!   (`uses`);
-//! - one took the place of the other in a field, and kept most of its members (`uses`).
+//! - their file moved, keeping its base name and most of its types (`trees/moved_files`);
+//! - they have the same simple name, and a field or method switched from one to the other (`uses`);
+//! - one replaced the other in a field and kept most of its members (`uses`).
 //!
-//! Their members are then compared as if nothing had moved. Anything else is removed and added. If
-//! a field uses such a type instead of another, the two are compared by their structure.
+//! Members of matched types are compared as if nothing had moved. Any other type is treated as
+//! removed or added. If a field switches between unmatched types, they are compared structurally.
 //!
-//! Start at [`Matching::of_files`] in `trees`, or at [`Matching::of_roots`] in `roots`. `members`
-//! pairs what is inside two types.
+//! The entry points are [`Matching::of_files`] in `trees` and [`Matching::of_roots`] in `roots`.
+//! `members` pairs the members of matched types.
 
 mod places;
 mod members;
@@ -37,45 +36,43 @@ use scopes::omissible_scopes;
 use super::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for};
 use crate::model::OldNew;
 
-/// The declarations of an old and a new schema that belong together, and those that do not.
+/// The matched and unmatched declarations of an old and a new schema.
 #[derive(Debug)]
 pub struct Matching<'p> {
-    /// Both schemas.
     pub pools: OldNew<&'p Pool>,
-    /// The root messages, if only they are compared, with what they reach. Then there are no files
-    /// and services, and no type counts as added or removed.
+    /// The root messages, if the comparison is limited to types reachable from them. In that case,
+    /// files and services are not matched and no type is reported as added or removed.
     pub roots: Option<OldNew<MessageId>>,
-    /// The files that both versions have.
+    /// Files present in both versions.
     pub files: Vec<OldNew<FileId>>,
-    /// The services that both versions have.
+    /// Services present in both versions.
     pub services: Vec<OldNew<ServiceId>>,
-    /// The methods that both versions have.
+    /// Methods present in both versions.
     pub methods: Vec<OldNew<ElementId>>,
-    /// The declarations that only the old version has, except those inside other ones and the
-    /// members of types. Each comes with the service or file that now lacks it, if there is one.
+    /// Declarations present only in the old version. Excludes members of types and anything nested
+    /// in another removed declaration.
     pub removed: Vec<Removal>,
-    /// The same for the new version.
+    /// Like `removed`, but for the new version.
     pub added: Vec<ElementId>,
-    /// Whether some declarations were not matched, because too many have the same name.
     is_incomplete: bool,
     shared_pools: OldNew<&'p Arc<Pool>>,
     places: Places<'p>,
     types: TypePairs,
-    /// The result of [`omissible_scopes`], once it was needed.
+    /// The lazily computed result of [`omissible_scopes`].
     omissible_scopes: OnceLock<HashSet<String>>,
 }
 
-/// Why a matching says less than it should.
+/// The reason a matching is incomplete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IncompleteMatching {
-    /// Some declarations were not matched, because too many have the same name.
+    /// Too many declarations share a name, so some were not matched.
     TooManyNames,
-    /// The old version has messages or services, but nothing has a counterpart. So the two are
-    /// probably different schemas.
+    /// The old version has messages or services, but nothing matched. The inputs are probably
+    /// unrelated schemas.
     NothingInCommon,
 }
 
-/// A declaration that is gone.
+/// A removed declaration.
 #[derive(Clone, Copy, Debug)]
 pub struct Removal {
     /// The declaration in the old version.
@@ -90,13 +87,13 @@ impl<'p> Matching<'p> {
         self.shared_pools
     }
 
-    /// Returns the messages and enums that the schemas declare in both versions.
+    /// Returns the messages and enums declared in both versions.
     pub fn declared_types(&self) -> &[OldNew<Target>] {
         &self.types.declared
     }
 
-    /// Returns the types that these use or extend in both versions, but that are declared
-    /// elsewhere: in an import, or in another copy of a file. Both have the same full name.
+    /// Returns the types that are used or extended in both versions but declared in an import or in
+    /// another copy of a file. Both sides of a pair have the same full name.
     pub fn used_types(&self) -> &[OldNew<Target>] {
         &self.types.used
     }
@@ -107,16 +104,16 @@ impl<'p> Matching<'p> {
         all.copied()
     }
 
-    /// Whether two types are among the [compared ones](Self::compared_types), or are left out on
-    /// purpose, as the well-known types are.
+    /// Whether a pair of types is either [compared](Self::compared_types) or deliberately ignored,
+    /// like the well-known types.
     pub fn accounts_for(&self, types: OldNew<Target>) -> bool {
         self.types.contains(types) || self.is_same_ignored_type(types)
     }
 
-    /// Whether two messages or enums are versions of each other.
+    /// Whether two messages or enums are versions of the same type.
     ///
-    /// If a type is in a missing import, its name is all that is known. That name may lack the
-    /// start of its package, and may be that of a message or of an enum.
+    /// A type from a missing import is known only by name. The name can be partially qualified, and
+    /// can refer to either a message or an enum.
     pub fn are_versions(&self, types: OldNew<Target>) -> bool {
         if self.types.contains(types) {
             return true;
@@ -137,7 +134,7 @@ impl<'p> Matching<'p> {
         names.old == names.new && types.are_same_kind()
     }
 
-    /// Returns the members of two types that may differ, each with its other version if it has one.
+    /// Returns the members that may have changed, each with its counterpart, if any.
     pub fn member_pairs<'m>(
         &self,
         members: &'m OldNew<Members<'p>>,
@@ -150,19 +147,19 @@ impl<'p> Matching<'p> {
         self.places.are_unrelated_extensions(fields)
     }
 
-    /// Whether two files are the same one, although their names may differ.
+    /// Whether two files are versions of the same file, possibly under different names.
     pub fn is_same_place(&self, files: OldNew<FileId>) -> bool {
         self.places.is_same(files)
     }
 
-    /// Returns how much is reported about a declaration, which one version may lack.
+    /// Returns the coverage of a declaration, which can be absent from one version.
     pub fn coverage(&self, declarations: OldNew<Option<ElementId>>) -> Coverage {
         let files = self.pools.zip(declarations);
         let files = files.map(|(pool, declaration)| declaration.map(|id| pool.file(id)));
         self.places.coverage(files)
     }
 
-    /// Returns why the matching says less than it should, if it does.
+    /// Returns the reason the matching is incomplete, if any.
     pub fn incomplete(&self) -> Option<IncompleteMatching> {
         if self.is_incomplete {
             return Some(IncompleteMatching::TooManyNames);
@@ -181,8 +178,8 @@ impl<'p> Matching<'p> {
         None
     }
 
-    /// Whether a name that cannot be resolved may mean the same as a longer one. A file can only
-    /// leave out parts of its own package: `Status` is not `google.rpc.Status` in `shop`.
+    /// Whether the unresolved name `short` could refer to `long`. A file can only omit components
+    /// of its own package, so `Status` cannot mean `google.rpc.Status` in `shop`.
     fn may_abbreviate(&self, short: &str, long: &str) -> bool {
         if !is_short_for(short, long) {
             return false;

@@ -1,22 +1,22 @@
-//! The pairs of messages and enums that were matched so far.
+//! Storage for matched messages and enums.
 
 use foldhash::HashSet;
 
 use crate::lang::protobuf::schema::{Pool, Target};
 use crate::model::OldNew;
 
-/// Pairs of types, in a form that quickly tells whether two types are one.
+/// A set of type pairs with fast membership tests.
 #[derive(Debug)]
 pub(super) struct TypePairs {
     /// See [`Matching::declared_types`](super::Matching::declared_types).
     pub(super) declared: Vec<OldNew<Target>>,
     /// See [`Matching::used_types`](super::Matching::used_types).
     pub(super) used: Vec<OldNew<Target>>,
-    /// For each message of the new version and then each enum, the first old type that it was
-    /// paired with. This is asked for every field, and a list is faster than a set.
+    /// The first old type paired with each new type, indexed by messages and then enums. This is
+    /// queried for every field, and a `Vec` is faster than a set.
     predecessors: Vec<Option<Target>>,
     new_message_count: usize,
-    /// The pairs whose new type was already in another one.
+    /// Additional pairs for new types that already have a predecessor.
     further: HashSet<OldNew<Target>>,
 }
 

@@ -1,5 +1,4 @@
-//! What the files of two versions are to the comparison: which are the same, and how much is
-//! reported about what they declare.
+//! File identity across versions, and how much to report for each file.
 
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::link::import_root;
@@ -10,9 +9,9 @@ use crate::wording::simple_name;
 /// How much is reported about the declarations of a file, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Coverage {
-    /// The file comes with Protobuf, so its version depends on the compiler.
+    /// The file ships with Protobuf, so its version depends on the compiler.
     Nothing,
-    /// The file is imported from someone else. Only what affects readers matters.
+    /// The file is a third-party import. Only changes that affect readers are reported.
     OnlyReadability,
     /// The file belongs to the project.
     Everything,
@@ -22,16 +21,15 @@ pub enum Coverage {
 #[derive(Debug)]
 pub(super) struct Places<'p> {
     pools: OldNew<&'p Pool>,
-    /// `None` if root messages are compared, for which the names of files mean nothing.
+    /// `None` when comparing root messages, where file names are irrelevant.
     sets: Option<OldNew<&'p FileSet>>,
-    /// The coverage of each file.
     coverages: OldNew<Vec<Coverage>>,
 }
 
 impl<'p> Places<'p> {
-    /// Decides for each file of two inputs, and of their imports, how much is reported about it.
+    /// Computes the coverage of every file in both inputs, including imports.
     pub(super) fn of_files(sets: OldNew<&'p FileSet>) -> Self {
-        // Someone who checks nothing but the well-known files does want to hear about them.
+        // If the input consists only of well-known files, the user clearly wants them checked.
         let reports_well_known = has_only_well_known_files(sets.new);
 
         let coverages = sets.map(|files| {
@@ -69,7 +67,7 @@ impl<'p> Places<'p> {
         }
     }
 
-    /// Returns the coverage of a declaration that is in these files. The higher one counts.
+    /// Returns the higher of the two files' coverages.
     pub(super) fn coverage(&self, files: OldNew<Option<FileId>>) -> Coverage {
         let sides = self.coverages.as_ref().zip(files);
         let OldNew { old, new } = sides.map(|(coverages, file)| match file {
@@ -79,13 +77,13 @@ impl<'p> Places<'p> {
         old.max(new)
     }
 
-    /// Whether two files are the same one, although their names may differ.
+    /// Whether two files are versions of the same file, possibly under different names.
     pub(super) fn is_same(&self, ids: OldNew<FileId>) -> bool {
         let Some(sets) = self.sets else {
             return true;
         };
 
-        // A single file may have any name.
+        // The name of a single-file input is irrelevant.
         if sets.old.is_tree != sets.new.is_tree {
             return true;
         }
@@ -98,14 +96,14 @@ impl<'p> Places<'p> {
             return true;
         }
 
-        // The names in a descriptor set start at an import directory, which may be anywhere in a
-        // tree of sources.
+        // Names in a descriptor set are relative to an import directory, which can be anywhere in a
+        // source tree.
         let is_mixed = sets.old.has_sources() != sets.new.has_sources();
         is_mixed && (ends_with_path(old, new) || ends_with_path(new, old))
     }
 
-    /// Whether two fields are extensions that only share a number. Files that know nothing of each
-    /// other often pick the same one.
+    /// Whether two fields are extensions that share only a number. Unrelated files often pick the
+    /// same extension number.
     pub(super) fn are_unrelated_extensions(&self, ids: OldNew<ElementId>) -> bool {
         let Some(OldNew { old, new }) = self.pools.fields(ids) else {
             return false;
@@ -120,8 +118,8 @@ impl<'p> Places<'p> {
     }
 }
 
-/// Whether an input consists of files that come with Protobuf, such as `timestamp.proto`, and of
-/// nothing else. If some of its files were not read, that is not known.
+/// Whether an input consists solely of files that ship with Protobuf, such as `timestamp.proto`.
+/// Returns `false` if any files were not read.
 fn has_only_well_known_files(files: &FileSet) -> bool {
     let own_files = files.own_files();
     !own_files.is_empty()
@@ -129,8 +127,8 @@ fn has_only_well_known_files(files: &FileSet) -> bool {
         && own_files.iter().all(|id| files.pool()[*id].is_well_known())
 }
 
-/// Returns the coverage of a file by who can edit it. That is the user for the files of the input,
-/// and also for imported sources, unless they are in a directory for tests or third parties.
+/// Returns a file's coverage based on who owns it. The user owns all input files, plus any imported
+/// sources outside test and third-party directories.
 fn coverage_by_owner(files: &FileSet, id: FileId) -> Coverage {
     if files.is_own(id) {
         return Coverage::Everything;
@@ -142,13 +140,13 @@ fn coverage_by_owner(files: &FileSet, id: FileId) -> Coverage {
     }
 }
 
-/// Returns the name of a file without the directories above those of its package.
+/// Returns a file's name relative to the import root implied by its package.
 fn import_path(file: &File) -> &str {
     let root_length = import_root(&file.name, &file.package).map_or(0, str::len);
     file.name[root_length..].trim_start_matches('/')
 }
 
-/// Whether the name of `file` is some directories, followed by the name of `end`.
+/// Whether the name of `file` is the name of `end` with extra leading directories.
 fn ends_with_path(file: &File, end: &File) -> bool {
     let directories = file.name.strip_suffix(&*end.name);
     directories.is_some_and(|directories| directories.ends_with('/'))

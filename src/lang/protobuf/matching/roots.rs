@@ -1,4 +1,4 @@
-//! Matches two root messages, and the types that they reach.
+//! Matches two root messages and the types reachable from them.
 
 use std::sync::OnceLock;
 
@@ -14,7 +14,7 @@ use crate::model::OldNew;
 use crate::wording::simple_name;
 
 impl<'p> Matching<'p> {
-    /// Matches two root messages, whatever their names are, and the types that they reach.
+    /// Matches two root messages, regardless of name, and the types reachable from them.
     pub fn of_roots(schemas: OldNew<&'p Schema>) -> Self {
         let pools = schemas.map(|schema| &**schema.pool());
         let roots = schemas.map(Schema::root);
@@ -30,7 +30,7 @@ impl<'p> Matching<'p> {
         };
         search.add(roots.map(Target::Message));
 
-        // A type is compared even if other fields lead to it now.
+        // Compare a type even if it is now reached through different fields.
         for types in pairs_by_full_name(pools, &reached) {
             search.follow_names(types);
         }
@@ -54,7 +54,7 @@ impl<'p> Matching<'p> {
     }
 }
 
-/// Pairs those of some old and new `types` that have the same full name.
+/// Pairs old and new `types` by full name.
 fn pairs_by_full_name(pools: OldNew<&Pool>, types: &OldNew<Vec<Target>>) -> Vec<OldNew<Target>> {
     let old_by_name: HashMap<Option<&str>, Target> = types
         .old
@@ -71,8 +71,8 @@ fn pairs_by_full_name(pools: OldNew<&Pool>, types: &OldNew<Vec<Target>>) -> Vec<
     pairs
 }
 
-/// Returns those of some `types` of a `pool` whose names the `other` pool lacks. Only they can have
-/// been moved or renamed.
+/// Returns the `types` in `pool` whose names do not appear in `other`. These are the only
+/// candidates for a move or rename.
 fn missing_from(other: &Pool, pool: &Pool, types: &[Target]) -> HashSet<Target> {
     let other_names: HashSet<&str> = other.type_names().collect();
 
@@ -91,11 +91,11 @@ fn missing_from(other: &Pool, pool: &Pool, types: &[Target]) -> HashSet<Target> 
     missing
 }
 
-/// Returns the full name that the root message of the new files had in the old ones, which have no
-/// message called `root`.
+/// Returns the previous full name of `root`, for use when the old files have no message by that
+/// name.
 ///
-/// Users say that both versions have this root, so less evidence is needed than for other messages.
-/// If the matching finds no counterpart, it is the only message that is left as a possibility.
+/// The user has stated that both versions contain this root, so it needs less evidence than other
+/// messages. If normal matching fails, this falls back to the only remaining candidate.
 pub fn former_root(files: OldNew<&FileSet>, root: &str) -> Option<String> {
     let matching = Matching::of_files(files, &PackageHistory::default());
     let pools = matching.pools;
@@ -117,8 +117,8 @@ pub fn former_root(files: OldNew<&FileSet>, root: &str) -> Option<String> {
     Some(pools.old[former].name.to_string())
 }
 
-/// Returns the one among the `removed` messages that must have become the message called `root`.
-/// Returns `None` if none or several can have.
+/// Returns the `removed` message that became `root`, or `None` unless there is exactly one
+/// candidate.
 fn only_possible_root(
     pools: OldNew<&Pool>,
     removed: &[MessageId],
@@ -137,8 +137,8 @@ fn only_possible_root(
     possible.into_iter().exactly_one().ok()
 }
 
-/// Returns those of some `old_messages` that look like the new message called `root`: no other
-/// message uses either of the two, and the new one has all field numbers of the old one.
+/// Returns the `old_messages` that resemble the new `root`: neither message is used by another, and
+/// `root` keeps all the old field numbers.
 fn messages_like_root(
     pools: OldNew<&Pool>,
     old_messages: &[MessageId],
@@ -161,7 +161,7 @@ fn messages_like_root(
     similar
 }
 
-/// Returns the messages that another message uses.
+/// Returns the messages used by at least one other message.
 fn used_messages(pool: &Pool) -> HashSet<MessageId> {
     let mut used = HashSet::default();
     for user in pool.message_ids() {

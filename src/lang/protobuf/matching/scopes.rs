@@ -1,15 +1,15 @@
-//! What a file can leave out of the name of a type from a missing import.
+//! The scopes a file can omit when naming a type from a missing import.
 
 use foldhash::HashSet;
 
 use crate::lang::protobuf::schema::Pool;
 use crate::model::OldNew;
 
-/// How many parts of a package are looked at. Real packages have far fewer.
+/// The maximum number of package components considered. Real packages have far fewer.
 const MAX_PARTS: usize = 16;
 
-/// Returns all runs of parts of the packages of the files that lack an import, each with a dot at
-/// its end. For `shop.v1`, these are `shop.`, `shop.v1.` and `v1.`.
+/// Returns every contiguous run of package components, with a trailing dot, for each file with a
+/// missing import. `shop.v1` yields `shop.`, `shop.v1.` and `v1.`.
 pub(super) fn omissible_scopes(pools: OldNew<&Pool>) -> HashSet<String> {
     let mut packages = HashSet::default();
     for file in pools.old.files.iter().chain(&pools.new.files) {

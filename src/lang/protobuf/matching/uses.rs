@@ -1,7 +1,7 @@
-//! Follows the fields of matched messages to the types that they use.
+//! Follows the fields of matched messages to the types they use.
 //!
-//! This finds the imported types that matter. It is also the best evidence that a type was moved or
-//! renamed: a field that used the one that is gone now uses one that is new.
+//! This discovers the relevant imported types. It also provides the strongest evidence of a move or
+//! rename: a field that switched from a removed type to an added one.
 
 use foldhash::HashSet;
 
@@ -12,21 +12,20 @@ use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Target};
 use crate::model::OldNew;
 use crate::wording::simple_name;
 
-/// How many members are looked at to recognize renamed types. Beyond that, a type counts as
-/// replaced by another one, and the two are compared by their structure.
+/// The maximum number of members examined to detect renamed types. Past this limit, types are
+/// treated as replaced and compared structurally.
 const MAX_MEMBERS: usize = 2_000_000;
 
-/// Grows a set of pairs until no field leads to another one.
+/// Grows a set of type pairs by following fields until it reaches a fixed point.
 pub(super) struct UseSearch<'s, 'p> {
     pub(super) pairs: TypePairs,
-    /// The types that have no counterpart yet, and that may have been moved or renamed.
+    /// Unmatched types that may have been moved or renamed.
     pub(super) unmatched: OldNew<HashSet<Target>>,
     pools: OldNew<&'p Pool>,
     places: &'s Places<'p>,
-    /// How many of the declared and of the used pairs have been followed.
+    /// The number of declared and used pairs followed so far.
     followed_declared: usize,
     followed_used: usize,
-    /// What is left of [`MAX_MEMBERS`].
     members_left: usize,
 }
 
@@ -43,15 +42,14 @@ impl<'s, 'p> UseSearch<'s, 'p> {
         }
     }
 
-    /// Adds two types that are versions of each other for another reason.
+    /// Records a pair of types that is already known to match.
     pub(super) fn add(&mut self, types: OldNew<Target>) {
         self.unmatched.old.remove(&types.old);
         self.unmatched.new.remove(&types.new);
         self.pairs.add_declared(types);
     }
 
-    /// Follows the fields of all pairs that have not been followed yet, and of those that this
-    /// finds.
+    /// Follows the fields of all pending pairs, including pairs discovered along the way.
     pub(super) fn follow_fields(&mut self) {
         while let Some(types) = self.next_to_follow() {
             if let Some(messages) = types.map(Target::message).both() {
@@ -73,7 +71,7 @@ impl<'s, 'p> UseSearch<'s, 'p> {
     fn follow_fields_of(&mut self, ids: OldNew<MessageId>) {
         let pools = self.pools;
 
-        // Many messages use no other type, and pairing their members would lead nowhere.
+        // Many messages have only scalar fields, so there is no point in pairing their members.
         let new_fields = &pools.new[pools.new.with_extensions(ids.new)].fields;
         if new_fields
             .iter()
@@ -92,8 +90,7 @@ impl<'s, 'p> UseSearch<'s, 'p> {
         }
     }
 
-    /// Looks at the types of a field in its two versions, and pairs them if they are versions of
-    /// each other.
+    /// Pairs a field's old and new types if they are versions of the same type.
     fn follow_field(&mut self, types: OldNew<Target>) {
         self.follow_names(types);
         if self.are_unmatched(types) && self.keeps_most_members(types) {
@@ -101,8 +98,7 @@ impl<'s, 'p> UseSearch<'s, 'p> {
         }
     }
 
-    /// Pairs the types that something uses in its two versions, if their names show that they are
-    /// versions of each other.
+    /// Pairs the old and new types at a use site if their names match.
     pub(super) fn follow_names(&mut self, types: OldNew<Target>) {
         if self.pairs.contains(types) || !types.are_same_kind() {
             return;
@@ -126,7 +122,7 @@ impl<'s, 'p> UseSearch<'s, 'p> {
             && types.are_same_kind()
     }
 
-    /// Whether both types are completely known, and anything is reported about them.
+    /// Whether both types are fully known and not excluded from reporting.
     fn has_members_to_compare(&self, types: OldNew<Target>) -> bool {
         let Some(declarations) = types.map(ElementId::from_target).both() else {
             return false;

@@ -19,24 +19,23 @@ use crate::lang::protobuf::schema::{ElementId, FileFormat, Pool};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten_value;
 
-/// The options that differ, by name, each with its values as they are shown.
+/// Maps the name of each changed option to its formatted values.
 type ChangedOptions = BTreeMap<String, OldNew<Option<String>>>;
 
-/// The statements that set options, in both versions. In a descriptor, these are encoded records.
+/// The option statements in both versions. In a descriptor, these are encoded records.
 type OptionStatements<'p> = OldNew<Vec<WrittenOption<'p>>>;
 
-/// Returns a change for each option that has another value in the new version of a declaration,
-/// sorted by name. Options that declarations have as attributes, such as `deprecated`, are not
-/// among them.
+/// Returns the option changes between two versions of a declaration, sorted by name. Options
+/// modeled as attributes, such as `deprecated`, are excluded.
 ///
-/// Each feature is an option: `features.(pb.go).api_level`. The options of extension ranges belong
-/// to their message: `extensions.declaration`.
+/// Each feature is treated as a separate option (`features.(pb.go).api_level`). Extension range
+/// options are attributed to their message (`extensions.declaration`).
 pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Change> {
     let options = pools.zip(declarations).map(|(pool, id)| pool.options(id));
     if options.old == options.new {
         return Vec::new();
     }
-    // Only a version that has options knows for which kind of declaration they are.
+    // The target is only recorded if a version has options.
     let Some(target) = options.new.target().or(options.old.target()) else {
         return Vec::new();
     };
@@ -45,8 +44,8 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
     let statements: OptionStatements<'_> = options.map(|options| options.list().iter().collect());
     let mut differing = comparison.compare(&statements);
 
-    // Compilers leave the options of extension ranges out of descriptors. Next to a source, they
-    // would all seem to be added or removed.
+    // Compilers strip extension range options from descriptors, so comparing against source would
+    // report them all as added or removed.
     if !comparison.mixes_source_and_descriptor() {
         differing.extend(compare_extension_ranges(pools, declarations, &statements));
     }
@@ -59,7 +58,7 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
     changes
 }
 
-/// Two versions of a declaration, or of an extension range in it, whose options are compared.
+/// Compares the options on two versions of a declaration or extension range.
 struct OptionComparison<'p> {
     places: OldNew<OptionPlace<'p>>,
     formats: OldNew<FileFormat>,
@@ -71,8 +70,8 @@ impl<'p> OptionComparison<'p> {
         let versions = pools.zip(declarations);
         let formats = versions.map(|(pool, id)| pool[pool.file(id)].format);
 
-        // Both descriptors are read with the same definitions, so that an option does not change
-        // because its extension was renamed, or because only one of the sets has it.
+        // Decode both descriptors with the same definitions. Otherwise, an option would appear to
+        // change when its extension is renamed or is missing from one set.
         let mut definitions = OptionDefinitions::known(target);
         if formats.old == FileFormat::Descriptor && formats.new == FileFormat::Descriptor {
             definitions.add_declared(pools.new, target);
@@ -94,7 +93,7 @@ impl<'p> OptionComparison<'p> {
         self.formats.old != self.formats.new
     }
 
-    /// Compares all options, except those of extension ranges.
+    /// Compares all options except those on extension ranges.
     fn compare(&self, statements: &OptionStatements<'p>) -> ChangedOptions {
         let mut changed = ChangedOptions::new();
         for (name, statements) in self.group_by_name(statements) {
@@ -117,7 +116,8 @@ impl<'p> OptionComparison<'p> {
         changed
     }
 
-    /// Whether only one version sets an option of a file, to the value that the other one implies.
+    /// Whether a file option is set in only one version, and matches the implied value in the
+    /// other.
     fn spells_out_implied_value(&self, name: &str, values: &OldNew<Vec<OptionValue>>) -> bool {
         let (written, unset) = match (&values.old[..], &values.new[..]) {
             ([value], []) => (value, self.places.new),
@@ -128,7 +128,7 @@ impl<'p> OptionComparison<'p> {
         implied_value(name, file).is_some_and(|implied| written.text() == Some(&implied))
     }
 
-    /// Sorts statements or records by the option that they set.
+    /// Groups statements or records by option name.
     fn group_by_name(
         &self,
         statements: &OptionStatements<'p>,
@@ -139,7 +139,7 @@ impl<'p> OptionComparison<'p> {
             _ => name_of(option, &self.definitions),
         };
 
-        // The new version comes first, so that its spellings become the names.
+        // Process the new version first, so that its spellings become canonical.
         let mut by_name: BTreeMap<String, OptionStatements<'p>> = BTreeMap::new();
         for &option in &statements.new {
             if let Some(name) = name_in(self.places.new, option) {
@@ -154,12 +154,12 @@ impl<'p> OptionComparison<'p> {
         by_name
     }
 
-    /// Compares the features that at least one version sets, by their effective values: a version
-    /// that does not set a feature inherits it. `feature_sets` are the values of `features`.
+    /// Compares the effective (explicit or inherited) value of each feature set by either version.
+    /// `feature_sets` holds the values of the `features` option.
     fn compare_features(&self, feature_sets: OldNew<Vec<OptionValue>>) -> ChangedOptions {
         let written = feature_sets.map(features::split);
         let names: BTreeSet<&String> = written.old.keys().chain(written.new.keys()).collect();
-        // Reading the enclosing declarations is slow, and only needed if a version lacks a feature.
+        // Parsing the enclosing options is slow, so defer it until a feature is inherited.
         let inherited = self.places.map(|place| {
             LazyCell::new(move || InheritedFeatures::of(place.pool, place.declaration))
         });
@@ -182,7 +182,7 @@ impl<'p> OptionComparison<'p> {
         changed
     }
 
-    /// Whether a feature is compared here. `written` has its values in the versions that set it.
+    /// Whether a feature should be compared as an option. `written` holds its explicit values.
     fn is_compared_feature(&self, name: &str, written: OldNew<Option<&Vec<OptionValue>>>) -> bool {
         let are_resolved =
             has_resolved_features(self.places.old) && has_resolved_features(self.places.new);
@@ -202,8 +202,8 @@ impl<'p> OptionComparison<'p> {
     }
 }
 
-/// Whether the linker has turned the features of a declaration into attributes. For a field, that
-/// needs its type, which may be from a missing import.
+/// Whether the linker resolved a declaration's features into attributes. This is impossible for a
+/// field whose type comes from a missing import.
 fn has_resolved_features(place: OptionPlace<'_>) -> bool {
     let Some(field) = place.pool.field(place.declaration) else {
         return place.target == OptionTarget::Enum;
@@ -214,10 +214,10 @@ fn has_resolved_features(place: OptionPlace<'_>) -> bool {
         .is_none_or(|id| !place.pool.is_unknown(id))
 }
 
-/// Compares the options of the extension ranges of a message.
+/// Compares the options on a message's extension ranges.
 ///
-/// Ranges are paired by the numbers at which they start. The changes of one option in all ranges
-/// are joined, and each value says where it applies: `from 100: UNVERIFIED; from 200: DECLARATION`.
+/// Ranges are paired by start number. Changes to the same option are joined across ranges, with
+/// each value labeled by its range: `from 100: UNVERIFIED; from 200: DECLARATION`.
 fn compare_extension_ranges<'p>(
     pools: OldNew<&'p Pool>,
     messages: OldNew<ElementId>,
@@ -245,7 +245,7 @@ fn compare_extension_ranges<'p>(
     changed
 }
 
-/// Adds the value that an option has in one extension range to those of the earlier ranges.
+/// Appends an option's value for one extension range to `shown`.
 fn append_range_value(shown: &mut Option<String>, starts: &str, value: &str) {
     let shown = shown.get_or_insert_default();
     if !shown.is_empty() {
@@ -254,7 +254,7 @@ fn append_range_value(shown: &mut Option<String>, starts: &str, value: &str) {
     shown.extend(["from ", starts, ": ", value]);
 }
 
-/// Picks the options of extension ranges from those of a message, by the starts of the ranges.
+/// Extracts a message's extension range options, grouped by range start.
 fn group_by_range<'p>(
     statements: &OptionStatements<'p>,
 ) -> BTreeMap<&'p str, OptionStatements<'p>> {
@@ -280,7 +280,7 @@ fn group_by_range<'p>(
     by_range
 }
 
-/// Writes the values of an option in text format, on one line. `None` if there are none.
+/// Formats an option's values as single-line text format. Returns `None` if there are no values.
 fn show(option: &str, values: &[OptionValue]) -> Option<String> {
     let is_built_in = without_parentheses(option).is_none();
     match values {

@@ -1,7 +1,7 @@
-//! The option `features`, which is really many options.
+//! The `features` option, whose fields are treated as separate options.
 //!
-//! A declaration that does not set a feature still has a value for it: that of the declaration
-//! around it, or in the end the default of the edition.
+//! A declaration that does not set a feature inherits it from the enclosing declaration, and
+//! ultimately from the edition's defaults.
 
 use super::OptionValue;
 use super::value::ValuesByName;
@@ -10,13 +10,12 @@ use crate::lang::protobuf::descriptor::features::{
 };
 use crate::lang::protobuf::schema::{ElementId, Pool};
 
-/// The name of the option.
 pub(super) const OPTION: &str = "features";
 
-/// The feature that says which types other files can use.
+/// The feature that controls which types are visible to other files.
 pub(super) const DEFAULT_VISIBILITY: &str = "features.default_symbol_visibility";
 
-/// The features that the linker turns into attributes of fields and enums.
+/// The features that the linker resolves into field and enum attributes.
 pub(super) const RESOLVED_BY_LINKER: [&str; 7] = [
     "features.field_presence",
     "features.enum_type",
@@ -27,19 +26,19 @@ pub(super) const RESOLVED_BY_LINKER: [&str; 7] = [
     "features.(pb.java).utf8_validation",
 ];
 
-/// The features that `protoc` leaves out of descriptors, unless it is told to keep them.
+/// The features that `protoc` strips from descriptors by default.
 pub(super) const ONLY_FOR_COMPILERS: [&str; 3] = [
     "features.enforce_naming_style",
     "features.enforce_proto_limits",
     DEFAULT_VISIBILITY,
 ];
 
-/// How many bytes of options a declaration may have, and still be asked for the features that it
-/// passes on. It is read again for each declaration inside it whose features differ.
+/// The maximum size, in bytes, of an enclosing declaration's options when resolving inherited
+/// features. The options are reparsed for every nested declaration whose features differ.
 const MAX_ENCLOSING_SIZE: usize = 8 * 1024;
 
-/// Returns the defaults of a feature, each with the first edition that has it. There are none if we
-/// do not know the feature.
+/// Returns a feature's defaults, each with the edition that introduced it. The list is empty for an
+/// unknown feature.
 fn defaults(feature: &str) -> &'static [(i32, &'static str)] {
     match feature.strip_prefix("features.").unwrap_or_default() {
         "field_presence" => &[
@@ -91,8 +90,8 @@ pub(super) fn is_known(feature: &str) -> bool {
     !defaults(feature).is_empty()
 }
 
-/// Splits the values of the option into single features, with names such as `features.json_format`
-/// and `features.(pb.go).api_level`.
+/// Splits the values of `features` into individual features, with names such as
+/// `features.json_format` and `features.(pb.go).api_level`.
 pub(super) fn split(feature_sets: Vec<OptionValue>) -> ValuesByName {
     let mut features = ValuesByName::new();
     let mut add = |name: String, value| features.entry(name).or_default().push(value);
@@ -115,16 +114,17 @@ pub(super) fn split(feature_sets: Vec<OptionValue>) -> ValuesByName {
     features
 }
 
-/// The values that a declaration has for the features that it does not set.
+/// The feature values that a declaration inherits.
 pub(super) struct InheritedFeatures {
-    /// The options of the declarations around it, from the inside out.
+    /// The options of the enclosing declarations, innermost first.
     enclosing: Vec<OptionValue>,
-    /// `None` if a declaration around it is too large to be read, so that defaults may not apply.
+    /// `None` if an enclosing declaration is too large to parse, since it might override the
+    /// defaults.
     edition: Option<i32>,
 }
 
 impl InheritedFeatures {
-    /// Reads the options of the declarations around one.
+    /// Parses the options of the declarations that enclose `declaration`.
     pub(super) fn of(pool: &Pool, declaration: ElementId) -> Self {
         let mut inherited = Self {
             enclosing: Vec::new(),
@@ -144,7 +144,7 @@ impl InheritedFeatures {
         inherited
     }
 
-    /// Returns the value of a feature, if we can tell it.
+    /// Returns the inherited value of a feature, if it can be determined.
     pub(super) fn get(&self, feature: &str) -> Option<OptionValue> {
         let mut written = self.enclosing.iter().map(|options| options.get(feature));
         if let Some(value) = written.find(|value| value.is_set()) {

@@ -1,7 +1,7 @@
-//! What cannot be compared between a source and a descriptor.
+//! Detects options that cannot be compared between a source file and a descriptor.
 //!
-//! A source names an option and a descriptor numbers it, so only the options that we know have a
-//! counterpart. Compilers also leave out of descriptors what only they need.
+//! Source files identify options by name and descriptors by number, so only known options can be
+//! matched. Compilers also strip compile-time options from descriptors.
 
 use foldhash::HashMap;
 
@@ -11,8 +11,7 @@ use super::read::name_of;
 use crate::lang::protobuf::schema::{ElementId, FileFormat, FileId, Pool, WrittenOptions};
 use crate::model::OldNew;
 
-/// Whether a source is compared with a descriptor, and one of them has options that cannot be
-/// compared for that reason.
+/// Whether any options are skipped because a source file is compared with a descriptor.
 pub fn has_uncompared_options(pools: OldNew<&Pool>) -> bool {
     if !has_format(pools, FileFormat::Descriptor) || !has_format(pools, FileFormat::Source) {
         return false;
@@ -20,14 +19,15 @@ pub fn has_uncompared_options(pools: OldNew<&Pool>) -> bool {
     loses_options(pools.old, pools.new) || loses_options(pools.new, pools.old)
 }
 
-/// Whether one of the versions has a file in this format. That of the unknown types does not count.
+/// Whether either version contains a file in `format`, ignoring the placeholder file for unknown
+/// types.
 fn has_format(pools: OldNew<&Pool>, format: FileFormat) -> bool {
     let mut files = pools.old.files.iter().chain(&pools.new.files);
     files.any(|file| file.format == format && !file.name.is_empty())
 }
 
-/// Whether the visibility of two versions of a type can be compared. It cannot if a source sets a
-/// default for it, and the other version is a descriptor from which that may have been left out.
+/// Whether the visibility of two versions of a type can be compared. Returns `false` if a source
+/// file sets a default visibility that may have been stripped from the other version's descriptor.
 pub fn is_visibility_comparable(pools: OldNew<&Pool>, types: OldNew<ElementId>) -> bool {
     let files = pools.files(types);
     let (source, descriptor) = match (files.old.format, files.new.format) {
@@ -44,14 +44,14 @@ fn sets_default_visibility(options: &WrittenOptions) -> bool {
 
 /// Whether an option can be compared between a source and a descriptor.
 pub(super) fn is_portable(option: &str, definitions: &OptionDefinitions<'_>) -> bool {
-    // This one holds the options that a compiler has not turned into fields yet.
+    // `uninterpreted_option` holds options that the compiler has not resolved yet.
     option != "uninterpreted_option" && definitions.known_by_name(option).is_some()
 }
 
-/// Whether a file of `pool` has options that are not portable, and its counterpart in `other` has
-/// the other format.
+/// Whether any file in `pool` has non-portable options and a different format from its counterpart
+/// in `other`.
 fn loses_options(pool: &Pool, other: &Pool) -> bool {
-    // A source may import descriptors, but not the other way round.
+    // A source file can import descriptors, but not vice versa.
     let other_files = other.files.iter().filter(|file| !file.is_well_known());
     let formats: HashMap<&str, FileFormat> =
         other_files.map(|file| (&*file.name, file.format)).collect();
@@ -74,7 +74,7 @@ fn loses_options(pool: &Pool, other: &Pool) -> bool {
     false
 }
 
-/// Returns the options of a file and of all that it declares.
+/// Returns the options of a file and all its declarations.
 fn options_in_file(pool: &Pool, file: FileId) -> impl Iterator<Item = &WrittenOptions> {
     let declarations = pool.declarations_of(file).into_iter();
     declarations
@@ -102,7 +102,7 @@ fn are_all_portable(options: &WrittenOptions) -> bool {
         return true;
     }
 
-    // Only the value of `features` says which ones are set.
+    // `features` has to be parsed to find out which features are set.
     let values = options.read();
     !values.fields().any(|(name, _)| is_unportable_feature(name))
 }

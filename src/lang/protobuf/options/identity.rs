@@ -1,7 +1,7 @@
-//! Tells whether two declarations have options that a compiler turns into the same bytes.
+//! Checks whether the options of two declarations compile to the same bytes.
 //!
-//! That asks for more than `compare` does. An option that only spells out its default counts here,
-//! and so does a custom option that one version has in a source and the other in a descriptor.
+//! This is stricter than `compare`. It also considers options that are explicitly set to their
+//! default, and custom options when one version is a source file and the other a descriptor.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +13,12 @@ use crate::lang::protobuf::descriptor::options::WrittenOption;
 use crate::lang::protobuf::schema::{ElementId, Pool};
 use crate::model::OldNew;
 
-/// The values of the options that a declaration sets, by their field numbers.
+/// A declaration's option values, keyed by field number.
 type ValuesByNumber = BTreeMap<u32, Vec<OptionValue>>;
 
 /// Whether two versions of a declaration set the same options to the same values.
 ///
-/// The result is `false` if that cannot be told, because the definition of an option is missing.
+/// Returns `false` if a missing option definition makes this impossible to determine.
 pub fn are_identical(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> bool {
     let versions = pools.zip(declarations);
     let written = versions.map(|(pool, id)| pool.options(id));
@@ -30,8 +30,8 @@ pub fn are_identical(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> b
     values.both().is_some_and(|values| values.old == values.new)
 }
 
-/// Reads all options of a declaration, by their field numbers, which are the same in sources and
-/// descriptors. Returns `None` if an option is malformed or has no definition.
+/// Parses a declaration's options, keyed by field number so that source files and descriptors are
+/// comparable. Returns `None` if an option is malformed or has no definition.
 fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber> {
     let options = pool.options(declaration);
     let Some(target) = options.target() else {
@@ -52,7 +52,7 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
         let number = match option {
             WrittenOption::Text { name, .. } => number_of(name, place, &definitions)?,
             WrittenOption::Encoded(_) => option.record()?.number,
-            // Compilers leave the options of extension ranges out of descriptors.
+            // Compilers strip extension range options from descriptors.
             WrittenOption::InRange { .. } => continue,
         };
         parts_by_number.entry(number).or_default().push(option);
@@ -66,7 +66,7 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
     Some(values)
 }
 
-/// Returns the field number of the option that a source calls `name`.
+/// Resolves an option name in a source file to its field number.
 fn number_of(name: &str, place: OptionPlace<'_>, known: &OptionDefinitions<'_>) -> Option<u32> {
     let field = match place.extension(name) {
         Some(extension) => extension,

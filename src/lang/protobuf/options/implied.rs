@@ -1,10 +1,9 @@
-//! The values that code generators derive from a file if it does not set an option.
+//! The values that code generators derive for unset file options.
 
 use crate::lang::protobuf::descriptor::default_json_name;
 use crate::lang::protobuf::schema::File;
 
-/// Returns the value that an option has in a file that does not set it, if that follows from the
-/// package.
+/// Returns the default value of a file option, if it is derived from the package name.
 pub(super) fn implied_value(option: &str, file: &File) -> Option<String> {
     match option {
         "java_package" => Some(file.package.to_string()),

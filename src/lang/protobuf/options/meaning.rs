@@ -1,26 +1,25 @@
-//! What we know about the effect of an option, by its name.
+//! Classifies options by their effect.
 
 use super::features::{DEFAULT_VISIBILITY, RESOLVED_BY_LINKER};
 use crate::lang::protobuf::descriptor::options::{Behaviors, HTTP, without_parentheses};
 
-/// Whom a change of an option can affect.
+/// The effect of changing an option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OptionMeaning {
-    /// Nobody.
+    /// Has no effect on compatibility.
     Harmless,
-    /// It only matters through the attributes of fields and enums, which are compared on their own.
+    /// Only affects field and enum attributes, which are compared separately.
     Resolved,
-    /// Those who compile something. This says what may break, such as `Go code`.
+    /// Can break compilation. Holds a description of the affected code, such as `Go code`.
     GeneratedCode(&'static str),
-    /// It says whether a method may be retried, and called with `GET`.
+    /// Controls whether a method can be retried or called with `GET`.
     Idempotency,
-    /// It maps HTTP requests to a method.
+    /// Maps HTTP requests to a method.
     Route,
-    /// It says how clients and servers treat a field (AIP-203).
+    /// Specifies how clients and servers treat a field (AIP-203).
     Behavior,
-    /// It says which values are valid.
+    /// Constrains the set of valid values.
     Validation,
-    /// We cannot know.
     Unknown,
 }
 
@@ -31,13 +30,13 @@ const HARMLESS: [&str; 8] = [
     "features.enforce_naming_style",
     "features.enforce_proto_limits",
     "java_generate_equals_and_hash",
-    // Fields have its effect as an attribute.
+    // Already modeled as a field attribute.
     "java_string_check_utf8",
     "lazy",
     "unverified_lazy",
 ];
 
-/// The packages of options that only end up in documentation.
+/// Packages whose options only affect documentation.
 const DOCUMENTATION_PACKAGES: [&str; 5] = [
     "gnostic.openapi.v3.",
     "grpc.gateway.protoc_gen_openapiv2.options.",
@@ -46,8 +45,8 @@ const DOCUMENTATION_PACKAGES: [&str; 5] = [
     "openapi.v3.",
 ];
 
-/// Returns what a change of an option means. `option` is the name of its property, such as
-/// `go_package`, `(acme.auth)` or `features.(pb.go).api_level`.
+/// Classifies an option by its property name, such as `go_package`, `(acme.auth)` or
+/// `features.(pb.go).api_level`.
 pub fn meaning(option: &str) -> OptionMeaning {
     if HARMLESS.contains(&option) {
         return OptionMeaning::Harmless;
@@ -67,7 +66,8 @@ pub fn meaning(option: &str) -> OptionMeaning {
         | "(validate.required)"
         | "(validate.disabled)"
         | "(validate.ignored)" => OptionMeaning::Validation,
-        // It defines a rule, so it affects the fields that use the rule, and not its own.
+        // This defines a rule, so it affects the fields that use the rule rather than the annotated
+        // field.
         "(buf.validate.predefined)" => OptionMeaning::Unknown,
         _ if option.starts_with("(buf.validate.") => OptionMeaning::Validation,
         _ if is_documentation(option) => OptionMeaning::Harmless,
@@ -84,7 +84,7 @@ fn is_documentation(option: &str) -> bool {
         .any(|package| name.starts_with(package))
 }
 
-/// Returns whose code may stop compiling if an option changes.
+/// Describes the code that may stop compiling if `option` changes.
 fn affected_code(option: &str) -> Option<&'static str> {
     match option {
         "ctype" | "(pb.file.cpp)" => return Some("C++ code"),
@@ -94,7 +94,7 @@ fn affected_code(option: &str) -> Option<&'static str> {
         _ => {}
     }
 
-    // All others start with their language: `go_package`, `features.(pb.go).api_level`.
+    // The remaining options have a language prefix: `go_package`, `features.(pb.go).api_level`.
     let (language, _) = match option.strip_prefix("features.(pb.") {
         Some(feature) => feature.split_once(')')?,
         None => option.split_once('_')?,

@@ -1,20 +1,20 @@
-//! Reads options, and compares them by value.
+//! Parses options and compares them by value.
 //!
-//! Declarations keep their options as they were written. Only where those bytes differ does
-//! [`changes`] read them, into values that are the same for all spellings, and for sources and
-//! descriptors. [`meaning()`] says what we know about the effect of an option.
+//! Declarations store their options unparsed. If the raw bytes differ, [`changes`] parses them into
+//! normalized values that are independent of spelling and file format. [`meaning()`] classifies an
+//! option by its effect.
 //!
 //! | file | contents |
 //! |---|---|
-//! | `compare` | the changes between two versions of a declaration; start here |
-//! | `read` | from bytes to values |
-//! | `value` | looks into values, and prints them |
-//! | `definitions` | the names, numbers and types of options |
-//! | `names` | the spellings of the name of a custom option |
-//! | `features` | features, and the values that declarations inherit |
-//! | `implied` | the values that follow from the package of a file |
-//! | `formats` | what cannot be compared between a source and a descriptor |
-//! | `identity` | whether two versions would be compiled to the same bytes |
+//! | `compare` | changes between two versions of a declaration; start here |
+//! | `read` | parsing bytes into values |
+//! | `value` | value accessors and formatting |
+//! | `definitions` | option names, numbers and types |
+//! | `names` | name resolution for custom options |
+//! | `features` | features and their inheritance |
+//! | `implied` | defaults derived from the package name |
+//! | `formats` | limits on comparing a source file with a descriptor |
+//! | `identity` | whether two versions compile to the same bytes |
 
 mod value;
 mod definitions;
@@ -36,8 +36,8 @@ pub use super::descriptor::options::OptionValue;
 use super::descriptor::options::file_option_tag;
 use super::schema::{ElementId, FileId};
 
-/// Returns the element that points at the line of an option of a file, which must have the option.
-/// `name` is that of the property, such as `go_package`, `(acme.auth)` or `features.json_format`.
+/// Returns the element that locates a file option, which must be set in `file`. `name` is the
+/// property name, such as `go_package`, `(acme.auth)` or `features.json_format`.
 pub fn file_option_element(file: FileId, name: &str) -> ElementId {
     ElementId::FileOption(file, file_option_tag(name))
 }

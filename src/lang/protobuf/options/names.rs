@@ -1,7 +1,8 @@
-//! Tells which names in sources mean the same custom option.
+//! Determines which names in source files refer to the same custom option.
 //!
-//! In the package `acme.shop`, `(auth)`, `(shop.auth)` and `(.acme.shop.auth)` may all be one. Its
-//! definition is often not at hand, so names count as the same unless the schemas show otherwise.
+//! In package `acme.shop`, `(auth)`, `(shop.auth)` and `(.acme.shop.auth)` can all refer to the
+//! same option. The definition is often unavailable, so such names are assumed to be equivalent
+//! unless the schemas show otherwise.
 
 use foldhash::HashMap;
 
@@ -10,22 +11,22 @@ use crate::lang::protobuf::descriptor::options::{OptionTarget, without_parenthes
 use crate::lang::protobuf::schema::{ElementId, Field, File, Pool};
 use crate::wording::simple_name;
 
-/// How many different options with the same simple name a spelling is compared with. Beyond that,
-/// another spelling counts as another option.
+/// The maximum number of distinct options tracked per simple name. Beyond this limit, each
+/// unmatched spelling is treated as a separate option.
 const MAX_WITH_SAME_NAME: usize = 8;
 
-/// The custom options that were seen on the two versions of a declaration.
+/// The custom options seen on either version of a declaration.
 #[derive(Default)]
 pub(super) struct CustomOptionNames<'p> {
-    /// The name of the option that each spelling means.
+    /// Maps each spelling to its canonical name.
     by_spelling: HashMap<&'p str, &'p str>,
-    /// The first spelling of each option, by its simple name.
+    /// The first spelling of each option, keyed by simple name.
     by_simple_name: HashMap<&'p str, Vec<OptionSpelling<'p>>>,
 }
 
 impl<'p> CustomOptionNames<'p> {
-    /// Returns the name that all spellings of an option share. It is the first one that was seen,
-    /// without a leading dot. The name of a built-in option stays as it is.
+    /// Returns an option's canonical name: the first spelling seen, without a leading dot. Built-in
+    /// names are returned unchanged.
     pub(super) fn unify(&mut self, option: &'p str, place: OptionPlace<'p>) -> String {
         let Some(written) = without_parentheses(option) else {
             return option.to_owned();
@@ -46,7 +47,7 @@ impl<'p> CustomOptionNames<'p> {
     }
 }
 
-/// Where an option is written.
+/// The declaration on which an option is set.
 #[derive(Clone, Copy)]
 pub(super) struct OptionPlace<'p> {
     pub(super) pool: &'p Pool,
@@ -55,7 +56,7 @@ pub(super) struct OptionPlace<'p> {
 }
 
 impl<'p> OptionPlace<'p> {
-    /// Returns the extension that a name such as `(auth)` means here, if the schema has it.
+    /// Resolves a name such as `(auth)` to an extension, if the schema declares it.
     pub(super) fn extension(self, option: &'p str) -> Option<&'p Field> {
         let spelling = OptionSpelling {
             written: without_parentheses(option)?,
@@ -64,7 +65,6 @@ impl<'p> OptionPlace<'p> {
         spelling.extension()
     }
 
-    /// The file of the declaration.
     pub(super) fn file(self) -> &'p File {
         &self.pool[self.pool.file(self.declaration)]
     }
@@ -73,7 +73,7 @@ impl<'p> OptionPlace<'p> {
         &self.file().package
     }
 
-    /// The full name in which the search for an option starts, with a dot at both ends.
+    /// Returns the scope in which name resolution starts, with a leading and a trailing dot.
     fn scope(self) -> String {
         match self.pool.enclosing(self.declaration) {
             None | Some(ElementId::File(_)) => format!(".{}.", self.package()),
@@ -82,10 +82,10 @@ impl<'p> OptionPlace<'p> {
     }
 }
 
-/// The name of a custom option in one place.
+/// The name of a custom option as written on a particular declaration.
 #[derive(Clone, Copy)]
 struct OptionSpelling<'p> {
-    /// The name without its parentheses. A leading dot says that it is a full name.
+    /// The name without parentheses. A leading dot marks it as fully qualified.
     written: &'p str,
     place: OptionPlace<'p>,
 }
@@ -95,7 +95,7 @@ impl<'p> OptionSpelling<'p> {
         self.written.trim_start_matches('.')
     }
 
-    /// Whether another spelling with the same simple name means the same option.
+    /// Whether `other`, which has the same simple name, refers to the same option.
     fn is_same(self, other: Self) -> bool {
         if let Some(extension) = self.extension()
             && let Some(other_extension) = other.extension()
@@ -107,7 +107,7 @@ impl<'p> OptionSpelling<'p> {
         self.may_stand_for(other) || other.may_stand_for(self)
     }
 
-    /// Whether this can be short for another spelling, before or after its package is renamed.
+    /// Whether this spelling can be an abbreviation of `other`, allowing for a package rename.
     fn may_stand_for(self, other: Self) -> bool {
         if self.is_short_for(other.name()) {
             return true;
@@ -116,7 +116,7 @@ impl<'p> OptionSpelling<'p> {
             .is_some_and(|renamed| self.is_short_for(&renamed))
     }
 
-    /// Whether this is `name`, without parts at its start that the scope has, too.
+    /// Whether this spelling is `name` minus a prefix that appears in the enclosing scope.
     fn is_short_for(self, name: &str) -> bool {
         match self.left_out_of(name) {
             Some("") => true,
@@ -125,7 +125,7 @@ impl<'p> OptionSpelling<'p> {
         }
     }
 
-    /// Returns what `name` has in front of this spelling: `acme.` for `acme.auth` and `auth`.
+    /// Returns the prefix of `name` that this spelling omits: `acme.` for `acme.auth` and `auth`.
     fn left_out_of(self, name: &str) -> Option<&str> {
         let left_out = name.strip_suffix(self.name())?;
         let is_relative = !self.written.starts_with('.');
@@ -135,19 +135,20 @@ impl<'p> OptionSpelling<'p> {
         None
     }
 
-    /// Returns the extension that defines the option, if the schema has it.
+    /// Returns the extension that defines the option, if the schema declares it.
     fn extension(self) -> Option<&'p Field> {
         let options = MessageDefinition::of_options(self.place.pool, self.place.target)?;
         let scope = self.place.scope();
 
-        // The innermost scope wins, and it has the longest name.
+        // The innermost scope wins, which corresponds to the longest name.
         let fields = options.fields.iter().take(MAX_SEARCHED);
         fields
             .filter(|field| self.may_mean(field, &scope))
             .max_by_key(|field| field.name.len())
     }
 
-    /// Whether this can be the name of an extension in a `scope`, which has a dot at both ends.
+    /// Whether this spelling can resolve to `field` in `scope`, which has a leading and a trailing
+    /// dot.
     fn may_mean(self, field: &Field, scope: &str) -> bool {
         let Some(full_name) = extension_name(field) else {
             return false;
@@ -157,9 +158,10 @@ impl<'p> OptionSpelling<'p> {
     }
 }
 
-/// Returns what becomes of a name if a package is renamed, or `None` if that does not affect it.
+/// Applies a package rename to `name`. Returns `None` if the name is unaffected.
 ///
-/// Only the parts that differ count: if `old.shop` becomes `new.shop`, `old.auth` is `new.auth`.
+/// The packages' common suffix is ignored, so renaming `old.shop` to `new.shop` turns `old.auth`
+/// into `new.auth`.
 fn rename(name: &str, mut from: &str, mut to: &str) -> Option<String> {
     while let Some((from_start, from_end)) = from.rsplit_once('.')
         && let Some((to_start, to_end)) = to.rsplit_once('.')

@@ -1,4 +1,4 @@
-//! Looks into the values of options, and prints them.
+//! Accessors and formatting for option values.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,14 +7,14 @@ use itertools::Itertools;
 
 use super::OptionValue;
 
-/// The values of fields or options by their names. Only a repeated one has several.
+/// Field or option values, keyed by name. Only repeated fields have more than one value.
 pub(super) type ValuesByName = BTreeMap<String, Vec<OptionValue>>;
 
-/// What a field that is not set looks like.
+/// The value of an unset field.
 static UNSET: OptionValue = OptionValue::Message(Vec::new());
 
 impl OptionValue {
-    /// Makes a message whose fields are sorted by name.
+    /// Creates a message with its fields sorted by name.
     pub(super) fn from_fields(values_by_name: ValuesByName) -> Self {
         let mut fields = Vec::new();
         for (name, values) in values_by_name {
@@ -23,19 +23,19 @@ impl OptionValue {
         Self::Message(fields)
     }
 
-    /// Wraps what cannot be read in a message with the field `malformed`, so that it can still be
-    /// compared with its other version.
+    /// Wraps an unparsable value in a message with a `malformed` field, so that it can still be
+    /// compared across versions.
     pub(super) fn malformed(written: Self) -> Self {
         Self::Message(vec![("malformed".to_owned(), written)])
     }
 
-    /// The fields, if it is a message.
+    /// Iterates over the fields of a message. Yields nothing for other values.
     pub fn fields(&self) -> impl Iterator<Item = (&str, &Self)> {
         self.entries().iter().map(|(name, value)| (&**name, value))
     }
 
-    /// The items of a repeated field. The fields must be sorted, as those of
-    /// [`WrittenOptions::read`](crate::lang::protobuf::schema::WrittenOptions::read) are.
+    /// Returns the items of a repeated field. The fields must be sorted, as returned by
+    /// [`WrittenOptions::read`](crate::lang::protobuf::schema::WrittenOptions::read).
     pub fn all(&self, name: &str) -> impl Iterator<Item = &Self> {
         let entries = self.entries();
         let start = entries.partition_point(|(field, _)| **field < *name);
@@ -45,17 +45,17 @@ impl OptionValue {
             .map(|(_, value)| value)
     }
 
-    /// The value of a field, or else an empty message.
+    /// Returns the value of a field, or an empty message if it is unset.
     pub fn get(&self, name: &str) -> &Self {
         self.all(name).last().unwrap_or(&UNSET)
     }
 
-    /// Whether it is anything but an empty message.
+    /// Whether this value is anything other than an empty message.
     pub fn is_set(&self) -> bool {
         *self != UNSET
     }
 
-    /// The word, or else an empty string.
+    /// Returns the word, or an empty string for other kinds of value.
     pub fn word(&self) -> &str {
         match self {
             Self::Word(word) => word,
@@ -68,7 +68,7 @@ impl OptionValue {
         self.get(name).word() == "true"
     }
 
-    /// The string, if it is one.
+    /// Returns the value if it is a valid UTF-8 string.
     pub fn text(&self) -> Option<&str> {
         match self {
             Self::Text(bytes) => str::from_utf8(bytes).ok(),
@@ -84,7 +84,7 @@ impl OptionValue {
     }
 }
 
-/// In text format, on one line.
+/// Uses single-line text format.
 impl fmt::Display for OptionValue {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,7 +1,7 @@
-//! Who reads a declaration, besides those whom the strategy asks about.
+//! Identifies readers of a declaration beyond those covered by the strategy.
 //!
-//! Responses go the opposite way, so clients read them whoever is upgraded first. And an HTTP route
-//! shows that clients use JSON, so the rules about JSON apply to its types in any profile.
+//! Responses flow in the opposite direction, so clients read them regardless of upgrade order. An
+//! HTTP route implies JSON clients, so the JSON rules apply to its types in every profile.
 
 use std::cell::OnceCell;
 
@@ -14,21 +14,21 @@ use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
 use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufViolation, Reading};
 use crate::model::{Impact, Levels, OldNew, Property};
 
-/// Finds out who is affected by violations. Nothing is computed until there is one.
+/// Determines who is affected by a violation. Everything is computed lazily.
 pub struct Audience<'a> {
     matching: &'a Matching<'a>,
-    /// Whether the user wants a rule about JSON, and so says that any type may be read as JSON.
+    /// Whether a JSON rule is enabled, which implies that any type can be read as JSON.
     protects_json: bool,
-    /// The types that the responses of the methods in both versions reach.
+    /// The types reachable from the responses of methods that exist in both versions.
     in_responses: OnceCell<OldNew<HashSet<Target>>>,
     routed: OnceCell<RoutedTypes>,
 }
 
-/// The old types that HTTP clients see.
+/// The old version's types that are exposed to HTTP clients.
 struct RoutedTypes {
-    /// Those that are part of a response, or of a field of a request.
+    /// The types reachable from a response or from a request field.
     whole: HashSet<Target>,
-    /// The requests, each with the numbers of the fields that none of its routes carries by name.
+    /// Maps each request type to the numbers of the fields that no route transmits by name.
     requests: HashMap<MessageId, Vec<i32>>,
 }
 
@@ -47,7 +47,7 @@ impl<'a> Audience<'a> {
         }
     }
 
-    /// Whether JSON is checked for a type of the old version.
+    /// Whether the JSON rules apply to a type from the old version.
     pub fn reads_as_json(&self, old: Target) -> bool {
         if self.protects_json {
             return true;
@@ -59,7 +59,7 @@ impl<'a> Audience<'a> {
                 .is_some_and(|id| routed.requests.contains_key(&id))
     }
 
-    /// Whether a type is part of the response of a method in both versions.
+    /// Whether a type is reachable from a method response in both versions.
     pub fn reads_in_response(&self, types: OldNew<Target>) -> bool {
         let reached = self
             .in_responses
@@ -72,8 +72,8 @@ impl<'a> Audience<'a> {
             .get_or_init(|| RoutedTypes::new(self.matching.pools.old))
     }
 
-    /// Returns a rule's violation as it holds for everyone who reads its declaration. The rule
-    /// itself only sees one writer and one reader, and not the methods that use their types.
+    /// Adjusts a violation to account for all readers of its declaration. Rules see only one writer
+    /// and one reader, not the methods that use the types.
     pub(super) fn widen(
         &self,
         violation: ProtobufViolation,
@@ -87,8 +87,7 @@ impl<'a> Audience<'a> {
         }
     }
 
-    /// Returns the levels of a violation, which are higher for JSON that HTTP clients are known to
-    /// use.
+    /// Returns a violation's levels, raised if it affects JSON used by HTTP clients.
     fn levels(&self, violation: &ProtobufViolation) -> Levels {
         if violation.levels == Levels::Json && self.is_in_route(violation) {
             return Levels::Route;
@@ -96,8 +95,7 @@ impl<'a> Audience<'a> {
         violation.levels
     }
 
-    /// Returns the impact of a violation. One that is harmless in binary data may not be so in
-    /// JSON.
+    /// Returns a violation's impact. A change that is harmless in binary can still break JSON.
     fn impact(&self, violation: &ProtobufViolation, reading: &Reading<'_>) -> Option<Impact> {
         let only_breaks_json =
             violation.impact == Some(Impact::None) && changes_json_form(violation, reading);
@@ -107,7 +105,7 @@ impl<'a> Audience<'a> {
         violation.impact
     }
 
-    /// Whether the declaration of a violation is part of the response of a method in both versions.
+    /// Whether the affected declaration is reachable from a method response in both versions.
     fn is_in_response(&self, violation: &ProtobufViolation) -> bool {
         let Some(positions) = violation.node.location.positions().both() else {
             return false;
@@ -122,7 +120,7 @@ impl<'a> Audience<'a> {
         self.reads_in_response(owners)
     }
 
-    /// Whether clients of an old HTTP route see what a violation is about.
+    /// Whether a violation is visible to clients of an old HTTP route.
     fn is_in_route(&self, violation: &ProtobufViolation) -> bool {
         let pool = self.matching.pools.old;
         let Some(declaration) = violation.node.location.positions().old else {
@@ -141,8 +139,8 @@ impl<'a> Audience<'a> {
             return false;
         };
 
-        // The name of a field does not matter if requests only have the field in their path, or as
-        // their whole body.
+        // A field's name is irrelevant if the field is only ever bound to the path or to the whole
+        // body.
         let first_change = violation.changes.first();
         let is_about_name =
             first_change.is_some_and(|change| change.property == Property::JsonName);
@@ -153,14 +151,14 @@ impl<'a> Audience<'a> {
 }
 
 impl RoutedTypes {
-    /// Collects the requests and responses of the methods with a route, and all that they reach.
+    /// Collects all types reachable from the requests and responses of methods with a route.
     fn new(pool: &Pool) -> Self {
         let mut requests: HashMap<MessageId, Vec<i32>> = HashMap::default();
         let mut messages = Vec::new();
         for method in pool.methods().filter(|method| http::has_route(method)) {
             messages.push(method.response);
 
-            // If methods share a request, a field is only nameless if it is so in all of them.
+            // If several methods share a request type, a field must be nameless in all of them.
             let nameless = http::fields_without_json_name(pool, method);
             requests
                 .entry(method.request)
@@ -185,8 +183,8 @@ impl RoutedTypes {
     }
 }
 
-/// Whether a violation is about a field whose values the reader cannot parse in JSON: `"PAID"` is
-/// no number, and a list needs brackets.
+/// Whether the reader cannot parse the affected field in JSON. For example, `"PAID"` is not a
+/// number, and a list needs brackets.
 fn changes_json_form(violation: &ProtobufViolation, reading: &Reading<'_>) -> bool {
     let ids = violation.node.location.declarations.both();
     let Some(fields) = ids.and_then(|ids| reading.matching.pools.fields(ids)) else {
@@ -194,7 +192,7 @@ fn changes_json_form(violation: &ProtobufViolation, reading: &Reading<'_>) -> bo
     };
     let fields = reading.roles(fields);
 
-    // Two maps have the form of their values. Their keys are always strings.
+    // Map keys are always strings in JSON, so compare only the values.
     let values = match fields.map(Field::map_entry).both() {
         Some(entries) => reading.pools.get(entries).map(|entry| entry.fields.last()),
         None => fields.map(Some),

@@ -1,4 +1,4 @@
-//! Applies the rules about reading to two fields with the same number.
+//! Applies the reading rules to two fields with the same number.
 
 use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, not_compared, type_changed,
@@ -8,16 +8,16 @@ use crate::lang::protobuf::schema::{Message, Target};
 use crate::lang::protobuf::violation::{FieldPair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
-/// What the rules say about two fields.
+/// The result of comparing two fields.
 #[derive(Default)]
 pub struct FieldViolations {
-    /// The violations, in the order of the contract (section 2.3).
+    /// The violations, in contract order (section 2.3).
     pub violations: Vec<ProtobufViolation>,
-    /// The two messages or enums that have to be compared next, if there are any.
+    /// The pair of messages or enums to compare next, if any.
     pub types: Option<WriterReader<Target>>,
 }
 
-/// Compares two fields, but not the messages or enums that they use.
+/// Compares two fields without descending into their types.
 pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldViolations {
     let WriterReader { writer, reader } = pair.fields;
     let types = pair.fields.map(|field| field.target);
@@ -25,14 +25,15 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldV
         return FieldViolations::default();
     }
 
-    // One schema has an enum, and the other only knows its name, which stands in as a message.
+    // The type is an enum in one schema, but unresolved in the other, where a placeholder message
+    // represents it.
     let versions = reading.versions(types);
     if !versions.are_same_kind() && reading.matching.are_versions(versions) {
         return FieldViolations::default();
     }
 
-    // The broker stops at the first rule that applies. But that one may be accepted here, so it
-    // must not hide changes that do not follow from it.
+    // The broker stops at the first violation. We keep going, because that violation might be
+    // accepted and must not hide independent changes.
     let mut violations = Vec::new();
     let has_other_type;
     if let Some(violation) = map_changed::check(reading, pair) {
@@ -54,7 +55,7 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldV
 
     let are_types_compared = match (types.writer, types.reader) {
         (Target::Enum(_), Target::Enum(_)) => true,
-        // A message that became a group is still compared with itself.
+        // Still compare the message type if the field merely became a group.
         (Target::Message(writer), Target::Message(reader)) => {
             !has_other_type || is_same_message(reading.pools.get(WriterReader { writer, reader }))
         }
@@ -70,7 +71,7 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldV
     }
 }
 
-/// Whether two messages have the same full name, and neither is the entry of a map.
+/// Whether two messages have the same full name and neither is a map entry.
 fn is_same_message(messages: WriterReader<&Message>) -> bool {
     let WriterReader { writer, reader } = messages;
     writer.name == reader.name && !writer.map_entry && !reader.map_entry

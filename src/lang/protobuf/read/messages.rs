@@ -1,4 +1,4 @@
-//! Applies the rules about reading to two messages or two enums, in binary and in JSON.
+//! Applies the binary and JSON reading rules to a pair of messages or enums.
 
 use super::fields::compare_fields;
 use crate::lang::protobuf::impact::{UnreadableValue, unreadable_values};
@@ -10,21 +10,21 @@ use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Target};
 use crate::lang::protobuf::violation::{FieldPair, MessagePair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
-/// What the rules say about two messages.
+/// The result of comparing two messages.
 #[derive(Default)]
 pub(super) struct MessageViolations<'a> {
     pub(super) violations: Vec<ProtobufViolation>,
-    /// The fields whose messages or enums have to be compared next.
+    /// The fields whose types need to be compared next.
     pub(super) uses: Vec<TypeUse<'a>>,
 }
 
-/// Two fields with the same number, and their messages or enums.
+/// Two fields with the same number, and their message or enum types.
 pub(super) struct TypeUse<'a> {
     pub(super) fields: FieldPair<'a>,
     pub(super) types: WriterReader<Target>,
 }
 
-/// Compares two messages with their extension fields and their maps, but not the types they use.
+/// Compares two messages, including extension fields and maps, without descending into field types.
 pub(super) fn compare_messages<'a>(
     reading: &mut Reading<'a>,
     ids: WriterReader<MessageId>,
@@ -39,7 +39,7 @@ pub(super) fn compare_messages<'a>(
     compare_members(reading, &pair, &mut found);
     found.violations.extend(compare_in_json(reading, &pair));
 
-    // The key and the value of a map belong to its field.
+    // A map's key and value are treated as part of the map field.
     for type_use in std::mem::take(&mut found.uses) {
         match type_use.fields.fields.map(Field::map_entry).both() {
             Some(entries) => compare_members(reading, &reading.messages(entries), &mut found),
@@ -49,14 +49,14 @@ pub(super) fn compare_messages<'a>(
     found
 }
 
-/// Applies the rules about binary data to the fields and oneofs of two messages, and adds the
-/// results to `found`.
+/// Applies the binary rules to the fields and oneofs of two messages, appending the results to
+/// `found`.
 fn compare_members<'a>(
     reading: &mut Reading<'a>,
     pair: &MessagePair<'a>,
     found: &mut MessageViolations<'a>,
 ) {
-    // Of a message from a missing import, only the extension fields are known.
+    // If a message comes from a missing import, only its extension fields are known.
     let is_incomplete = reading.pools.has_incomplete(pair.ids);
     let field_indices = pair
         .reader_indices()
@@ -100,19 +100,18 @@ fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<Protobu
     violations
 }
 
-/// How the values of an enum get to its readers.
+/// How an enum's values reach its readers.
 #[derive(Clone, Copy)]
 pub(super) enum EnumUse<'u> {
-    /// In these fields.
+    /// Through this pair of fields.
     Field(&'u FieldPair<'u>),
-    /// In some field that cannot serve as an example, such as one inside a replaced type.
+    /// Through a field that is unsuitable for an example, such as one inside a replaced type.
     Elsewhere,
-    /// In no field, so perhaps as an integer. Nothing drops an unknown one then, so the enum counts
-    /// as open.
+    /// Not through any field, but possibly as plain integers. Unknown values are never dropped, so
+    /// the enum is treated as open.
     None,
 }
 
-/// Compares two enums.
 pub(super) fn compare_enums(
     reading: &mut Reading<'_>,
     ids: WriterReader<EnumId>,

@@ -1,16 +1,15 @@
-//! Who can read whom: can values that were written with one version be read with the other?
+//! Checks whether data written with one schema version can be read with the other.
 //!
-//! This follows the Protobuf specification, in binary and in JSON. Only what the diff lists has to
-//! be looked at. Readers know fields by their numbers, so the rules get those with the same number,
-//! whether they are versions of each other or not.
+//! The checks follow the Protobuf specification for binary and JSON, and visit only declarations
+//! listed in the diff. Readers identify fields by number, so fields are paired by number even if
+//! they are otherwise unrelated.
 //!
-//! `fields` applies the rules to two fields, and `messages` to two messages. If a field has another
-//! type now, `replaced` compares the two by their structure. `audience` knows who else is affected:
-//! the clients of a method, and those of an HTTP route. Start at `reader`, which puts it all
-//! together.
+//! `fields` applies the rules to two fields, and `messages` to two messages. If a field's type was
+//! replaced, `replaced` compares the two types structurally. `audience` accounts for RPC and HTTP
+//! clients. Start with `reader`, which ties everything together.
 //!
-//! Pulsar's broker has its own order and its own limits. Its walk is in `pulsar`, and uses the same
-//! rules.
+//! The Pulsar broker has its own traversal order and limits. `pulsar` implements that traversal
+//! with the same rules.
 
 mod fields;
 mod audience;

@@ -1,4 +1,4 @@
-//! Applies the rules about reading to everything that a diff lists.
+//! Applies the reading rules to a diff.
 
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -23,15 +23,14 @@ use crate::lang::protobuf::violation::{
 };
 use crate::model::{Direction, OldNew, WriterReader};
 
-/// How much work the types that replace others may cause. Cycles of messages can lead to very many
-/// pairs. A field or value counts 1.
+/// The work budget for comparing replaced types, where each field or enum value costs 1. Recursive
+/// messages can produce a very large number of pairs.
 const MAX_WORK: usize = 20_000_000;
 
-/// The work of a pair of such types, and of each violation about them.
+/// The cost of each pair of replaced types, and of each violation found in them.
 const WORK_PER_STEP: usize = 100;
 
-/// Returns the violations about reading: those for the directions that are asked about, and then
-/// those for the other one.
+/// Returns the violations of the reading rules in both directions, requested directions first.
 pub fn violations(
     diff: &Diff<'_>,
     request: &ComparisonRequest<'_>,
@@ -54,22 +53,22 @@ pub fn violations(
     violations
 }
 
-/// Whether users hear of a violation. They do not hear of changes in the files that come with
-/// Protobuf, but always that something could not be compared.
+/// Whether a violation should be reported. Changes to files bundled with Protobuf are ignored, but
+/// incomplete comparisons are always reported.
 fn is_reportable(diff: &Diff<'_>, violation: &ProtobufViolation) -> bool {
     let coverage = diff.matching.coverage(violation.node.location.positions());
     coverage > Coverage::Nothing || violation.is_undecided
 }
 
-/// Reads in one direction.
+/// Applies the reading rules in one direction.
 struct DiffReader<'a> {
     reading: Reading<'a>,
     violations: Vec<ProtobufViolation>,
-    /// The enums that differ, and that no field has led to yet.
+    /// The changed enums that have not yet been reached through a field.
     unvisited_enums: HashSet<WriterReader<EnumId>>,
-    /// What the rules say about the types that replace others. Many fields may have the same ones.
+    /// Caches the violations for each pair of replaced types, since many fields can share a pair.
     replaced: HashMap<WriterReader<Target>, Rc<[InnerViolations]>>,
-    /// What is left of [`MAX_WORK`].
+    /// The remaining [`MAX_WORK`] budget.
     work_left: usize,
 }
 
@@ -102,8 +101,8 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Reads a request or response that has another type now. Those of fields are read with their
-    /// messages.
+    /// Checks a replaced request or response type. Replaced field types are checked with the
+    /// enclosing message.
     fn read_replacement_in_method(&mut self, replacement: &Replacement) {
         let Some(user) = TypeUser::of_method(&mut self.reading, replacement) else {
             return;
@@ -114,7 +113,7 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Applies the rules about services and methods to any edit.
+    /// Applies the service and method rules to an edit.
     fn read_calls(&mut self, edit: &Edit) {
         let Self {
             reading,
@@ -126,7 +125,7 @@ impl<'a> DiffReader<'a> {
         violations.extend(method_streaming_changed::check(reading, edit));
     }
 
-    /// Reads the enums that differ, but that no pair of fields has led to.
+    /// Checks the changed enums that were not reached through a field.
     fn read_remaining_enums(&mut self, diff: &Diff<'a>) {
         if self.unvisited_enums.is_empty() {
             return;
@@ -157,7 +156,7 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Reads two fields whose types are not versions of each other.
+    /// Checks a field whose type was replaced by a different type.
     fn read_replacement_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
         let inner_violations = self.inner_violations(types);
         if inner_violations.is_empty() {
@@ -174,8 +173,8 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Reads the two versions of a field's type, if that is an enum. Messages are read on their
-    /// own, but an enum needs a field that shows what happens to its values.
+    /// Checks a field's type if it is an enum. Messages are checked independently, but an enum
+    /// needs a field for its example.
     fn read_enums_of(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
         if let (Target::Enum(writer), Target::Enum(reader)) = (types.writer, types.reader) {
             self.read_enums_once(WriterReader { writer, reader }, EnumUse::Field(fields));
@@ -189,8 +188,7 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Returns what each rule says about two types that are not versions of each other, with the
-    /// worst first.
+    /// Returns the violations between a type and its replacement, grouped by rule, worst first.
     fn inner_violations(&mut self, types: WriterReader<Target>) -> Rc<[InnerViolations]> {
         if let Some(known) = self.replaced.get(&types) {
             return Rc::clone(known);
@@ -207,8 +205,8 @@ impl<'a> DiffReader<'a> {
         inner
     }
 
-    /// Compares two types, then the types of their fields, and so on, breadth-first. It does not
-    /// enter types that the matching has paired, because those are compared on their own.
+    /// Compares two types structurally, breadth-first. Skips types paired by the matching, which
+    /// are compared separately.
     fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufViolation> {
         let mut violations = Vec::new();
         let mut seen = HashSet::from_iter([start]);
@@ -236,7 +234,7 @@ impl<'a> DiffReader<'a> {
         violations
     }
 
-    /// Compares two messages or enums of which one takes the place of the other in some field.
+    /// Compares a message or enum with its replacement.
     fn compare_types(&mut self, types: WriterReader<Target>) -> MessageViolations<'a> {
         let reading = &mut self.reading;
         let mut found = MessageViolations::default();
@@ -261,7 +259,7 @@ impl<'a> DiffReader<'a> {
         members.map_or(0, |members| members.old.len() + members.new.len())
     }
 
-    /// Takes work from what is left. Returns `false` if that is used up.
+    /// Deducts `work` from the budget. Returns `false` once the budget is exhausted.
     fn spend(&mut self, work: usize) -> bool {
         self.work_left = self.work_left.saturating_sub(work);
         self.work_left > 0
@@ -273,7 +271,7 @@ impl<'a> DiffReader<'a> {
     }
 }
 
-/// Groups violations by their rules, in the order in which each rule first occurs.
+/// Groups violations by rule, in order of first occurrence.
 fn group_by_rule(violations: Vec<ProtobufViolation>) -> Vec<Vec<ProtobufViolation>> {
     let mut groups: Vec<Vec<ProtobufViolation>> = Vec::new();
     for violation in violations {
@@ -293,7 +291,7 @@ fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {
     types.filter_map(|types| types.ids.map(Target::enumeration).both())
 }
 
-/// Returns each message once that readers may mind, because it differs or uses an enum that does.
+/// Returns the messages that changed or use a changed enum, without duplicates.
 fn messages_to_read(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<MessageId>> {
     let edited = diff
         .types
@@ -303,13 +301,13 @@ fn messages_to_read(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<MessageId>> 
     edited.chain(diff.enum_users.iter().copied()).unique()
 }
 
-/// Whether a message only gains or loses unrelated fields that writers may leave out. These are the
-/// most common edits, and no rule about reading applies to them.
+/// Whether a message's edits only add or remove unrelated optional fields. These are the most
+/// common edits, and no reading rule applies to them.
 fn only_gains_or_loses_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
     let Some(message) = types.ids.new.message() else {
         return false;
     };
-    // The edits of what third parties declare are not listed: their messages and their extensions.
+    // The diff does not list edits to third-party messages and extensions.
     if types.edits.is_empty() || diff.pools.new[message].extensible {
         return false;
     }

@@ -1,5 +1,5 @@
-//! A field or method uses another type than before. The two types are compared by their structure,
-//! and what differs is handled for the field or method, because that is what was edited.
+//! Handles fields and methods whose type was replaced. The two types are compared structurally, and
+//! differences are reported on the field or method, since that is where the edit was made.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -16,16 +16,16 @@ use crate::wording::simple_name;
 #[derive(Clone)]
 pub struct TypeUser {
     node: NodePair,
-    /// Its change of `type`, `request` or `response`.
+    /// The `type`, `request` or `response` change.
     change: Change,
     types: OldNew<Target>,
-    /// What happens to its values, with all that differs inside the types.
+    /// The combined impact of all differences between the types.
     impact: Impact,
     evidence: Option<ProtobufEvidence>,
 }
 
 impl TypeUser {
-    /// Returns the user for two fields whose types are not versions of each other.
+    /// Creates a `TypeUser` for a field whose type was replaced.
     pub fn of_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Self {
         let types = reading.versions(pair.fields.map(|field| field.target));
         let change = reading.changes_of(pair, &[Property::Type]).pop();
@@ -39,7 +39,7 @@ impl TypeUser {
         }
     }
 
-    /// Returns the user for a replacement, if that is the request or the response of a method.
+    /// Creates a `TypeUser` if `replacement` applies to a method's request or response.
     pub(super) fn of_method(reading: &mut Reading<'_>, replacement: &Replacement) -> Option<Self> {
         let declarations = replacement.node.declarations.both()?;
         if !matches!(declarations.new, ElementId::Method(..)) {
@@ -56,19 +56,19 @@ impl TypeUser {
         })
     }
 
-    /// Turns what one rule says about the members of the two types into one violation about the
-    /// field or method that uses them.
+    /// Combines one rule's violations inside the two types into a single violation on the field or
+    /// method.
     pub fn violation(&self, reading: &Reading<'_>, inner: &InnerViolations) -> ProtobufViolation {
         let mut changes = vec![self.change.clone()];
         changes.extend(inner.changes.iter().cloned());
 
-        // `self.impact` is about binary data that could be compared.
+        // `self.impact` only applies to completed binary comparisons.
         let impact = match inner.rule().levels {
             Levels::Undecided | Levels::Json => inner.worst.impact,
             _ => Some(self.impact),
         };
 
-        // A method is not part of a message, so the example is about the field inside.
+        // A method has no enclosing message, so use the inner field for the example.
         let evidence = match self.node.declarations.new {
             Some(ElementId::Method(..)) => inner.worst.node.evidence.as_deref().cloned(),
             _ => self.evidence.clone(),
@@ -84,16 +84,16 @@ impl TypeUser {
     }
 }
 
-/// All that one rule says about two types that are not versions of each other.
+/// All violations of one rule between a type and its replacement.
 pub struct InnerViolations {
-    /// The first of those with the worst impact. It is the one that is described.
+    /// The first violation with the worst impact, used for the description.
     worst: Arc<ProtobufViolation>,
-    /// The changes of all. With them, accepting the replacement does not accept further ones.
+    /// The changes from all violations, so that accepting the replacement does not also accept
+    /// later changes.
     changes: Vec<Change>,
 }
 
 impl InnerViolations {
-    /// Starts with one violation.
     pub fn of_one(violation: ProtobufViolation) -> Self {
         Self {
             changes: changes_inside(&violation).collect(),
@@ -101,7 +101,7 @@ impl InnerViolations {
         }
     }
 
-    /// Sums up violations of one rule. Returns `None` if there are none.
+    /// Merges violations of the same rule. Returns `None` if there are none.
     pub(super) fn of_all(violations: Vec<ProtobufViolation>) -> Option<Self> {
         let changes = Change::abridge(violations.iter().flat_map(changes_inside).collect());
         let worst = violations
@@ -117,7 +117,7 @@ impl InnerViolations {
         self.worst.rule
     }
 
-    /// Returns the worst impact of a single difference.
+    /// Returns the worst impact of any single violation.
     pub(super) fn impact(&self) -> Option<Impact> {
         self.worst.impact
     }
@@ -150,7 +150,7 @@ fn describe(
     let message = format!("{} changed from `{old}` to `{new}`", context.subject());
     let help = match context.node.declarations.new {
         Some(ElementId::Method(..)) => {
-            format!("keep `{old}`, and add a new method that uses `{new}`")
+            format!("keep `{old}` and add a new method that uses `{new}`")
         }
         _ => context.add_field_instead(),
     };

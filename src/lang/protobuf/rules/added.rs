@@ -1,6 +1,6 @@
 //! A declaration was added.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/ADDED.md`.
+//! This rule is shared by all languages. See `model/rules/ADDED.md`.
 
 use super::prelude::*;
 pub use crate::model::rules::added::RULE;
@@ -13,7 +13,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
     for edit in diff.edits() {
         if is_plain_addition(edit, violations) {
-            // The old version has nothing to point at.
+            // There is no location to point to in the old version.
             let node = NodePair {
                 containers: OldNew::default(),
                 ..edit.node
@@ -30,7 +30,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Whether an edit adds a declaration, and no violation says more about that.
+/// Whether an edit is an addition that no more specific violation covers.
 pub fn is_plain_addition(edit: &Edit, violations: &Collector<'_>) -> bool {
     let mut changes = edit.changes.iter();
     edit.is_addition() && !changes.any(|change| violations.reports(edit.node, change))

@@ -1,10 +1,9 @@
 //! A field became repeated, or stopped being repeated.
 //!
-//! `CARDINALITY_CHANGED.md` explains it to users.
+//! See `CARDINALITY_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     CARDINALITY_CHANGED,
     Break,
@@ -16,12 +15,11 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     if pair.fields.writer.is_repeated == pair.fields.reader.is_repeated {
         return None;
     }
-    // A list has no default, so losing one is part of the change.
+    // Repeated fields have no default, so losing the default is part of this change.
     let properties = [Property::Label, Property::Default];
     Some(reading.fields_violation(&RULE, pair, &properties, describe))
 }
 
-/// Returns `repeated` or `singular`.
 pub fn cardinality(field: &Field) -> &'static str {
     if field.is_repeated {
         "repeated"

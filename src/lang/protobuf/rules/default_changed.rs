@@ -1,21 +1,20 @@
 //! The value of a missing field changed.
 //!
-//! `DEFAULT_CHANGED.md` explains it to users.
+//! See `DEFAULT_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 use crate::lang::protobuf::diff::{default_texts, enum_default_texts};
 use crate::lang::protobuf::schema::DefaultValue;
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     DEFAULT_CHANGED,
     Break,
     "the value of a missing field changed"
 );
 
-/// Reports two fields with the same number if their defaults differ. If that is only because their
-/// enum has another first value, the violation is about the enum.
+/// Reports two fields with the same number but different defaults. If the cause is a different
+/// first enum value, the violation is reported on the enum instead.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if !has_other_default(pair.fields) {
         return None;
@@ -42,8 +41,8 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     Some(pair.adjust_dedup_key(violation))
 }
 
-/// Whether both fields have a default, and these differ. Defaults of different types are only
-/// compared if both are numbers.
+/// Whether the fields have different defaults. Defaults of different types are compared only if
+/// both are numeric.
 fn has_other_default(fields: WriterReader<&Field>) -> bool {
     let Some(defaults) = fields.map(Field::default_value).both() else {
         return false;
@@ -63,8 +62,8 @@ fn has_other_default(fields: WriterReader<&Field>) -> bool {
         .is_some_and(|numbers| numbers.writer != numbers.reader)
 }
 
-/// Returns the enums of two fields if these are versions of each other, and their first values are
-/// the defaults. That is one change of the enum, and not one of each field that uses it.
+/// Returns the fields' enum if both use its first value as their default. The change is then
+/// reported once on the enum instead of on every field that uses it.
 fn enums_with_new_first_value(
     matching: &Matching<'_>,
     fields: OldNew<&Field>,
@@ -79,7 +78,7 @@ fn enums_with_new_first_value(
     Some(ids)
 }
 
-/// Returns the enum of a field, if its first value is the default of the field.
+/// Returns a field's enum if the field defaults to the first value.
 fn enum_with_default_first(pool: &Pool, field: &Field) -> Option<EnumId> {
     let id = field.target.enumeration()?;
     let first_value = DefaultValue::Enum(pool[id].values.first()?.number);
@@ -90,19 +89,19 @@ fn enum_with_default_first(pool: &Pool, field: &Field) -> Option<EnumId> {
 }
 
 fn describe_field(context: &mut Context<'_, '_>) -> Description {
-    let help = "keep the default, and have writers set the new value explicitly";
+    let help = "keep the old default and have writers set the new value explicitly";
     let field = format!("`{}`", context.name());
     describe(context, &context.subject(), &field, help.to_owned())
 }
 
 fn describe_enum(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
-    let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
+    let help = format!("keep `{old}` first and have writers set `{new}` explicitly");
     let owner = format!("enum {} (its first value)", context.subject());
     describe(context, &owner, "field", help)
 }
 
-/// `owner` has the default, and `field` is what can be missing.
+/// `owner` names the declaration whose default changed, and `field` the field that may be unset.
 fn describe(context: &Context<'_, '_>, owner: &str, field: &str, help: String) -> Description {
     let OldNew { old, new } = context.values();
     let values: OldNew<String> = wording::cut_alike(old, new).into();

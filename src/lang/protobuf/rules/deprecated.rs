@@ -1,13 +1,12 @@
 //! A declaration was marked as deprecated.
 //!
-//! `DEPRECATED.md` explains it to users.
+//! See `DEPRECATED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(DEPRECATED, Info, "a declaration was marked as deprecated");
 
-/// Reports each declaration that was not deprecated, and is now.
+/// Reports newly deprecated declarations.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Deprecated) {
         if let Some(ids) = edit.kept()
@@ -21,5 +20,5 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let noun = context.node.noun();
     let element = context.element;
-    Description::new(format!("{noun} `{element}` is deprecated now"), "")
+    Description::new(format!("{noun} `{element}` is now deprecated"), "")
 }

@@ -1,13 +1,13 @@
-//! A change is known to hurt nobody.
+//! A change is known to be harmless.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/EDITED.md`.
+//! This rule is shared by all languages. See `model/rules/EDITED.md`.
 
 use super::prelude::*;
 use crate::lang::protobuf::options::{self, OptionMeaning};
 pub use crate::model::rules::edited::RULE;
 
-/// Reports the changes that no other rule objects to, if they are known to be harmless. So this has
-/// to come after all rules that look for harm.
+/// Reports known-harmless changes that no other rule flags. Must run after all rules that detect
+/// breakage.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) {
         return;
@@ -26,15 +26,15 @@ pub(super) fn violation(diff: &Diff<'_>, edit: &Edit, change: &Change) -> Protob
     diff.violation(&RULE, edit, change, |context| context.describe_change(""))
 }
 
-/// Whether a change hurts nobody, given that no rule reports it.
+/// Whether a change is harmless, assuming that no rule reports it.
 pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'_>) -> bool {
-    // A rule knows whom it affects, and the user does not ask about them.
+    // A rule handled the change, but it only affects readers that are not being checked.
     if violations.understands(edit.node, change) {
         return true;
     }
 
     match &change.property {
-        // These always matter to someone, so a rule should have said to whom.
+        // These changes are never harmless, so a rule should have handled them.
         Property::Number
         | Property::Type
         | Property::Request
@@ -49,7 +49,7 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'
 
         Property::Option(name) => options::meaning(name) != OptionMeaning::Unknown,
 
-        // Rules handle these in all cases in which they do harm.
+        // Other rules cover every harmful change to these properties.
         Property::Name
         | Property::JsonName
         | Property::File

@@ -1,14 +1,13 @@
 //! An enum was removed or renamed.
 //!
-//! `ENUM_REMOVED.md` explains it to users.
+//! See `ENUM_REMOVED.md` for the user documentation.
 
 use super::message_removed::IDENTITY;
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(ENUM_REMOVED, Api, "an enum was removed");
 
-/// Reports each enum that is gone, or has another simple name.
+/// Reports enums that were removed or whose simple name changed.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, _) in diff.changes_of(Property::Name) {
         if let Some(old @ ElementId::Enum(_)) = edit.node.declarations.old {
@@ -27,7 +26,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
 
     let new_name = context.pools.new.full_name(successor);
     Description::new(
-        format!("enum `{name}` was removed, or renamed to `{new_name}`"),
-        "keep the name as long as other programs use it",
+        format!("enum `{name}` was removed or renamed to `{new_name}`"),
+        "keep the old name while other programs use it",
     )
 }

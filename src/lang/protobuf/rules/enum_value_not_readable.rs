@@ -1,20 +1,19 @@
 //! A reader does not know an enum value, or reads it as a different one.
 //!
-//! `ENUM_VALUE_NOT_READABLE.md` explains it to users.
+//! See `ENUM_VALUE_NOT_READABLE.md` for the user documentation.
 
 use super::prelude::*;
 use crate::lang::protobuf::diff::enum_type;
 use crate::lang::protobuf::impact::UnreadableValue;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     ENUM_VALUE_NOT_READABLE,
     Break,
-    "a reader misses an enum value, or reads another one"
+    "a reader drops or misreads an enum value"
 );
 
-/// Reports a `value` of the writer's enum that the reader does not get. `user` is a field of that
-/// enum, which an example needs.
+/// Reports an enum `value` that the reader cannot read. `user` is a field of the enum's type,
+/// needed to build an example.
 pub fn violation(
     reading: &mut Reading<'_>,
     ids: WriterReader<EnumId>,
@@ -46,14 +45,15 @@ pub fn violation(
     }
 }
 
-/// Whether a violation is about a new value that old readers skip without rejecting the message.
+/// Whether a violation reports a new enum value that old readers skip without rejecting the
+/// message.
 pub fn is_ignorable_addition<S>(violation: &Violation<S>, node: NodePair) -> bool {
     *violation.rule == RULE
         && node.declarations.old.is_none()
         && violation.impact == Some(Impact::Lost)
 }
 
-/// Reports the number of one value. `indices` say where it is in each enum that has it.
+/// Reports an added, removed or renumbered value. `indices` holds its position in each enum.
 fn value_violation(
     reading: &Reading<'_>,
     ids: WriterReader<EnumId>,
@@ -108,22 +108,21 @@ fn describe_value(context: &mut Context<'_, '_>) -> Description {
         OldNew { old: None, .. } => Description::new(
             format!("{subject} is a new value of a closed enum"),
             format!(
-                "upgrade all readers before any writer uses `{name}`, and {}",
+                "upgrade all readers before any writer uses `{name}`, then {}",
                 context.how_to_allow()
             ),
         )
         .labels(context.without(), "new value"),
         OldNew { new: None, .. } => Description::new(
             format!("value {subject} of a closed enum was removed"),
-            format!("keep `{name}` in the enum, and stop writing it"),
+            format!("keep `{name}` in the enum, but stop writing it"),
         )
         .labels("", context.without() + " now"),
         _ => {
             let OldNew { old, new } = context.values();
-            let restore = context.restore_number();
             Description::new(
                 format!("the number of {subject} changed from {old} to {new}"),
-                format!("{restore}, and give new values unused numbers"),
+                context.restore_number(),
             )
             .labels(format!("number {old}"), format!("number {new} now"))
         }

@@ -1,12 +1,11 @@
 //! An enum value was removed.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/ENUM_VALUE_REMOVED.md`.
+//! This rule is shared by all languages. See `model/rules/ENUM_VALUE_REMOVED.md`.
 
 use super::field_removed::{IsJson, removal};
 use super::prelude::*;
 pub use crate::model::rules::enum_value_removed::RULE;
 
-/// Reports each enum value that only the old version has.
 pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Number) {
         if let Some(ElementId::EnumValue(..)) = edit.removed() {

@@ -1,18 +1,17 @@
-//! An enum value has a new name, and perhaps a new meaning.
+//! An enum value was renamed and may have changed meaning.
 //!
-//! `ENUM_VALUE_RENAMED.md` explains it to users.
+//! See `ENUM_VALUE_RENAMED.md` for the user documentation.
 
 use super::field_renamed::describe;
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     ENUM_VALUE_RENAMED,
     Risk,
-    "an enum value has a new name, and perhaps a new meaning"
+    "an enum value was renamed and may have changed meaning"
 );
 
-/// Reports each enum value that has another name, but the same number.
+/// Reports enum values that were renamed but kept their number.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
         let is_value = matches!(edit.node.declarations.old, Some(ElementId::EnumValue(..)));

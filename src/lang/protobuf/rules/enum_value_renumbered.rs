@@ -1,19 +1,18 @@
-//! An enum value has a new number, and a new prefix or case.
+//! An enum value was renumbered and its prefix or case changed.
 //!
-//! `ENUM_VALUE_RENUMBERED.md` explains it to users.
+//! See `ENUM_VALUE_RENUMBERED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     ENUM_VALUE_RENUMBERED,
     Loss,
-    "an enum value has a new number, and a new prefix or case"
+    "an enum value was renumbered and its prefix or case changed"
 );
 
-/// Reports each enum value that has both another number and another name. The matching only pairs
-/// such values if their names mean the same, as `SENT` and `STATUS_SENT` do. A value that keeps its
-/// name is left to `ENUM_VALUE_NOT_READABLE`.
+/// Reports enum values whose name and number both changed. These are only matched if the names are
+/// equivalent, like `SENT` and `STATUS_SENT`. `ENUM_VALUE_NOT_READABLE` handles values that keep
+/// their name.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let all_types = diff.types_and_substitutes();
     for types in all_types.filter(|types| types.members.new.is_enum()) {
@@ -46,17 +45,16 @@ fn violation(
     })
 }
 
-/// `read_as` is what the new version makes of the old number.
+/// `read_as` describes how the new version interprets the old number.
 fn describe(context: &Context<'_, '_>, old_name: &str, read_as: &str) -> Description {
     let numbers = context.values();
     let OldNew { old, new } = numbers;
     let subject = context.subject();
-    let restore = context.restore_number();
     let places = context.places;
 
     Description::new(
         format!("the number of {subject} (was `{old_name}`) changed from {old} to {new}"),
-        format!("{restore}, and give new values unused numbers"),
+        context.restore_number(),
     )
     .label_values(numbers.map(|number| format!("number {number}")))
     .consequence(format!(

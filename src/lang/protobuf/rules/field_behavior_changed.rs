@@ -1,6 +1,6 @@
 //! A field has a behavior that old clients or servers do not expect (AIP-203).
 //!
-//! `FIELD_BEHAVIOR_CHANGED.md` explains it to users.
+//! See `FIELD_BEHAVIOR_CHANGED.md` for the user documentation.
 
 use std::cell::LazyCell;
 
@@ -8,25 +8,21 @@ use super::edited;
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::options::{Behavior, Behaviors};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     FIELD_BEHAVIOR_CHANGED,
     Risk,
     "a field has a behavior that old clients do not expect"
 );
 
-/// The behaviors that break clients if a field gains them, and how.
+/// The behaviors that break clients when added to a field, with their consequences.
 const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
-    (Behavior::Required, "requests without it are refused"),
-    (
-        Behavior::OutputOnly,
-        "the value that a client sends is ignored",
-    ),
+    (Behavior::Required, "requests that omit it are rejected"),
+    (Behavior::OutputOnly, "values sent by clients are ignored"),
     (Behavior::InputOnly, "responses no longer contain it"),
     (Behavior::Immutable, "updates can no longer change it"),
 ];
 
-/// A behavior that a field gains or loses, and what happens to clients.
+/// An added or removed field behavior, and its effect on clients.
 struct BrokenExpectation {
     behavior: Behavior,
     /// `now` or `no longer`.
@@ -34,8 +30,8 @@ struct BrokenExpectation {
     consequence: &'static str,
 }
 
-/// Reports each field whose `google.api.field_behavior` changes, and each `REQUIRED` field that a
-/// request gains or loses.
+/// Reports changes to `google.api.field_behavior`, and `REQUIRED` fields added to or removed from a
+/// request.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
 
@@ -49,10 +45,10 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Returns the violation about the behaviors of a kept, added or removed field, if there is one.
-/// A change that breaks no client is handled as `EDITED`.
+/// Checks the behaviors of a modified, added or removed field. Non-breaking changes are reported as
+/// `EDITED`.
 ///
-/// `is_in_request` says whether servers get the message that the field is in.
+/// `is_in_request` returns whether the enclosing message is part of a request.
 fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,
@@ -81,7 +77,7 @@ fn check_edit(
     }
 }
 
-/// Returns the first difference between two sets of behaviors that breaks clients.
+/// Returns the first breaking difference between two sets of behaviors.
 fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectation> {
     for (behavior, consequence) in BREAKS_IF_GAINED {
         if new.has(behavior) && !old.has(behavior) {
@@ -93,13 +89,13 @@ fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectatio
         }
     }
 
-    // An identifier is ignored like a field that is output only.
+    // An `IDENTIFIER` field is ignored just like an `OUTPUT_ONLY` field.
     let is_lost = |behavior| old.has(behavior) && !new.has(behavior);
     if is_lost(Behavior::OutputOnly) && !new.has(Behavior::Identifier) {
         return Some(BrokenExpectation {
             behavior: Behavior::OutputOnly,
             when: "no longer",
-            consequence: "a value that a client sends, or leaves out, is no longer ignored",
+            consequence: "a value that a client sends or omits is no longer ignored",
         });
     }
     if is_lost(Behavior::Identifier) {
@@ -116,9 +112,8 @@ impl BrokenExpectation {
     fn describe(&self, context: &Context<'_, '_>) -> Description {
         let behavior: &str = self.behavior.into();
         let message = format!("{} is {} {behavior}", context.subject(), self.when);
-        let help = "keep its old behavior; \
-                    if the server has always behaved like this, accept the change";
-        Description::new(message, help)
+        Description::new(message, "keep the old behavior")
+            .or("accept the change if the server has always behaved this way")
             .label_values(context.values())
             .consequence(self.consequence)
     }
@@ -127,17 +122,17 @@ impl BrokenExpectation {
 fn describe_added(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("the new field {} is REQUIRED", context.subject()),
-        "mark it as OPTIONAL, and choose a default for clients that do not send it",
+        "mark it as OPTIONAL, with a default for clients that omit it",
     )
     .labels(context.without(), "")
-    .consequence("old clients do not send it, so their requests are refused")
+    .consequence("old clients do not send it, so their requests are rejected")
 }
 
 fn describe_removed(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("the removed field {} was REQUIRED", context.subject()),
-        "keep it, and mark it as OPTIONAL first",
+        "mark it as OPTIONAL before removing it",
     )
     .labels("", context.without() + " now")
-    .consequence("new clients do not send it, so old servers refuse their requests")
+    .consequence("new clients do not send it, so old servers reject their requests")
 }

@@ -1,15 +1,14 @@
 //! A field's number changed.
 //!
-//! `FIELD_NUMBER_CHANGED.md` explains it to users.
+//! See `FIELD_NUMBER_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 use crate::lang::protobuf::violation::Renames;
 
-/// The rule.
 pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
 
-/// What matters to readers about a field. Once it has another number, they never get its value, so
-/// the rest is part of that change.
+/// The field properties that affect readers. Readers never see the value of a renumbered field, so
+/// renumbering subsumes the other changes.
 const ABOUT_READING: [Property; 5] = [
     Property::Number,
     Property::Type,
@@ -18,8 +17,7 @@ const ABOUT_READING: [Property; 5] = [
     Property::Utf8Validation,
 ];
 
-/// Pairs a field of the reader with the writer's field of the same name, if that has another
-/// number.
+/// Pairs a reader's field with the writer's field of the same name, if their numbers differ.
 pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldPair<'a>> {
     // Names are unique, so a field that kept its number and name needs no lookup.
     let read = messages.reader_field(reader_index);
@@ -40,7 +38,7 @@ pub fn violation(
     messages: &MessagePair<'_>,
     pair: &FieldPair<'_>,
 ) -> ProtobufViolation {
-    // If the old field is still there under a new name, no value is affected in binary data.
+    // If the old field still exists under a new name, binary data is unaffected.
     let impact = if reading.renames == Renames::Recognized && messages.only_share_name(pair) {
         Impact::None
     } else {
@@ -56,7 +54,7 @@ pub fn violation(
         .with_evidence(reading.evidence(pair))
 }
 
-/// Says that the number in the first change is another one now.
+/// Describes a renumbering, taking the numbers from the violation's first change.
 pub fn describe(context: &mut Context<'_, '_>) -> Description {
     let numbers = context.values();
     let OldNew { old, new } = numbers;
@@ -67,14 +65,11 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
     let help = if context.has_other_type() {
         format!(
             "keep `{}` with its old type and number {old}, \
-             and give the new field another name and an unused number",
+             and give the new field a different name and an unused number",
             context.name()
         )
     } else {
-        format!(
-            "{}; a new field needs a new name and an unused number",
-            context.restore_number()
-        )
+        context.restore_number()
     };
     Description::new(message, help).label_values(numbers.map(|number| format!("number {number}")))
 }

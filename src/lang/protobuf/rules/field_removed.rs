@@ -1,16 +1,15 @@
 //! A field was removed.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/FIELD_REMOVED.md`.
+//! This rule is shared by all languages. See `model/rules/FIELD_REMOVED.md`.
 
 use super::prelude::*;
 use crate::model::Levels;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
-/// Returns whether JSON is checked for a type of the old version.
+/// Returns whether the JSON rules apply to a type from the old version.
 pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
 
-/// Reports each field that only the old version has.
 pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     let is_wanted = violations.wants(&RULE);
     for (edit, change) in diff.changes_of(Property::Number) {
@@ -25,7 +24,7 @@ pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     }
 }
 
-/// Reports a removed field or enum value. In JSON, it is a risk even if it is reserved.
+/// Reports a removed field or enum value. In JSON, removal is risky even with a reservation.
 pub(super) fn removal(
     rule: &'static Rule,
     diff: &Diff<'_>,
@@ -47,7 +46,7 @@ fn describe_in_json(context: &mut Context<'_, '_>) -> Description {
     describe(context).consequence("by default, JSON parsers reject old documents that contain it")
 }
 
-/// Says that a field, an enum value or an enum was removed.
+/// Describes the removal of a field, enum value or enum.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     let message = format!("{} `{}` was removed", context.node.noun(), context.element);
     Description::new(message, context.keep_removed(WHILE_USED))

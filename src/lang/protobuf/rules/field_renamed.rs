@@ -1,17 +1,15 @@
-//! A field has a new name, and perhaps a new meaning.
+//! A field was renamed and may have changed meaning.
 //!
-//! `FIELD_RENAMED.md` explains it to users.
+//! See `FIELD_RENAMED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     FIELD_RENAMED,
     Risk,
-    "a field has a new name, and perhaps a new meaning"
+    "a field was renamed and may have changed meaning"
 );
 
-/// Reports each field that has another name.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (edit, change) in diff.changes_of(Property::Name) {
         if let Some(ElementId::Field(..)) = edit.node.declarations.old {
@@ -20,7 +18,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Says that a field or an enum value was renamed.
+/// Describes a renamed field or enum value.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     let noun = context.node.noun();
     let old_name = context.values().old;
@@ -29,10 +27,8 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
         return Description::new(message, context.add_field_instead());
     }
 
-    let help = format!(
-        "keep `{old_name}`; if the meaning changed, too, add `{}` with a new number: \
-         readers cannot tell the two apart",
-        context.name()
-    );
-    Description::new(message, help)
+    let name = context.name();
+    Description::new(message, format!("keep the name `{old_name}`")).or(format!(
+        "if the meaning changed, keep `{old_name}` and add `{name}` with a new number"
+    ))
 }

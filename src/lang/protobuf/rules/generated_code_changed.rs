@@ -1,6 +1,6 @@
-//! The same data gets other code, or other schemas stop compiling.
+//! Generated code changes or dependent schemas stop compiling, but data is unaffected.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/GENERATED_CODE_CHANGED.md`.
+//! This rule is shared by all languages. See `model/rules/GENERATED_CODE_CHANGED.md`.
 
 use std::collections::BTreeMap;
 
@@ -15,14 +15,14 @@ use crate::lang::protobuf::schema::FileId;
 pub use crate::model::rules::generated_code_changed::RULE;
 use crate::wording;
 
-const HELP: &str = "undo it, or tell those who generate code from it, and accept the change";
+const HELP: &str = "revert the change";
+const ALTERNATIVE: &str = "notify users of the generated code, then accept the change";
 
 const USERS: &str = "code that uses it";
 const IMPORTERS: &str = "code that imports it";
 const IMPORTING_SCHEMAS: &str = "a schema that imports it";
 
-/// Reports the changes that leave data as it is, but after which code or other schemas may stop
-/// compiling.
+/// Reports changes that do not affect data but can break compilation of code or other schemas.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_dissolved_files(diff, violations);
     check_declarations(diff, violations);
@@ -30,11 +30,11 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_replacements(diff, violations);
 }
 
-/// Reports each old file that was split, or merged into another one. That is one violation for the
-/// file, instead of one for each declaration that left it.
+/// Reports files that were split or merged, with one violation per file instead of one per moved
+/// declaration.
 fn check_dissolved_files(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (file, moves) in moves_by_dissolved_file(diff, violations) {
-        // For a single declaration, its name says more than that of the file.
+        // If only one declaration moved, its name is more informative than the file's.
         let [first, _, ..] = &moves[..] else {
             continue;
         };
@@ -49,8 +49,8 @@ fn check_dissolved_files(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Returns the declarations that left an old file which has no new version, by the name of that
-/// file. The moves that another rule reports are left out.
+/// Returns the declarations moved out of removed files, keyed by the old file name. Skips moves
+/// reported by other rules.
 fn moves_by_dissolved_file<'d>(
     diff: &'d Diff<'_>,
     violations: &Collector<'_>,
@@ -74,7 +74,7 @@ fn moves_by_dissolved_file<'d>(
     moves_by_file
 }
 
-/// Reports each change of a declaration for which [`affected_code`] names something that may break.
+/// Reports changes that can break compilation according to [`affected_code`].
 fn check_declarations(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for change in &edit.changes {
@@ -90,18 +90,19 @@ fn check_declarations(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 }
 
 fn is_left_to_other_rule(edit: &Edit, change: &Change, violations: &Collector<'_>) -> bool {
-    // A new name or package explains why something is elsewhere, too.
+    // A reported rename or package change already explains the move.
     if change.property.is_identity() && violations.reports(edit.node, change) {
         return true;
     }
-    // For an enum that a field uses, it is the data that is affected.
+    // If a field uses the enum, the change affects data, not just code.
     change.property == Property::EnumType && violations.understands(edit.node, change)
 }
 
-/// Reports each field or method that uses another message or enum than before.
+/// Reports fields and methods whose message or enum type was replaced.
 fn check_replacements(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for Replacement { node, change, .. } in &diff.replacements {
-        // If the old type is gone, or the new one has other members, another rule has said more.
+        // If the old type was removed or the members differ, a more specific rule has already
+        // reported it.
         if !violations.reports(*node, change) {
             let changes = vec![change.clone()];
             violations.add(Violation::about(
@@ -142,17 +143,16 @@ fn describe_unknown_type(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`: {USERS} may stop compiling"),
-        format!(
-            "keep `{old}`; to see whether data breaks too, supply the missing import with `-I DIR`"
-        ),
+        format!("keep `{old}`"),
     )
+    .or("supply the missing import with `-I DIR` to check whether data is affected")
     .label_values(context.values())
 }
 
-/// A declaration that is in another file now.
+/// A declaration that moved to a different file.
 struct DeclarationMove<'d> {
     node: NodePair,
-    /// Its change of `file`.
+    /// The `file` change.
     change: &'d Change,
     files: OldNew<FileId>,
 }
@@ -162,14 +162,14 @@ fn describe_dissolved_file(context: &mut Context<'_, '_>) -> Description {
     let destinations = wording::list(context.changes.iter().map(|change| change.texts().new));
     let effect = describe_effect(IMPORTERS);
     let message = format!("the declarations of {subject} were moved to {destinations}: {effect}");
-    Description::new(message, HELP)
+    Description::new(message, HELP).or(ALTERNATIVE)
 }
 
 fn describe_effect(affected: &str) -> String {
     format!("{affected} may stop compiling, but data is not affected")
 }
 
-/// Returns what may stop compiling after a change, or `None` if nothing does.
+/// Describes the code that may stop compiling after a change, if any.
 fn affected_code(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<String> {
     let affected = match &change.property {
         Property::Option(name) => return code_that_uses_option(name),
@@ -195,12 +195,13 @@ fn code_that_uses_option(name: &str) -> Option<String> {
     Some(format!("{code} that uses it"))
 }
 
-/// Returns what needs the name of a declaration that has no rule of its own for losing it.
+/// Describes the code that depends on a declaration's name, for declarations with no dedicated
+/// removal rule.
 fn code_that_uses_name(pool: &Pool, declaration: ElementId) -> Option<&'static str> {
     match declaration {
         ElementId::File(_) => Some(IMPORTERS),
         ElementId::Oneof(..) => Some(USERS),
-        // Nobody can have called it.
+        // A service without methods has no callers.
         ElementId::Service(id) if pool[id].methods.is_empty() => Some(USERS),
         _ => None,
     }
@@ -229,7 +230,7 @@ fn loses_public_import(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
     old.public_imports().any(|path| !kept.contains(path))
 }
 
-/// Says what the first change is, and that the `affected` code may stop compiling.
+/// Describes the violation's first change and warns that `affected` may stop compiling.
 fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     let Some(change) = context.changes.first() else {
         return Description::default();
@@ -239,7 +240,8 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
 
     if change.property == Property::Name && context.node.declarations.new.is_none() {
         let noun = context.node.noun();
-        return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP);
+        return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP)
+            .or(ALTERNATIVE);
     }
 
     let what = match &change.property {
@@ -255,5 +257,7 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     });
     let OldNew { old, new } = &labels;
     let message = format!("the {what} of {subject} changed from {old} to {new}: {effect}");
-    Description::new(message, HELP).label_values(labels)
+    Description::new(message, HELP)
+        .or(ALTERNATIVE)
+        .label_values(labels)
 }

@@ -1,6 +1,6 @@
-//! A request over HTTP no longer reaches its method, or means something else.
+//! An HTTP request no longer reaches its method, or is interpreted differently.
 //!
-//! `HTTP_ROUTE_CHANGED.md` explains it to users.
+//! See `HTTP_ROUTE_CHANGED.md` for the user documentation.
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -10,18 +10,17 @@ use crate::lang::protobuf::http::{self, BrokenRoutes};
 use crate::lang::protobuf::options::OptionMeaning;
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     HTTP_ROUTE_CHANGED,
     Loss,
-    "an HTTP request no longer works as it did"
+    "an HTTP request is no longer handled the same way"
 );
 
 /// Connect serves `GET` only for methods with this `idempotency_level`.
 const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
 
-/// Reports each method that no longer serves some HTTP request as it did: through one of its
-/// routes, or through the `GET` that Connect offers for methods without side effects.
+/// Reports methods that no longer handle an HTTP request the same way, either through a route or
+/// through Connect's `GET` support for methods without side effects.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for methods in suspect_methods(diff) {
         if let Some(broken) = http::broken_routes(diff.pools, methods) {
@@ -55,7 +54,7 @@ fn routes_violation(
     })
 }
 
-/// Returns the methods that were edited, and those whose routes may name a field that is gone.
+/// Returns the methods that were edited or whose routes may refer to a removed field.
 fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
     let edited = diff.other_edits.iter().filter_map(Edit::kept);
     edited
@@ -65,14 +64,14 @@ fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
         .collect()
 }
 
-/// Returns the methods whose request or response loses the name of a field.
+/// Returns the methods with a removed or renamed field in their request or response.
 fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
     let losing_names = messages_that_lose_names(diff);
     if losing_names.is_empty() {
         return Vec::new();
     }
 
-    // A route names a field of its message, or one inside that: `{order.id}`.
+    // A route can refer to a top-level field or to a nested field, such as `{order.id}`.
     let old = diff.pools.old;
     let is_affected = |id: MessageId| {
         let mut fields = old[id].fields.iter();
@@ -102,13 +101,21 @@ fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
 }
 
 fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
-    let keep = "keep the old route, as one of `additional_bindings` if you like, \
-                and the fields that it names";
-    let correct = "correct the new route";
+    let OldNew { old, new } = &broken.routes;
+    // An unchanged route can only break because a field that it refers to was removed or renamed.
+    let keep = if old == new {
+        "keep the fields that the route refers to"
+    } else {
+        "keep the old route, for example in `additional_bindings`"
+    };
+    let correct = "fix the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
 
     let mut description = if broken.is_malformed {
-        Description::new(format!("{subject} changed, but is malformed"), correct)
+        Description::new(
+            format!("{subject} changed, and the new route is malformed"),
+            correct,
+        )
     } else if broken.routes.new.is_empty() {
         Description::new(format!("{subject} was removed"), keep)
     } else {
@@ -125,11 +132,9 @@ fn describe_lost_get(context: &mut Context<'_, '_>) -> Description {
     let element = context.element;
     Description::new(
         format!("`{element}` no longer has `{ALLOWS_GET}`, so Connect no longer serves GET for it"),
-        format!(
-            "keep `idempotency_level = {ALLOWS_GET}`; \
-             if no client calls it with Connect and GET, accept the change"
-        ),
+        format!("keep `idempotency_level = {ALLOWS_GET}`"),
     )
+    .or("accept the change if no Connect client uses GET")
     .labels("GET and POST", "only POST now")
-    .consequence("clients that send GET get the status 405")
+    .consequence("GET requests fail with status 405")
 }

@@ -1,6 +1,6 @@
 //! A new or wider route matches all requests of an existing one.
 //!
-//! `HTTP_ROUTE_SHADOWED.md` explains it to users.
+//! See `HTTP_ROUTE_SHADOWED.md` for the user documentation.
 
 use std::cell::LazyCell;
 
@@ -11,15 +11,14 @@ use super::prelude::*;
 use crate::lang::protobuf::http::{self, Shadowing};
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     HTTP_ROUTE_SHADOWED,
     Warning,
-    "a route matches all requests of another method's route"
+    "a route completely shadows another method's route"
 );
 
-/// Reports each new or changed route that takes all requests of another method's route. A method
-/// whose routes cannot be checked, because there are too many, becomes `OPTION_CHANGED`.
+/// Reports new or changed routes that shadow another method's route. Methods skipped because there
+/// are too many routes are reported as `OPTION_CHANGED`.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) {
         return;
@@ -44,7 +43,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Returns the old version of each new method that has one.
+/// Maps each matched method to its old version.
 fn predecessors(matching: &Matching<'_>) -> HashMap<ElementId, ElementId> {
     let pairs = matching.methods.iter();
     pairs.map(|ids| (ids.new, ids.old)).collect()
@@ -69,7 +68,7 @@ fn shadowing_violation(
     let violation = Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe(context, &shadowing)
     });
-    // The method may also lose a route, which is another matter.
+    // The method may also have lost a route, which is a separate finding.
     violation.with_dedup_key(DedupKey::Rule(RULE.id))
 }
 
@@ -86,9 +85,10 @@ fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {
     let request = wording::cut(&shadowing.request);
 
     Description::new(
-        format!("a route of `{element}` matches all requests of `{shadowed}`: {shadowed_route}"),
-        "give the route a path of its own; if your gateway prefers the old one, accept the change",
+        format!("a route of `{element}` matches all requests to `{shadowed}`: {shadowed_route}"),
+        "give the route a distinct path",
     )
+    .or("accept the change if your gateway prefers the old route")
     .labels("", route)
     .consequence(format!(
         "depending on the gateway, {request} no longer reaches {shadowed}"
@@ -98,9 +98,9 @@ fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {
 fn describe_unchecked(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!(
-            "`{}` has a new route, but there are too many to tell whether it shadows one",
+            "`{}` has a new route, but there are too many routes to check for shadowing",
             context.element
         ),
-        "make sure that it matches no request of another method, and accept the change",
+        "check that it does not shadow another method's route, then accept the change",
     )
 }

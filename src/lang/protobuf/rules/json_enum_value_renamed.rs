@@ -1,28 +1,26 @@
 //! An enum value has a different name in JSON.
 //!
-//! `JSON_ENUM_VALUE_RENAMED.md` explains it to users.
+//! See `JSON_ENUM_VALUE_RENAMED.md` for the user documentation.
 
 use foldhash::HashMap;
 
 use super::json_name_changed::with_json_names;
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     JSON_ENUM_VALUE_RENAMED,
     Json,
     "an enum value has a different name in JSON"
 );
 
-/// Reports each value of the writer's enum whose name the reader does not know, although it has the
-/// number.
+/// Reports enum values that the reader knows by number but not by name.
 pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufViolation> {
     let enums = reading.pools.get(ids);
     let first_indices = enums.map(first_index_by_number);
 
     let mut violations = Vec::new();
     for (written, writer_index) in enums.writer.values.iter().zip(0..) {
-        // If a number has aliases, writers use its first name, and readers know all of them.
+        // If a number has aliases, writers emit the first name and readers accept any of them.
         let is_used_in_json = first_indices.writer[&written.number] == writer_index;
         if is_used_in_json
             && enums.reader.value_named(&written.name).is_none()
@@ -63,9 +61,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let description = Description::new(
         format!("value `{old}` was renamed to {}", context.subject()),
-        format!(
-            "keep `{old}`, and add `{new}` after it as an alias (`option allow_alias = true;`)"
-        ),
+        format!("keep `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"),
     );
     with_json_names(description, context)
 }

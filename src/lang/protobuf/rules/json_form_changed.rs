@@ -1,6 +1,6 @@
-//! A new type is written differently in JSON.
+//! A new type has a different JSON representation.
 //!
-//! `JSON_FORM_CHANGED.md` explains it to users.
+//! See `JSON_FORM_CHANGED.md` for the user documentation.
 
 use std::borrow::Cow;
 
@@ -8,26 +8,25 @@ use foldhash::HashMap;
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     JSON_FORM_CHANGED,
     Json,
-    "a new type is written differently in JSON"
+    "a new type has a different JSON representation"
 );
 
 const OBJECT: &str = "an object with fields";
 const ANY_OBJECT: &str = "a free-form object";
 const ANY_VALUE: &str = "a free-form value";
 
-/// Reports two messages that look different in JSON, even if they have the same fields.
+/// Reports two messages with different JSON representations, even if their fields are the same.
 pub fn check_messages(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufViolation> {
     let forms = message_forms(pair.messages)?;
     let node = NodePair::of(reading.versions(pair.ids.map(ElementId::Message)));
     Some(violation(reading, node, forms))
 }
 
-/// Reports each field that takes over the JSON name of a field with another number, if the values
-/// of the two look different in JSON. In binary data, these fields never meet.
+/// Reports fields that reuse the JSON name of a differently numbered field but have a different
+/// JSON representation. Binary data is unaffected.
 pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufViolation> {
     let mut violations = Vec::new();
     for same_named in fields_with_reused_name(pair) {
@@ -39,7 +38,7 @@ pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<
     violations
 }
 
-/// Pairs the fields that have the same name in JSON, and whose numbers only their own message has.
+/// Pairs fields that share a JSON name, where neither field's number exists in the other message.
 fn fields_with_reused_name<'a>(pair: &MessagePair<'a>) -> Vec<FieldPair<'a>> {
     let WriterReader { writer, reader } = pair.messages;
 
@@ -74,7 +73,7 @@ fn violation(
     reading.violation(&RULE, node, changes, Some(Impact::Refused), describe)
 }
 
-/// Returns how two messages look in JSON, unless the reader can parse what the writer has.
+/// Returns the JSON representations of two messages if they are incompatible.
 pub fn message_forms(messages: WriterReader<&Message>) -> Option<WriterReader<&'static str>> {
     let forms = messages.map(message_form);
     let is_readable = forms.writer == forms.reader
@@ -86,7 +85,7 @@ pub fn message_forms(messages: WriterReader<&Message>) -> Option<WriterReader<&'
     Some(forms)
 }
 
-/// Returns how the values of two fields look in JSON, unless the reader can parse them.
+/// Returns the JSON representations of two fields if they are incompatible.
 pub fn field_forms(fields: WriterReader<&Field>) -> Option<WriterReader<String>> {
     let mut kinds = fields.map(|field| field.kind);
     // Readers of an enum also accept numbers.
@@ -143,12 +142,12 @@ fn message_form(message: &Message) -> &'static str {
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let help = match context.fields().new {
-        Some(_) => "give the new field a JSON name that was never used",
+        Some(_) => "give the new field a JSON name that has never been used",
         None => "keep the old type",
     };
     Description::new(
         format!("in JSON, {} is {new} instead of {old}", context.subject()),
         help,
     )
-    .consequence("JSON that one version writes cannot be parsed by the other")
+    .consequence("JSON written by one version cannot be parsed by the other")
 }

@@ -1,19 +1,17 @@
 //! A field has a different name in JSON.
 //!
-//! `JSON_NAME_CHANGED.md` explains it to users.
+//! See `JSON_NAME_CHANGED.md` for the user documentation.
 
 use super::field_renamed;
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     JSON_NAME_CHANGED,
     Json,
     "a field has a different name in JSON"
 );
 
-/// Reports two fields with the same number in a pair of `messages` if the reader does not know the
-/// name that the writer's field has in JSON.
+/// Reports two fields with the same number if the reader does not accept the writer's JSON name.
 pub fn check(
     reading: &Reading<'_>,
     messages: &MessagePair<'_>,
@@ -23,7 +21,7 @@ pub fn check(
     if accepts_name_of(reader, writer) {
         return None;
     }
-    // If fields swapped their numbers, the names in JSON are still the same.
+    // Swapping field numbers does not change the JSON names.
     if let Some(with_same_name) = messages.reader_field_named(&writer.name)
         && accepts_name_of(with_same_name, writer)
     {
@@ -36,8 +34,8 @@ pub fn check(
     Some(reading.violation(&RULE, node, changes, Some(Impact::Refused), describe))
 }
 
-/// Whether a reader's field knows the name that a writer uses. Readers accept the JSON name and the
-/// name of the field.
+/// Whether `reader` accepts the JSON key emitted for `writer`. Readers accept both the JSON name
+/// and the field name.
 fn accepts_name_of(reader: &Field, writer: &Field) -> bool {
     if writer.is_named_like(reader) {
         return true;
@@ -50,30 +48,32 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let element = context.element;
     let message = format!("the JSON name of `{element}` changed from `{old}` to `{new}`");
-    with_json_names(Description::new(message, help(context)), context)
+    with_json_names(with_help(message, context), context)
 }
 
-fn help(context: &mut Context<'_, '_>) -> String {
+fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
     let set_json_name = format!("set `[json_name = \"{}\"]`", context.values().old);
     let Some(OldNew { old, new }) = context.fields().both() else {
-        return set_json_name;
+        return Description::new(message, set_json_name);
     };
 
-    // Under its old name, readers would get a value that they cannot parse.
+    // Restoring the old name would give readers a value they cannot parse.
     if context.has_other_type() {
-        return context.add_field_instead();
+        return Description::new(message, context.add_field_instead());
     }
     if old.name == new.name {
-        return set_json_name;
+        return Description::new(message, set_json_name);
     }
-    let restore = format!("restore the name `{}`", old.name);
+    let restore = Description::new(message, format!("restore the name `{}`", old.name));
     if !context.passes(&field_renamed::RULE) {
         return restore;
     }
-    format!("{restore}, or {set_json_name} if all writers use JSON names, not field names")
+    restore.or(format!(
+        "{set_json_name} if all writers use JSON names, not field names"
+    ))
 }
 
-/// Adds the names that JSON has in both versions, which are the values of the first change.
+/// Adds the old and new JSON names, taken from the first change, to a description.
 pub(super) fn with_json_names(description: Description, context: &Context<'_, '_>) -> Description {
     let names = context.values().map(|name| format!("`{name}`"));
     let places = context.places;

@@ -1,10 +1,9 @@
 //! A field became a map, or stopped being a map.
 //!
-//! `MAP_CHANGED.md` explains it to users.
+//! See `MAP_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     MAP_CHANGED,
     Break,
@@ -22,11 +21,11 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     Some(violation)
 }
 
-/// Returns how the key and the value of a map differ from the fields 1 and 2 of the message that
-/// the other version has instead.
+/// Compares a map's key and value with fields 1 and 2 of the message used by the other version.
 ///
-/// A map is encoded like a list of such messages, so the edit may be safe if nothing differs. With
-/// these changes in the violation, accepting that edit does not also accept one with other types.
+/// A map is encoded as a list of entry messages, so the edit may be safe if the types match.
+/// Recording the differences ensures that accepting one edit does not also accept an edit with
+/// different types.
 fn changes_in_entries(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Vec<Change> {
     let pools = reading.matching.pools;
     let types = reading.versions(pair.fields.map(|field| field.target));

@@ -1,6 +1,6 @@
 //! A message was removed or renamed.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/MESSAGE_REMOVED.md`.
+//! This rule is shared by all languages. See `model/rules/MESSAGE_REMOVED.md`.
 
 use std::cell::LazyCell;
 
@@ -12,10 +12,10 @@ use crate::lang::protobuf::schema::FileId;
 pub use crate::model::rules::message_removed::RULE;
 use crate::model::rules::message_removed::describe_removed;
 
-/// What belongs to the violation about a renamed type. Its new place hardly matters then.
+/// The properties covered by the violation for a renamed type. The rename subsumes any move.
 pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
 
-/// Reports each message that is gone, or has another simple name.
+/// Reports messages that were removed or whose simple name changed.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
     let replacements = replacements_by_types(diff);
@@ -25,8 +25,8 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             continue;
         };
 
-        // No field shows whether an unused message was renamed. But it helps to point at a new one
-        // that looks the same.
+        // Without a field that uses the message, we cannot tell whether it was renamed. Pointing to
+        // an added message with the same shape is still helpful.
         let shape = MessageShape::of_removed(&diff.pools.old[old], edit);
         if let Some(lookalike) = shape.and_then(|shape| added_by_shape.get(&shape).copied()) {
             let mut node = edit.node;
@@ -50,7 +50,7 @@ fn violation(diff: &Diff<'_>, edit: &Edit, old: MessageId, node: NodePair) -> Pr
     violation
 }
 
-/// The changes of the fields and methods that use another type now, by the old and the new type.
+/// The type changes of fields and methods, keyed by the old and new type.
 type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<LocatedChange<'d>>>;
 
 fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
@@ -62,8 +62,8 @@ fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
     by_types
 }
 
-/// Returns the changes that follow if the message `old` was renamed to the one that an edit adds:
-/// that addition, and the new type of each field or method that used the message.
+/// Returns the changes explained by renaming `old` to the message added by `addition`: the addition
+/// itself, and the type change of every field or method that used `old`.
 fn changes_of_rename<'d>(
     old: MessageId,
     addition: &'d Edit,
@@ -78,7 +78,7 @@ fn changes_of_rename<'d>(
     changes
 }
 
-/// The fields of a message, and the file of the new version in which it is or would be.
+/// A message's fields, and its actual or expected file in the new version.
 #[derive(PartialEq, Eq, Hash)]
 struct MessageShape<'p> {
     file: FileId,
@@ -94,8 +94,8 @@ struct FieldShape<'p> {
 }
 
 impl<'p> MessageShape<'p> {
-    /// Returns the shape that an old message would have under a new name. Returns `None` unless the
-    /// edit removes it from a file that is still there.
+    /// Returns the shape that a removed message would have after a rename. Returns `None` unless
+    /// `edit` removes it from a file that still exists.
     fn of_removed(message: &'p Message, edit: &Edit) -> Option<Self> {
         match (edit.removed(), edit.node.containers.new) {
             (Some(_), Some(ElementId::File(file))) => Self::new(message, file),
@@ -103,7 +103,7 @@ impl<'p> MessageShape<'p> {
         }
     }
 
-    /// Returns `None` for a message without fields, which looks like too many others.
+    /// Returns `None` for an empty message, which would match too many others.
     fn new(message: &'p Message, file: FileId) -> Option<Self> {
         if message.fields.is_empty() {
             return None;
@@ -121,7 +121,7 @@ impl<'p> MessageShape<'p> {
     }
 }
 
-/// Returns the edits that add messages. Of several with the same shape, the first one counts.
+/// Indexes the edits that add messages by shape. The first edit for each shape wins.
 fn added_by_shape<'d>(diff: &'d Diff<'_>) -> HashMap<MessageShape<'d>, &'d Edit> {
     let mut additions = HashMap::default();
     for edit in &diff.other_edits {
@@ -143,8 +143,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
 
     let new_name = &context.pools.new[successor].name;
     Description::new(
-        format!("message `{name}` was removed, or renamed to `{new_name}`"),
-        "keep the name if the message is the type of a topic, \
-         or is sent in a `google.protobuf.Any`",
+        format!("message `{name}` was removed or renamed to `{new_name}`"),
+        "keep the old name if the message is used by a topic or in a `google.protobuf.Any`",
     )
 }

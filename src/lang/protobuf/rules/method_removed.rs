@@ -1,18 +1,13 @@
-//! A method was removed from a service, or renamed.
+//! A method was removed or renamed.
 //!
-//! `METHOD_REMOVED.md` explains it to users.
+//! See `METHOD_REMOVED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
-pub static RULE: Rule = rule!(
-    METHOD_REMOVED,
-    Break,
-    "a method was removed from a service, or renamed"
-);
+pub static RULE: Rule = rule!(METHOD_REMOVED, Break, "a method was removed or renamed");
 
-/// Reports an edit if it removes a method. Old clients fail in both directions: they send requests,
-/// and read responses.
+/// Reports a removed method. This applies in both directions, because old clients both send
+/// requests and read responses.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     let ElementId::Method(..) = edit.removed()? else {
         return None;
@@ -22,11 +17,8 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
-    let keep = context.keep_removed("until no client calls it any more");
-    Description::new(
-        format!("method {} was removed", context.subject()),
-        format!("{keep}; a renamed method is a new one"),
-    )
-    .labels("", context.without() + " now")
-    .consequence("old clients get the error UNIMPLEMENTED")
+    let keep = context.keep_removed("until no client calls it");
+    Description::new(format!("method {} was removed", context.subject()), keep)
+        .labels("", context.without() + " now")
+        .consequence("old clients get an UNIMPLEMENTED error")
 }

@@ -1,17 +1,16 @@
 //! The request or response of a method became a stream, or stopped being one.
 //!
-//! `METHOD_STREAMING_CHANGED.md` explains it to users.
+//! See `METHOD_STREAMING_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     METHOD_STREAMING_CHANGED,
     Break,
     "a method started or stopped streaming"
 );
 
-/// Reports an edit if it changes whether a method streams its requests or its responses.
+/// Reports a change in request or response streaming.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     let changes = vec![edit.change(&Property::Streaming)?.clone()];
     Some(reading.violation(&RULE, edit.node, changes, Some(Impact::Refused), describe))
@@ -22,7 +21,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.name();
     Description::new(
         format!("method {} changed from {old} to {new}", context.subject()),
-        format!("keep `{name}`, and add a new method for {new} calls"),
+        format!("keep `{name}` and add a new method for {new} calls"),
     )
     .label_values(context.values())
     .consequence(

@@ -1,16 +1,16 @@
-//! The rules for Protobuf: one file and one page each.
+//! The Protobuf rules, each with its own module and documentation page.
 //!
-//! The diff says what changed, a rule what that means, and the profile how much it matters. There
-//! are two kinds of rules:
+//! The diff lists changes, rules interpret them, and the profile assigns their severity. There are
+//! two kinds of rules:
 //!
-//! - A rule about *reading* looks at a declaration of a writer and one of a reader. `read` decides
-//!   where to look, in each direction.
-//! - A rule about *edits* looks through the whole diff. [`handle_edits`] calls them.
+//! - A *reading* rule compares a writer's declaration with a reader's. `read` selects the pairs to
+//!   compare in each direction.
+//! - An *edit* rule scans the whole diff, and is called from [`handle_edits`].
 //!
-//! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
-//! it.
+//! To add a rule, write its module and page, declare the module here, add the rule to [`RULES`],
+//! and call it.
 
-/// What rules are written with.
+/// Common imports for rules.
 mod prelude {
     pub use crate::lang::protobuf::diff::{Diff, Edit, NodePair};
     pub use crate::lang::protobuf::matching::{Matching, Member, Members};
@@ -26,7 +26,8 @@ mod prelude {
     };
 }
 
-// A rule only uses those above it. These come first, because others share their words.
+// A rule may only depend on rules declared above it. These come first because others reuse their
+// wording.
 pub mod field_removed;
 pub mod field_renamed;
 pub mod json_name_changed;
@@ -76,7 +77,7 @@ use super::diff::{Diff, UsedMembers};
 use super::violation::Collector;
 use crate::model::Rule;
 
-/// All rules. Those about reading come first, in the order of the contract (section 2).
+/// All rules. Reading rules come first, in contract order (section 2).
 pub static RULES: &[&Rule] = &[
     &root_message_changed::RULE,
     &field_number_changed::RULE,
@@ -121,9 +122,9 @@ pub static RULES: &[&Rule] = &[
     &edited::RULE,
 ];
 
-/// Applies the rules about edits. `violations` must already have those about reading.
+/// Applies the edit rules. `violations` must already contain the results of the reading rules.
 ///
-/// Afterwards, every change of the diff is part of a violation, unless the user does not want it.
+/// Afterwards, every change in the diff is covered by a violation, unless the user disabled it.
 pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     // If several rules have the same deduplication key at the same level, the first one is
     // reported.
@@ -151,7 +152,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     generated_code_changed::check(diff, violations);
     deprecated::check(diff, violations);
 
-    // These take what the others have left.
+    // Fallback rules for changes that are still unhandled.
     added::check(diff, violations);
     option_changed::check(diff, violations);
     edited::check(diff, violations);

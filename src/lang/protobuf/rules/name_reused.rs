@@ -1,21 +1,21 @@
-//! A field or enum value has the name of a removed one, or of one on another branch, but a
-//! different number.
+//! A field or enum value reuses a removed name, or a name from another branch, with a different
+//! number.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/NAME_REUSED.md`.
+//! This rule is shared by all languages. See `model/rules/NAME_REUSED.md`.
 
 use super::prelude::*;
 use crate::lang::protobuf::diff::{BranchPrecedent, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;
 
-/// Why a new member cannot have its name.
+/// The reason an added member's name is unavailable.
 struct NameConflict {
     /// Completes "but its name …".
     reason: String,
     help: String,
 }
 
-/// Reports each field or enum value with a new name that another version reserves, or has with
-/// another number.
+/// Reports added fields and enum values whose name is reserved or numbered differently in another
+/// version.
 pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mut Collector<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.added_members(types) {
@@ -26,7 +26,7 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                     Violation::about(&RULE, diff.pools, edit.node, changes, move |context| {
                         describe(context, number, &conflict)
                     });
-                // If the name was reserved, dropping the reservation is part of this.
+                // This violation also covers the removal of the name's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
         }
@@ -41,14 +41,14 @@ fn find_conflict(
     let conflict = conflict_with_past(members, member, used_members)
         .or_else(|| conflict_with_branch(members, member, used_members))?;
 
-    // If the old version still has the name, the rules about reading report its new number.
+    // If the name exists in the old version, the reading rules report the renumbering.
     if members.old.named(member.name).is_some() {
         return None;
     }
     Some(conflict)
 }
 
-/// Finds out whether the name of a new member was reserved, or had another number.
+/// Checks whether an added member's name was previously reserved or used with a different number.
 fn conflict_with_past(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
@@ -62,18 +62,18 @@ fn conflict_with_past(
     };
 
     let statement = members.new.reserving(&[], &[member.name]).concat();
-    let help = format!("use a new name, and add `{statement}`");
+    let help = format!("use a new name and add `{statement}`");
     Some(NameConflict { reason, help })
 }
 
-/// Finds out whether another branch has reserved the name of a new member, or has given it another
+/// Checks whether another branch reserves an added member's name or uses it with a different
 /// number.
 fn conflict_with_branch(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
     used_members: &UsedMembers,
 ) -> Option<NameConflict> {
-    // A removed member may come back, although the other branches still reserve its name.
+    // A removed member can be restored even though other branches still reserve its name.
     let was_reserved = members.old.reserved.has_name(member.name);
 
     for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
@@ -83,7 +83,7 @@ fn conflict_with_branch(
             let number = other.number;
             return Some(NameConflict {
                 reason: format!("has number {number} on {branch}"),
-                help: format!("if both mean the same, use number {number}; if not, use a new name"),
+                help: format!("use number {number} if it means the same, otherwise rename it"),
             });
         }
         if precedent.reserves_name && !was_reserved {

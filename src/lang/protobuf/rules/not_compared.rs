@@ -1,6 +1,6 @@
 //! Something changed, but cannot be compared.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/NOT_COMPARED.md`.
+//! This rule is shared by all languages. See `model/rules/NOT_COMPARED.md`.
 
 use super::edited;
 use super::prelude::*;
@@ -9,10 +9,9 @@ use crate::lang::protobuf::options::OptionMeaning;
 pub use crate::model::rules::not_compared::RULE;
 
 const SUPPLY_THE_TYPE: &str =
-    "check the names of the types, or add the directory with their files: `-I DIR`";
+    "check the type names and add any missing import directory with `-I DIR`";
 
-/// Reports the changes that cannot be judged without the type of their field, if that type is in a
-/// missing import.
+/// Reports changes that cannot be evaluated because the field's type comes from a missing import.
 pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         if keeps_unknown_type(diff.pools, edit) {
@@ -25,7 +24,7 @@ pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_
     }
 }
 
-/// Whether an edit is about a field that keeps its type, and a version only knows the name of that.
+/// Whether an edited field's type is unchanged, but unresolved in at least one version.
 fn keeps_unknown_type(pools: OldNew<&Pool>, edit: &Edit) -> bool {
     let Some(fields) = edit.kept().and_then(|ids| pools.fields(ids)) else {
         return false;
@@ -37,7 +36,7 @@ fn keeps_unknown_type(pools: OldNew<&Pool>, edit: &Edit) -> bool {
     (is_unknown.old || is_unknown.new) && !edit.has(&Property::Type)
 }
 
-/// Returns the changes of the features that say how a field is encoded, and that of its default.
+/// Returns the changes to a field's encoding features and default.
 fn changes_that_depend_on_type(edit: &Edit) -> impl Iterator<Item = &Change> {
     let features = edit
         .option_changes()
@@ -46,23 +45,23 @@ fn changes_that_depend_on_type(edit: &Edit) -> impl Iterator<Item = &Change> {
     features.chain(edit.change(&Property::Default))
 }
 
-/// Reports whatever no rule understands and is not known to be harmless. This comes last, so that
+/// Reports changes that no rule handled and that are not known to be harmless. Runs last, so that
 /// no change is ever dropped.
 pub(super) fn check_rest(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits().filter(|edit| !edit.is_addition()) {
         for change in &edit.changes {
             if !edited::is_harmless(edit, change, violations) {
                 violations.add(diff.violation(&RULE, edit, change, |context| {
-                    let help = "compare the versions yourself, and accept the change";
-                    describe_change(context, "but no rule can judge that", help)
+                    let help = "compare the versions manually, then accept the change";
+                    describe_change(context, "but no rule covers this change", help)
                 }));
             }
         }
     }
 }
 
-/// Reports two fields if one is encoded like an enum, and the type of the other cannot be found: it
-/// may be an enum, too.
+/// Reports two fields if one is a varint and the other has an unresolved type, which could be an
+/// enum.
 pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     let WriterReader { writer, reader } = pair.fields;
     let sides = reading.pools.zip(pair.fields);
@@ -70,7 +69,7 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
         Target::Message(id) => pool.is_incomplete(id),
         Target::Enum(_) | Target::Scalar => field.kind.wire_type() == WireType::Varint,
     });
-    // A type that cannot be found stands in as a message.
+    // An unresolved type is represented by a placeholder message.
     let has_one_message = writer.kind.is_message() != reader.kind.is_message();
     if !(has_one_message && may_be_enum.writer && may_be_enum.reader) {
         return None;
@@ -82,7 +81,7 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
     Some(pair.adjust_dedup_key(violation))
 }
 
-/// Reports two messages that are not versions of each other, if only the name of one is known.
+/// Reports a message and its replacement when at least one of them is unresolved.
 pub fn messages_violation(
     reading: &Reading<'_>,
     ids: WriterReader<MessageId>,
@@ -99,7 +98,7 @@ pub fn messages_violation(
     )
 }
 
-/// Says that the type in the first change is another one now, and that one of them is missing.
+/// Describes a type change in which one of the types is unresolved.
 pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let subject = context.subject();

@@ -1,26 +1,25 @@
 //! A field or enum value was removed, but its number or name is not reserved.
 //!
-//! `NOT_RESERVED.md` explains it to users.
+//! See `NOT_RESERVED.md` for the user documentation.
 
 use super::prelude::*;
 use super::{enum_value_removed, field_removed, name_reused};
 use crate::model::rules::field_removed::WHILE_USED;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     NOT_RESERVED,
     Risk,
     "a removed number or name is not reserved"
 );
 
-/// Reports each removed field or enum value whose number or name is free to be used again, and each
-/// message or enum that no longer reserves something.
+/// Reports removed fields and enum values whose number or name could be reused, as well as removed
+/// reservations.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) {
         return;
     }
-    // A name is only reserved so that nobody uses it again. If the user does not mind that, a free
-    // name alone is not reported.
+    // Names are only reserved to prevent reuse, so ignore unreserved names if `NAME_REUSED` is
+    // disabled.
     let names_matter = violations.wants(&name_reused::RULE);
 
     for types in &diff.types {
@@ -41,14 +40,14 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Reports a `removed` member if its type could reserve its number or its name, but does not.
+/// Reports a `removed` member whose number or name could be reserved but is not.
 fn check_removed(
     diff: &Diff<'_>,
     edit: &Edit,
     removed: Member<'_>,
     new_members: &Members<'_>,
 ) -> Option<ProtobufViolation> {
-    // A number that is still in use cannot be reserved, and neither can that of an extension.
+    // Extension numbers and numbers still in use cannot be reserved.
     let Member { number, name, .. } = removed;
     if new_members.numbered(number).is_some()
         || removed.is_extension()
@@ -81,8 +80,8 @@ fn check_removed(
     Some(violation.with_fix(free_ranges, free_names))
 }
 
-/// Reports the `change` of what a type reserves if that leaves numbers or names free. Those that a
-/// member has now are not free, and are left to other rules.
+/// Reports a reservation `change` that frees numbers or names. Other rules handle any that a member
+/// now uses.
 fn check_reservations(
     diff: &Diff<'_>,
     edit: &Edit,
@@ -109,21 +108,21 @@ fn check_reservations(
     Some(violation.with_fix(&free_ranges, &free_names))
 }
 
-/// `state` says how far the member is reserved, and `statements` would reserve the rest.
+/// `state` describes the existing reservation, and `statements` would complete it.
 fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
     let noun = context.node.noun();
     let message = format!("{noun} {} was removed but {state}", context.subject());
 
-    // Reserving is only enough if the removal itself is no error.
+    // Reserving is only enough if the removal itself is not an error.
     let removal = match context.fields().old {
         Some(_) => &field_removed::RULE,
         None => &enum_value_removed::RULE,
     };
-    let help = if context.passes(removal) {
-        format!("add `{statements}`")
+    let description = if context.passes(removal) {
+        Description::new(message, format!("add `{statements}`"))
     } else {
-        let keep = context.keep_removed(WHILE_USED);
-        format!("{keep}; to remove it now, add `{statements}` and accept the change")
+        Description::new(message, context.keep_removed(WHILE_USED))
+            .or(format!("add `{statements}` and accept the change"))
     };
-    Description::new(message, help).labels("", context.without() + " now")
+    description.labels("", context.without() + " now")
 }

@@ -1,20 +1,20 @@
-//! A new field or enum value has the number of a removed one, or of one on another branch.
+//! A new field or enum value reuses a removed number, or a number taken on another branch.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/NUMBER_REUSED.md`.
+//! This rule is shared by all languages. See `model/rules/NUMBER_REUSED.md`.
 
 use super::prelude::*;
 use crate::lang::protobuf::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
 pub use crate::model::rules::number_reused::RULE;
 
-/// Why a new member cannot have its number.
+/// The reason an added member's number is unavailable.
 struct NumberConflict {
     /// Completes "uses number 3, which …".
     reason: String,
-    /// What to do besides choosing another number: nothing, or ``, and add `reserved 3;` ``.
+    /// A suffix for the help text: either empty or ``, and add `reserved 3;` ``.
     further_help: String,
 }
 
-/// Reports each field or enum value with a new number that another version reserves, or has for a
+/// Reports added fields and enum values whose number another version reserves or assigns to a
 /// different member.
 pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mut Collector<'_>) {
     for types in &diff.types {
@@ -25,7 +25,7 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                 let changes = edit.changes_among(&[Property::Number]);
                 let describe = describer(types, member, used_members, conflict);
                 let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe);
-                // If the number was reserved, dropping the reservation is part of this.
+                // This violation also covers the removal of the number's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
         }
@@ -41,15 +41,15 @@ fn find_conflict(
     let conflict = conflict_with_past(new_pool, members, member, used_members)
         .or_else(|| conflict_with_branch(new_pool, members, member, used_members))?;
 
-    // If the old version still has the number, the rules about reading compare the two members.
+    // If the number exists in the old version, the reading rules compare the two members.
     if members.old.numbered(member.number).is_some() {
         return None;
     }
     Some(conflict)
 }
 
-/// Returns the function that puts a conflict into words. It keeps what it needs of the
-/// `used_members`, which is gone by the time that it is called.
+/// Returns a closure that describes a conflict. The closure outlives `used_members`, so it copies
+/// the data it needs.
 fn describer(
     types: &TypeDiff<'_>,
     member: Member<'_>,
@@ -74,8 +74,8 @@ fn describer(
     }
 }
 
-/// Whether another version uses or reserves the name of a new member. With another number, it would
-/// then be a reused name.
+/// Whether another version uses or reserves an added member's name. If so, changing only the number
+/// would result in a reused name.
 fn has_known_name(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
@@ -89,7 +89,7 @@ fn has_known_name(
         || members.old.reserved.has_name(member.name)
 }
 
-/// Finds out whether the number of a new member was reserved, or that of a removed one.
+/// Checks whether an added member's number was reserved or belonged to a removed member.
 fn conflict_with_past(
     new_pool: &Pool,
     members: &OldNew<Members<'_>>,
@@ -118,15 +118,15 @@ fn conflict_with_past(
     })
 }
 
-/// Finds out whether another branch has given the number of a new member away. Reserving it would
-/// not help then: after the merge, the file would not compile.
+/// Checks whether another branch has taken an added member's number. Reserving it would not help,
+/// because the merged file would not compile.
 fn conflict_with_branch(
     new_pool: &Pool,
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
     used_members: &UsedMembers,
 ) -> Option<NumberConflict> {
-    // A removed member may come back, although the other branches still reserve its number.
+    // A removed member can be restored even though other branches still reserve its number.
     let was_reserved = members.old.reserved.has_number(member.number);
 
     for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
@@ -148,8 +148,8 @@ fn conflict_with_branch(
     None
 }
 
-/// Names a member that has the number of a new one, with its type if only that differs. Returns
-/// `None` if it is the same member, which has come back or was cherry-picked.
+/// Formats the name of the member that previously used a number, including its type if only the
+/// type differs. Returns `None` if the same member was restored or cherry-picked.
 fn name_if_different(former: &FormerMember, member: Member<'_>, new_pool: &Pool) -> Option<String> {
     if former.name != member.name {
         return Some(format!("`{}`", former.name));

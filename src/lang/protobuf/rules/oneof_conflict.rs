@@ -1,6 +1,6 @@
 //! Fields that a writer can set together share a oneof in the reader.
 //!
-//! `ONEOF_CONFLICT.md` explains it to users.
+//! See `ONEOF_CONFLICT.md` for the user documentation.
 
 use super::prelude::*;
 use crate::lang::protobuf::diff::oneof_membership;
@@ -8,15 +8,14 @@ use crate::lang::protobuf::example::ProtobufEvidence;
 use crate::lang::protobuf::impact::set_with_another;
 use crate::lang::protobuf::schema::Oneof;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     ONEOF_CONFLICT,
     Break,
     "fields that a writer can set together share a oneof in the reader"
 );
 
-/// Reports the reader's oneof with this index if the writer can set two of its fields together. The
-/// reader keeps only one of them.
+/// Reports the reader's oneof at `index` if the writer can set two of its fields at once, since the
+/// reader keeps only one.
 pub fn check(
     reading: &Reading<'_>,
     pair: &MessagePair<'_>,
@@ -29,7 +28,7 @@ pub fn check(
     }
     let conflicting_index = set_with_another(pair.messages, oneof)?;
 
-    // In the writer, the field that causes the conflict is the best place to look.
+    // On the writer's side, point to the field that causes the conflict.
     let mut node = pair.node_in_reader(ElementId::Oneof(pair.ids.reader, index));
     node.containers = reading.versions(WriterReader {
         writer: Some(ElementId::Field(
@@ -57,7 +56,7 @@ pub fn check(
     Some(violation.with_evidence(evidence))
 }
 
-/// Returns the writer's oneof that has the name of the reader's, and shares a field with it.
+/// Returns the writer's oneof that shares its name and at least one field with `oneof`.
 fn written_version<'m>(messages: WriterReader<&'m Message>, oneof: &Oneof) -> Option<&'m Oneof> {
     let WriterReader { writer, reader } = messages;
     reader
@@ -71,7 +70,7 @@ fn describe_joined(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     Description::new(
         format!("oneof {subject} now contains fields that could previously be set together"),
-        "keep existing fields outside the oneof, and add new ones to it",
+        "keep existing fields outside the oneof and add only new fields to it",
     )
     .labels("independent", "only one field at a time now")
 }
@@ -80,7 +79,7 @@ fn describe_split(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     Description::new(
         format!("fields of oneof {subject} can now be set together"),
-        "keep the fields in the oneof, and add new ones outside",
+        "keep existing fields in the oneof and add new fields outside it",
     )
     .labels("only one field at a time", "independent now")
 }

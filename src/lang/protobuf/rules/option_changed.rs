@@ -1,6 +1,6 @@
-//! An option changed, and nothing says what that means.
+//! An option changed, and the effect is unknown.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/OPTION_CHANGED.md`.
+//! This rule is shared by all languages. See `model/rules/OPTION_CHANGED.md`.
 
 use foldhash::HashMap;
 
@@ -10,8 +10,8 @@ use crate::lang::protobuf::options::OptionMeaning;
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
 
-/// Reports the changes of options that no other rule understands: those of a declaration itself,
-/// those of the file that it moved to, and those inside the type that replaces its old one.
+/// Reports option changes that no other rule handles, whether on the declaration itself, on the
+/// file it moved to, or inside a replacement type.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
@@ -35,8 +35,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Returns the changes of unknown options inside the types that replace others, by the types of the
-/// replacement.
+/// Returns the changes to unknown options inside replacement types, keyed by the old and new type.
 fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Change>> {
     let mut by_types: HashMap<OldNew<Target>, Vec<Change>> = HashMap::default();
     for substitute in &diff.substitutes {
@@ -53,7 +52,7 @@ fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Ch
         .collect()
 }
 
-/// Returns the changes of the options that no rule looks at.
+/// Returns the changes to options that no rule interprets.
 fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
     edit.option_changes()
         .filter(|(_, meaning)| *meaning == OptionMeaning::Unknown)
@@ -62,7 +61,7 @@ fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     match meaning {
-        // The behaviors that we know are handled by now.
+        // Known behaviors have already been handled.
         OptionMeaning::Unknown | OptionMeaning::Behavior => true,
         OptionMeaning::Route => edit
             .kept()
@@ -71,7 +70,7 @@ fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     }
 }
 
-/// Reports the change of an option whose effect cannot be decided.
+/// Reports an option change whose effect cannot be determined.
 pub(super) fn violation(pools: OldNew<&Pool>, node: NodePair, change: Change) -> ProtobufViolation {
     Violation::about(&RULE, pools, node, vec![change], |context| {
         context.describe_change(HELP)
@@ -85,6 +84,6 @@ fn describe_move(context: &mut Context<'_, '_>) -> Description {
     };
 
     let former = &context.pools.files(files).old.name;
-    let message = format!("{change}, for the declarations that came from `{former}`");
+    let message = format!("{change}, for the declarations moved from `{former}`");
     Description::new(message, HELP)
 }

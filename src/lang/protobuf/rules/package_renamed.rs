@@ -1,6 +1,6 @@
-//! Messages are in a package with a different name.
+//! A package was renamed.
 //!
-//! The rule is shared by all languages, and documented in `model/rules/PACKAGE_RENAMED.md`.
+//! This rule is shared by all languages. See `model/rules/PACKAGE_RENAMED.md`.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,8 @@ use crate::lang::protobuf::diff::LocatedChange;
 pub use crate::model::rules::package_renamed::RULE;
 use crate::model::rules::package_renamed::describe_names;
 
-/// Reports the messages and enums that are in another package now. All that have the same old and
-/// the same new package share one violation, which points at the first of them.
+/// Reports messages and enums whose package changed. Each pair of old and new package gets one
+/// violation, located at its first type.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (rename, edits) in edits_by_rename(diff) {
         if let Some(first_type) = edits.iter().find(|edit| !is_edit_of_file(edit)) {
@@ -23,14 +23,13 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// The two names of a package.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct PackageRename<'d> {
     old: &'d str,
     new: &'d str,
 }
 
-/// Groups the edits of the files and types that have another package.
+/// Groups file and type edits by their old and new package.
 fn edits_by_rename<'d>(diff: &'d Diff<'_>) -> BTreeMap<PackageRename<'d>, Vec<&'d Edit>> {
     let mut groups: BTreeMap<PackageRename<'_>, Vec<&Edit>> = BTreeMap::new();
     for (edit, change) in diff.changes_of(Property::Package) {
@@ -47,8 +46,8 @@ fn is_edit_of_file(edit: &Edit) -> bool {
     matches!(edit.node.declarations.new, Some(ElementId::File(_)))
 }
 
-/// Returns the changes of an edit that come with a new package. Files usually move to the directory
-/// of that package, so a file has another name, and a type is in another file.
+/// Returns the changes explained by a package rename. Files usually move to the new package's
+/// directory, so this includes renamed files and moved types.
 fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>> {
     let changes = edit.located_changes();
     changes.filter(|(_, change)| match change.property {
@@ -59,8 +58,8 @@ fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>>
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
-    let help = "keep the package if these messages are in a schema registry, \
-                or are sent in a `google.protobuf.Any`";
+    let help = "keep the old package if these messages are used in a schema registry \
+                or a `google.protobuf.Any`";
     Description {
         help: help.to_owned(),
         ..describe_names("messages", "package", context.values())

@@ -1,18 +1,17 @@
-//! A reader requires a field that writers may leave out.
+//! A reader requires a field that writers can omit.
 //!
-//! `REQUIRED_FIELD_NOT_GUARANTEED.md` explains it to users.
+//! See `REQUIRED_FIELD_NOT_GUARANTEED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     REQUIRED_FIELD_NOT_GUARANTEED,
     Break,
-    "a reader requires a field that writers may leave out"
+    "a reader requires a field that writers can omit"
 );
 
-/// Reports the reader's field with this index if it is required, and the writer's field with its
-/// number is not, or does not exist.
+/// Reports the reader's field at `index` if it is required, but the writer's field with the same
+/// number is missing or not required.
 pub fn check(
     reading: &Reading<'_>,
     pair: &MessagePair<'_>,
@@ -23,7 +22,7 @@ pub fn check(
         return None;
     }
 
-    // Lists may be empty, and maps have entries without a value.
+    // Lists can be empty, and map entries can omit their value.
     let impact = if read.is_repeated || pair.messages.reader.map_entry {
         Impact::None
     } else {
@@ -37,7 +36,7 @@ pub fn check(
     }
 }
 
-/// Reports a field that both versions have, but only the reader requires.
+/// Reports a field that exists in both versions but is required only by the reader.
 fn other_label_violation(
     reading: &Reading<'_>,
     pair: &FieldPair<'_>,
@@ -48,7 +47,7 @@ fn other_label_violation(
     pair.adjust_dedup_key(reading.violation(&RULE, node, changes, Some(impact), describe))
 }
 
-/// Reports the required field with this index, which the writer does not have at all.
+/// Reports a required field that the writer does not declare.
 fn only_in_reader_violation(
     reading: &Reading<'_>,
     pair: &MessagePair<'_>,
@@ -75,7 +74,7 @@ fn only_in_reader_violation(
     violation.with_dedup_key(DedupKey::Identity)
 }
 
-/// Says that a required field was added or removed, or that a field has another label.
+/// Describes an added or removed required field, or a label change.
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     let name = context.name();
@@ -94,7 +93,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         _ => {
             let OldNew { old, new } = context.values();
             let keep_writing = format!(
-                "have writers set `{name}` until all readers are updated, and {}",
+                "have writers set `{name}` until all readers are updated, then {}",
                 context.how_to_allow()
             );
             let help = if is_required_now {

@@ -1,17 +1,16 @@
 //! The root message's full name changed.
 //!
-//! `ROOT_MESSAGE_CHANGED.md` explains it to users.
+//! See `ROOT_MESSAGE_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     ROOT_MESSAGE_CHANGED,
     Break,
     "the root message's full name changed"
 );
 
-/// Reports the root messages, if there are any and their full names differ.
+/// Reports a change to the full name of the root message, if there is one.
 pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
     let roots = reading.matching.roots?;
     let names = reading.matching.pools.get(roots).map(|root| &root.name);
@@ -19,7 +18,7 @@ pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
         return None;
     }
 
-    // The name is not part of a value, but the fields may differ, too.
+    // The name is not encoded, but the fields may also differ.
     let impact = reading.impacts.of_message(reading.roles(roots));
     let node = NodePair::of(roots.map(ElementId::Message));
     let changes = vec![Change::new(Property::Name, names)];
@@ -31,7 +30,8 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     Description::new(
         format!("the root message changed from `{old}` to `{new}`"),
-        "keep the full name of the root message, or use a new topic for the new message",
+        "keep the full name of the root message",
     )
+    .or("use a new topic for the new message")
     .labels("root message", "root message now")
 }

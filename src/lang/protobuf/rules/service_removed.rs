@@ -1,18 +1,17 @@
 //! A service was removed, or its full name changed.
 //!
-//! `SERVICE_REMOVED.md` explains it to users.
+//! See `SERVICE_REMOVED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     SERVICE_REMOVED,
     Break,
     "a service was removed, or its full name changed"
 );
 
-/// Reports an edit if it removes or renames a service that has methods. Old clients fail in both
-/// directions: they send requests, and read responses.
+/// Reports a non-empty service that was removed or renamed. This applies in both directions,
+/// because old clients both send requests and read responses.
 pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     let ElementId::Service(id) = edit.node.declarations.old? else {
         return None;
@@ -37,15 +36,15 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         let new_name = names.new;
         Description::new(
             format!("service {subject} was renamed to `{new_name}`"),
-            format!("keep it alongside `{new_name}` until no client calls it any more"),
+            format!("keep it alongside `{new_name}` until no client calls it"),
         )
         .label_values(names.map(|name| format!("`{name}`")))
     } else {
         Description::new(
             format!("service {subject} was removed"),
-            context.keep_removed("until no client calls it any more"),
+            context.keep_removed("until no client calls it"),
         )
         .labels("", context.without() + " now")
     };
-    description.consequence("old clients get the error UNIMPLEMENTED")
+    description.consequence("old clients get an UNIMPLEMENTED error")
 }

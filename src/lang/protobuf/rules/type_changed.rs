@@ -1,14 +1,14 @@
 //! A field's type changed.
 //!
-//! `TYPE_CHANGED.md` explains it to users.
+//! See `TYPE_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
 
-/// Reports two fields with the same number if their kinds differ, such as `int32` and `string`. All
-/// messages are one kind, and so are all enums. A message with the delimited encoding is a group.
+/// Reports two fields with the same number but different kinds, such as `int32` and `string`. All
+/// messages share one kind, as do all enums. A message with delimited encoding is treated as a
+/// group.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.kind == pair.fields.reader.kind {
         return None;

@@ -1,6 +1,6 @@
-//! A field or method uses a different type, which lacks some fields or values.
+//! A field or method switched to a type that is missing some fields or values.
 //!
-//! `TYPE_REPLACED.md` explains it to users.
+//! See `TYPE_REPLACED.md` for the user documentation.
 
 use foldhash::{HashMap, HashSet};
 
@@ -10,27 +10,26 @@ use crate::lang::protobuf::diff::Replacement;
 use crate::lang::protobuf::matching::without_name_of;
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     TYPE_REPLACED,
     Risk,
-    "a new type lacks members of the old one"
+    "a replacement type is missing members of the old type"
 );
 
-/// How many of the lacking members are named. A large type may be replaced by many small ones.
+/// The maximum number of missing members to list. A large type can be replaced by many small types.
 const MAX_NAMES: usize = 5;
 
-/// A field or value of the old type that the new one lacks.
+/// A field or enum value that is missing from the replacement type.
 #[derive(Clone)]
 struct LackingMember {
     name: String,
     number: i32,
 }
 
-/// Reports each field or method that uses another message or enum than before, if the new type
-/// lacks members of the old one, or looks different in JSON.
+/// Reports fields and methods whose replacement type is missing members or has a different JSON
+/// representation.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    // Many fields may use the same large types.
+    // Cached because many fields can share the same large types.
     let mut lacking_by_types = HashMap::default();
 
     for replacement in &diff.replacements {
@@ -45,8 +44,8 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Reports a replacement. Its changes include the `lacking` members, so that accepting it does not
-/// also accept a type that lacks other ones.
+/// Reports a replacement. The `lacking` members are recorded as changes, so that accepting it does
+/// not also accept a type with different members missing.
 fn violation(
     pools: OldNew<&Pool>,
     replacement: &Replacement,
@@ -61,7 +60,7 @@ fn violation(
         changes.push(Change::removed(Property::Number, number).inside(full_name));
     }
 
-    // If the list may be cut off, the sizes of both types stand for the members that it leaves out.
+    // The list may be truncated, so record the member counts as a proxy for the rest.
     if lacking.len() == MAX_NAMES
         && let Some(members) = Members::of_both(pools, types)
     {
@@ -74,8 +73,8 @@ fn violation(
     })
 }
 
-/// Whether a new message cannot parse the JSON of an old one, as a `Duration` cannot parse a
-/// `Timestamp`. Such messages may have the same fields, but these mean something else.
+/// Whether the new message cannot parse the old message's JSON. For example, `Duration` and
+/// `Timestamp` have the same fields but different meanings.
 fn has_other_json_form(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
     let Some(ids) = types.map(Target::message).both() else {
         return false;
@@ -87,8 +86,8 @@ fn has_other_json_form(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
     message_forms(messages).is_some()
 }
 
-/// Returns up to [`MAX_NAMES`] members of the old type that the new one lacks. Returns none if only
-/// the name of the new type is known.
+/// Returns up to [`MAX_NAMES`] members that are missing from the new type. The list is empty if the
+/// new type is unresolved.
 fn first_lacking_members(pools: OldNew<&Pool>, types: OldNew<Target>) -> Vec<LackingMember> {
     match (types.old, types.new) {
         (Target::Message(old), Target::Message(new)) if !pools.new.is_incomplete(new) => {
@@ -144,14 +143,13 @@ fn describe(
     let names = wording::list(lacking.iter().map(|member| &member.name));
     let difference = match lacking.len() {
         0 => "may have a different meaning".to_owned(),
-        MAX_NAMES => format!("lacks at least {names}"),
-        _ => format!("lacks {names}"),
+        MAX_NAMES => format!("is missing at least {names}"),
+        _ => format!("is missing {names}"),
     };
 
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
-        "keep the old type while other programs rely on it; \
-         if it was only renamed, binary data is not affected",
+        "keep the old type while other programs rely on it",
     )
 }

@@ -1,19 +1,18 @@
-//! The broker does not cover something that a schema uses.
+//! A schema uses a feature that the broker does not support.
 //!
-//! `UNSUPPORTED_FEATURE.md` explains it to users.
+//! See `UNSUPPORTED_FEATURE.md` for the user documentation.
 
 use super::prelude::*;
 use crate::lang::protobuf::schema::Unsupported;
 use crate::model::Version;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     UNSUPPORTED_FEATURE,
     Undecided,
-    "the broker does not cover something that a schema uses"
+    "a schema uses a feature that the broker does not support"
 );
 
-/// Reports that an element cannot be compared because of a construct at a node.
+/// Reports that `element` cannot be compared because of an unsupported `construct` at `node`.
 pub fn violation(
     reading: &Reading<'_>,
     node: NodePair,
@@ -29,19 +28,22 @@ pub fn violation(
 fn describe(element: &str, construct: &Unsupported) -> Description {
     let help = match construct {
         Unsupported::Language { .. } => "use proto2, proto3, or Edition 2023 or 2024",
-        Unsupported::Extensible => {
-            "remove the extension ranges, or compare with `--profile standard`, which covers them"
-        }
+        Unsupported::Extensible => "remove the extension ranges",
         Unsupported::LegacyClosedEnum => "use an enum from a file with the same syntax",
         Unsupported::Feature(_) => "remove the feature setting",
     };
-    Description::new(format!("`{element}` cannot be compared: {construct}"), help)
+    let message = format!("`{element}` cannot be compared: {construct}");
+    let description = Description::new(message, help);
+    if matches!(construct, Unsupported::Extensible) {
+        return description.or("use `--profile standard`, which supports extensions");
+    }
+    description
 }
 
-/// Says why the broker cannot build a whole schema.
+/// Describes why the broker cannot build a schema at all.
 pub fn describe_schema(version: &Version, why: &str) -> Description {
     Description::new(
         format!("`{}` cannot be compared: {why}", version.name()),
-        "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows",
+        "use proto2, proto3, or Edition 2023 or 2024, and only features that the broker supports",
     )
 }

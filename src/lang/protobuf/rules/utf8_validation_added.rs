@@ -1,17 +1,16 @@
 //! A reader rejects strings that are not valid UTF-8, and the writer does not check them.
 //!
-//! `UTF8_VALIDATION_ADDED.md` explains it to users.
+//! See `UTF8_VALIDATION_ADDED.md` for the user documentation.
 
 use super::prelude::*;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     UTF8_VALIDATION_ADDED,
     Break,
     "only the reader requires valid UTF-8"
 );
 
-/// Reports two fields with the same number and type if only the reader's demands valid UTF-8.
+/// Reports two fields with the same number and type if only the reader validates UTF-8.
 pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufViolation> {
     if pair.fields.writer.utf8_validated || !pair.fields.reader.utf8_validated {
         return None;
@@ -25,13 +24,13 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
 
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {
     Description::new(
-        format!("{} now has to be valid UTF-8", context.subject()),
+        format!("{} must now be valid UTF-8", context.subject()),
         format!(
-            "make sure that all stored text is valid UTF-8, and {}; \
-             or turn validation off (possible in editions)",
+            "check that all stored text is valid UTF-8, then {}",
             context.how_to_allow()
         ),
     )
+    .or("turn off UTF-8 validation (editions only)")
     .labels("any bytes", "valid UTF-8 only now")
     .consequence(consequence_for_reader(&context.places.new))
 }
@@ -39,7 +38,7 @@ fn describe_gained(context: &mut Context<'_, '_>) -> Description {
 fn describe_lost(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("{} no longer has to be valid UTF-8", context.subject()),
-        "keep validation on, and use `bytes` for content that may not be UTF-8",
+        "keep validation on and use `bytes` for content that may not be UTF-8",
     )
     .labels("valid UTF-8 only", "any bytes now")
     .consequence(consequence_for_reader(&context.places.old))

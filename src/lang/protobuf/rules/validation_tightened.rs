@@ -1,7 +1,7 @@
-//! Validation rejects a value that it accepted. Without such a value, a change is only
-//! `OPTION_CHANGED`.
+//! Validation rejects a previously valid value. A change with no known counterexample is reported
+//! as `OPTION_CHANGED` instead.
 //!
-//! `VALIDATION_TIGHTENED.md` explains it to users.
+//! See `VALIDATION_TIGHTENED.md` for the user documentation.
 
 use std::cell::OnceCell;
 
@@ -15,15 +15,14 @@ use crate::lang::protobuf::validation::{self, Proof, Strictness, Validator};
 use crate::model::to_u32;
 use crate::wording;
 
-/// The rule.
 pub static RULE: Rule = rule!(
     VALIDATION_TIGHTENED,
     Risk,
-    "validation refuses values that it accepted"
+    "validation rejects previously valid values"
 );
 
-/// Reports each message, field or oneof whose validation certainly rejects something that it
-/// accepted. If it only may do so, the change becomes `OPTION_CHANGED`.
+/// Reports messages, fields and oneofs whose validation provably rejects a previously valid value.
+/// Undecided cases are reported as `OPTION_CHANGED`.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) && !violations.wants(&option_changed::RULE) {
         return;
@@ -51,7 +50,7 @@ struct ValidationCheck<'c, 'a, 'r> {
     diff: &'c Diff<'a>,
     violations: &'c mut Collector<'r>,
     validator: Validator<'a>,
-    /// The old types that servers get.
+    /// The old version's types that are reachable from a request.
     in_requests: OnceCell<HashSet<Target>>,
 }
 
@@ -80,7 +79,7 @@ impl ValidationCheck<'_, '_, '_> {
         self.report(edit.node, Some(edit), strictness);
     }
 
-    /// New clients no longer send a removed field, but old servers may demand it.
+    /// New clients no longer send a removed field, but old servers may require it.
     fn check_removed_field(&mut self, owner: Target, edit: &Edit, field: ElementId) {
         let old = self.diff.pools.old;
         let in_requests = self.in_requests.get_or_init(|| old.types_in_requests());
@@ -93,8 +92,8 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Compares each oneof with rules in an edited message. That includes those without an edit of
-    /// their own, because a required oneof is harder to satisfy after one of its fields is removed.
+    /// Checks every oneof with rules in an edited message. Unedited oneofs are included, because
+    /// removing a field makes a required oneof harder to satisfy.
     fn check_oneofs(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>) {
         let oneofs = &self.diff.pools.new[messages.new].oneofs;
         if oneofs.is_empty() || types.edits.is_empty() {
@@ -121,8 +120,8 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Compares each field with rules whose enum has lost a number. With `defined_only`, the field
-    /// rejects that number now, although it was not edited itself.
+    /// Checks validated fields whose enum lost a number. With `defined_only`, even an unchanged
+    /// field now rejects that number.
     fn check_enum_fields(&mut self) {
         let pools = self.diff.pools;
         let shrunk_enums: HashSet<Target> = self
@@ -156,8 +155,8 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Returns the violations for how the validation of a declaration compares. The declaration
-    /// itself need not have an `edit`.
+    /// Converts a declaration's `strictness` into violations. `edit` is `None` if the declaration
+    /// itself is unchanged.
     fn violations_for(
         &self,
         node: NodePair,
@@ -191,7 +190,7 @@ fn tighter_violation(
     })
 }
 
-/// Reports as `OPTION_CHANGED` whatever in an edit may have made the validation tighter.
+/// Reports changes that may have tightened validation as `OPTION_CHANGED`.
 fn undecided_violation(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufViolation> {
     let changes = option_changes(pools, edit);
     if changes.is_empty() {
@@ -203,8 +202,8 @@ fn undecided_violation(pools: OldNew<&Pool>, edit: &Edit) -> Vec<ProtobufViolati
         .collect()
 }
 
-/// Returns the violation for a declaration that rejects more because of another edit than one of
-/// its own options, for example because its enum has lost a value.
+/// Reports validation that became stricter although its options are unchanged, for example because
+/// an enum value was removed.
 fn same_rules_violation(pools: OldNew<&Pool>, node: NodePair, proof: Proof) -> ProtobufViolation {
     let example = wording::shorten_value(proof.example.clone());
     let values = OldNew {
@@ -217,23 +216,23 @@ fn same_rules_violation(pools: OldNew<&Pool>, node: NodePair, proof: Proof) -> P
         let subject = context.subject();
         Description::new(
             format!("the validation of {subject} is tighter, although its rules are the same"),
-            "undo the edit that makes them refuse more; \
-             once no client or stored message needs that any more, accept the change",
+            "revert the edit that made validation stricter",
         )
+        .or("accept the change once no client or stored message uses the rejected values")
         .consequence(valid_only_before(context, &proof))
     };
     Violation::about(&RULE, pools, node, vec![change], describe)
 }
 
-/// Without presence, the same rules also apply to a field that is not set. Returns the violation
-/// for rules that may reject that, or `None` if the presence is the same.
+/// Reports that unchanged rules may now reject an unset field, since fields without presence are
+/// always validated. Returns `None` if presence is unchanged.
 fn lost_presence_violation(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufViolation> {
     let changes = vec![edit.change(&Property::Presence)?.clone()];
     let describe = |context: &mut Context<'_, '_>| {
         let subject = context.subject();
         Description::new(
-            format!("{subject} has the same validation, but other presence, so it may be tighter"),
-            "make sure that its rules accept a zero or empty value, and accept the change",
+            format!("{subject} changed presence, so its validation may be tighter"),
+            "check that its rules allow a zero or empty value, then accept the change",
         )
     };
     let violation = Violation::about(&option_changed::RULE, pools, edit.node, changes, describe);
@@ -248,8 +247,8 @@ fn loses_number(edit: &Edit) -> bool {
     edit.has(&Property::Number) && !edit.is_addition()
 }
 
-/// Returns the changes of the options about validation. A declaration that is added or removed
-/// gains or loses all that it has.
+/// Returns the changes to validation options. For an added or removed declaration, its options are
+/// treated as added or removed too.
 fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
     if edit.kept().is_some() {
         let options = edit.option_changes();
@@ -270,14 +269,14 @@ fn option_changes(pools: OldNew<&Pool>, edit: &Edit) -> Vec<Change> {
     vec![Change::optional(Property::option(name), values)]
 }
 
-/// Says what the validation rejects now, and gives the example of the proof.
+/// Describes the tightened validation, including the counterexample.
 fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     let subject = context.subject();
     let fields = context.fields();
     let description = match (fields.old, fields.new) {
         (Some(_), None) => return describe_removed_field(context, proof),
         (None, Some(added)) => Description::new(
-            format!("the validation of {subject} refuses all old messages"),
+            format!("the validation of {subject} rejects all old messages"),
             help_for_added_field(added),
         ),
         _ => Description::new(
@@ -296,21 +295,20 @@ fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
         .consequence(valid_only_before(context, proof))
 }
 
-/// Says that only the old version accepts the example of a proof.
+/// States that only the old version accepts the counterexample.
 fn valid_only_before(context: &Context<'_, '_>, proof: &Proof) -> String {
     let example = wording::cut(&proof.example);
     let OldNew { old, new } = context.places;
-    format!("{example} is valid {old}, but refused {new}")
+    format!("{example} is valid {old}, but rejected {new}")
 }
 
 fn help_for_added_field(field: &Field) -> &'static str {
     if field.is_repeated {
-        "let the new field be empty, as it is in old messages"
+        "allow the new field to be empty, as it is in old messages"
     } else if field.has_presence {
         "do not require the new field"
     } else {
-        "make the new field `optional`, and do not require it: \
-         otherwise, it is validated even if it is not set"
+        "make the new field `optional` and not required, so it is only validated when set"
     }
 }
 
@@ -320,9 +318,9 @@ fn describe_removed_field(context: &Context<'_, '_>, proof: &Proof) -> Descripti
     let OldNew { old, new } = context.places;
 
     Description::new(
-        format!("{subject} was removed from a request, but old servers demand it"),
-        "keep it, and drop its rules first",
+        format!("{subject} was removed from a request, but old servers require it"),
+        "remove its validation rules before removing the field",
     )
     .labels(wording::list(&proof.rules.old), context.without() + " now")
-    .consequence(format!("{example} is valid {new}, but refused {old}"))
+    .consequence(format!("{example} is valid {new}, but rejected {old}"))
 }

@@ -1,7 +1,7 @@
-//! Linked files and what they declare.
+//! Linked files and their declarations.
 //!
-//! A large repository has millions of these structs, and their sizes decide how much memory a check
-//! takes. That is why everything rare is boxed.
+//! A large repository has millions of these structs, so their size dominates memory usage. Rarely
+//! used data is boxed.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -18,13 +18,11 @@ use crate::lang::protobuf::descriptor::options::{Behaviors, WrittenOptions};
 use crate::lang::protobuf::descriptor::{FileFormat, Kind, Visibility, default_json_name};
 use crate::model::to_u32;
 
-/// The smallest field number.
 pub const MIN_FIELD_NUMBER: i32 = 1;
 
-/// The largest field number.
 pub const MAX_FIELD_NUMBER: i32 = 536_870_911;
 
-/// The field numbers that Protobuf keeps for its own implementation.
+/// Field numbers reserved for the Protobuf implementation.
 pub const IMPLEMENTATION_NUMBERS: Range<i32> = 19_000..20_000;
 
 /// A `.proto` file.
@@ -34,19 +32,18 @@ pub struct File {
     pub name: Arc<str>,
     /// The package, or an empty string.
     pub package: Arc<str>,
-    /// The usual name of its syntax or edition: `proto2`, `proto3`, `edition 2023`.
+    /// The display name of the syntax or edition: `proto2`, `proto3`, `edition 2023`.
     pub dialect: EcoString,
-    /// The number of that syntax or edition in `google.protobuf.Edition`.
+    /// The syntax or edition as a `google.protobuf.Edition` value.
     pub edition: i32,
-    /// What it was read from.
+    /// The format the file was read from.
     pub format: FileFormat,
     /// Imports in source order, except that every `import option` comes last.
     pub imports: Vec<Import>,
     /// The syntax or edition, if the contract does not cover it.
     pub unsupported_syntax: Option<Unsupported>,
-    /// A feature of the file that the contract does not cover.
+    /// A file-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// Whether it declares extension fields.
     pub has_extensions: bool,
     /// Whether the file has errors. If so, its messages are incomplete, and only their names are
     /// compared.
@@ -54,15 +51,14 @@ pub struct File {
     /// Why the reference runtime cannot build the file or one of its imports. This can be set in a
     /// file that is not broken, because the runtime rejects some editions that `protoward` reads.
     pub error: Option<Arc<LinkError>>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
 impl File {
-    /// Whether the file comes with Protobuf. Compilers and repositories may have versions of
-    /// these files that differ from the ones built into `protoward`.
+    /// Whether the file ships with Protobuf. A compiler's or repository's copy can differ from the
+    /// one built into `protoward`.
     pub fn is_well_known(&self) -> bool {
         let package = &*self.package;
         if package == "google.protobuf" {
@@ -72,7 +68,7 @@ impl File {
         is_related_package && self.is_in_protobuf_directory()
     }
 
-    /// Returns the paths in its `import public` statements.
+    /// Returns the paths of the file's `import public` statements.
     pub fn public_imports(&self) -> impl Iterator<Item = &str> {
         let imports = self.imports.iter();
         imports
@@ -80,28 +76,26 @@ impl File {
             .map(|import| &*import.written)
     }
 
-    /// Whether the file is somewhere below a directory `google/protobuf`.
+    /// Whether the file is under a `google/protobuf` directory.
     fn is_in_protobuf_directory(&self) -> bool {
         self.name.starts_with("google/protobuf/") || self.name.contains("/google/protobuf/")
     }
 }
 
-/// An import of a file.
 #[derive(Debug, PartialEq)]
 pub struct Import {
-    /// The name of the imported file.
+    /// The resolved name of the imported file.
     pub path: Arc<str>,
-    /// The path in the import statement.
+    /// The path as written in the import statement.
     pub written: Arc<str>,
-    /// The keyword after `import`, if there is one.
     pub kind: ImportKind,
-    /// Whether the file was not found or has syntax errors. Types that it may declare are known
-    /// only by their names.
+    /// Whether the file was not found or has syntax errors. Any types it declares are known only by
+    /// name.
     pub is_missing: bool,
 }
 
 impl Import {
-    /// Creates an import of the file whose name is the path in the statement.
+    /// Creates an import that resolves to the path as written.
     pub fn new(written: &str, kind: ImportKind) -> Self {
         let written: Arc<str> = written.into();
         Self {
@@ -112,14 +106,14 @@ impl Import {
         }
     }
 
-    /// Sets the name of the file that the import means. `None` marks the import as missing.
+    /// Resolves the import to `file`. `None` marks the import as missing.
     pub fn resolve(&mut self, file: Option<Arc<str>>) {
         let Some(name) = file else {
             self.is_missing = true;
             return;
         };
 
-        // If both are the same text, they share one allocation to save memory.
+        // Share the allocation when the strings are equal.
         if name == self.written {
             self.written = Arc::clone(&name);
         }
@@ -127,13 +121,12 @@ impl Import {
     }
 }
 
-/// How a file imports another.
+/// The modifier on an `import` statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ImportKind {
-    /// `import`.
     Plain,
-    /// `import public`: files that import this one can use the names, too.
+    /// `import public`, which re-exports the imported names.
     Public,
     /// `import weak`, which is treated like a plain import.
     Weak,
@@ -141,7 +134,6 @@ pub enum ImportKind {
     Option,
 }
 
-/// A message.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -150,11 +142,10 @@ pub enum ImportKind {
 pub struct Message {
     /// The full name, such as `shop.Order`.
     pub name: Arc<str>,
-    /// The file that declares it.
     pub file: FileId,
-    /// The message that contains its declaration.
+    /// The enclosing message.
     pub parent: Option<MessageId>,
-    /// Its index among the messages of its parent or file.
+    /// The index among sibling messages.
     pub index: u32,
     /// Fields by ascending number.
     pub fields: Vec<Field>,
@@ -168,32 +159,31 @@ pub struct Message {
         reason = "MessageSet is the name of the format"
     )]
     pub message_set: bool,
-    /// Whether it is the entry of a map field.
+    /// Whether this is a map entry type.
     pub map_entry: bool,
-    /// If it is the entry of a map field: the index of that field in `fields` of the parent.
+    /// For a map entry, the index of the map field in the parent's `fields`.
     pub(in crate::lang::protobuf) map_field: u32,
-    /// A feature of the message that the contract does not cover.
+    /// A message-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The extension fields that are declared inside the message, ordered by name.
+    /// Extension fields declared inside the message, sorted by name.
     pub extensions: Box<[NestedExtension]>,
     /// Numbers and names that fields must not use.
     pub reserved: Reserved,
-    /// The numbers that are left to extensions.
+    /// Numbers set aside for extensions.
     pub extension_ranges: Reserved,
-    /// Whether other files can use it, by its keyword or by the default of its file. The entry of
-    /// a map always counts as exported.
+    /// The effective visibility, from the keyword or the file's default. Map entries are always
+    /// exported.
     pub visibility: Visibility,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
 impl Message {
     /// The index in `fields` of the field with this number.
     pub fn position(&self, number: i32) -> Option<usize> {
-        // Rules ask this for every field of every pair of versions. Most messages number their
-        // fields 1, 2, 3 and so on, which needs no search.
+        // This runs for every field of every pair of versions. Most messages number their fields
+        // consecutively from 1, so try a direct index before searching.
         if let Ok(index) = usize::try_from(number.saturating_sub(1))
             && let Some(field) = self.fields.get(index)
             && field.number == number
@@ -206,12 +196,11 @@ impl Message {
             .ok()
     }
 
-    /// The field with this number.
     pub fn field(&self, number: i32) -> Option<&Field> {
         self.position(number).map(|index| &self.fields[index])
     }
 
-    /// The numbers of the fields in one of its oneofs.
+    /// Returns the field numbers in `oneof`.
     pub fn numbers_in(&self, oneof: &Oneof) -> impl Iterator<Item = i32> {
         oneof
             .members
@@ -231,13 +220,13 @@ impl Message {
         indices
     }
 
-    /// Returns the oneofs that are written in the source, each with its index.
+    /// Returns the non-synthetic oneofs and their indices.
     pub fn declared_oneofs(&self) -> impl Iterator<Item = (u32, &Oneof)> {
         let oneofs = (0..).zip(&self.oneofs);
         oneofs.filter(|(_, oneof)| !oneof.synthetic)
     }
 
-    /// Returns the index of the oneof of one of its fields, if that is written in the source.
+    /// Returns the index of the oneof containing `field`, ignoring synthetic oneofs.
     pub fn declared_oneof_of(&self, field: &Field) -> Option<u32> {
         let index = field.oneof?;
         if self.oneofs[index as usize].synthetic {
@@ -247,16 +236,14 @@ impl Message {
     }
 }
 
-/// An extension field that is declared inside a message. It may extend any message.
+/// An extension field declared inside a message. It can extend any message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NestedExtension {
     /// The simple name.
     pub name: Box<str>,
-    /// The field number.
     pub number: i32,
 }
 
-/// A field.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -265,13 +252,12 @@ pub struct NestedExtension {
 pub struct Field {
     /// The simple name.
     pub name: EcoString,
-    /// The field number.
     pub number: i32,
-    /// The type. All messages with the delimited encoding are [`Kind::Group`].
+    /// The field type. Delimited-encoded messages are always [`Kind::Group`].
     pub kind: Kind,
     /// The message or enum that the field uses, if any.
     pub target: Target,
-    /// Whether it is repeated. This includes maps.
+    /// Also true for maps.
     pub is_repeated: bool,
     /// Whether a message without this field is invalid.
     pub is_required: bool,
@@ -281,36 +267,34 @@ pub struct Field {
     /// Whether writers put all values of a repeated field into one record. Readers accept both
     /// encodings.
     pub is_packed: bool,
-    /// Whether it is a map.
     pub is_map: bool,
     /// Whether readers reject strings that are not valid UTF-8.
     pub utf8_validated: bool,
     /// Whether the Java runtime treats the field's enum as closed.
     pub legacy_closed_enum: bool,
-    /// The index of its oneof in the message.
+    /// The index of the containing oneof.
     pub oneof: Option<u32>,
-    /// Its index among the fields of the message in declaration order.
+    /// The field's position in declaration order.
     pub index: u32,
-    /// The properties that few fields have. `None` if the field has none of them.
+    /// Rarely used properties, or `None` if none are set.
     pub(in crate::lang::protobuf) rare: Option<Box<RareFacts>>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The option `google.api.field_behavior`.
+    /// The `google.api.field_behavior` option.
     pub behaviors: Behaviors,
 }
 
-/// The properties that few fields have. Fields take up most of the memory, so these are boxed.
+/// Rarely used field properties. These are boxed because fields dominate memory usage.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::lang::protobuf) struct RareFacts {
-    /// The name in JSON, unless it follows from the name of the field.
+    /// The JSON name, if it differs from the default.
     pub json_name: Option<Box<str>>,
     /// The default value, unless it is zero or empty.
     pub default: Option<DefaultValue>,
-    /// The default value as it is written, if the type of the field is from a missing import.
+    /// The default value as written, if the field's type comes from a missing import.
     pub unresolved_default: Option<Box<EcoString>>,
-    /// A feature of the field that the contract does not cover.
+    /// A field-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
@@ -328,17 +312,17 @@ impl Field {
         DefaultValue::zero(self.kind)
     }
 
-    /// The default value as it is written, if it belongs to an enum from a missing import.
+    /// The default value as written, if it belongs to an enum from a missing import.
     pub fn unresolved_default(&self) -> Option<&str> {
         Some(self.rare.as_ref()?.unresolved_default.as_deref()?)
     }
 
-    /// A feature of the field that the contract does not cover.
+    /// A field-level feature not covered by the contract.
     pub fn unsupported_feature(&self) -> Option<&Unsupported> {
         self.rare.as_ref()?.unsupported_feature.as_deref()
     }
 
-    /// The options that it does not have as attributes.
+    /// Options not stored in a dedicated struct field.
     pub fn options(&self) -> &WrittenOptions {
         match &self.rare {
             Some(rare) => &rare.options,
@@ -346,28 +330,28 @@ impl Field {
         }
     }
 
-    /// Whether it is an extension field. Its name is then like `[shop.priority]`.
+    /// Whether this is an extension field. Extensions have bracketed names, like `[shop.priority]`.
     pub fn is_extension(&self) -> bool {
         matches!(self.name.as_bytes(), [b'[', ..])
     }
 
-    /// Whether `==` can compare it with a field of another pool, because it refers to no type,
-    /// option or other file.
+    /// Whether the field references no type, option or other file, which makes `==` valid across
+    /// pools.
     pub fn is_self_contained(&self) -> bool {
         matches!(self.target, Target::Scalar) && self.rare.is_none() && !self.is_extension()
     }
 
-    /// Whether a message without this field cannot be parsed. Lists may always be empty.
+    /// Whether parsing fails if this field is absent. Repeated fields can always be empty.
     pub fn must_be_set(&self) -> bool {
         self.is_required && !self.is_repeated
     }
 
-    /// Whether several values may be written as one block of bytes.
+    /// Whether the field supports the packed encoding.
     pub fn is_packable(&self) -> bool {
         self.is_repeated && self.kind.is_packable()
     }
 
-    /// The message that holds a key and a value of the map. `None` if the field is not a map.
+    /// The map's entry message, or `None` if the field is not a map.
     pub fn map_entry(&self) -> Option<MessageId> {
         if self.is_map {
             self.target.message()
@@ -376,7 +360,7 @@ impl Field {
         }
     }
 
-    /// The name in JSON. Readers also accept [`Self::name`].
+    /// The JSON name. Readers also accept [`Self::name`].
     pub fn json_name(&self) -> Cow<'_, str> {
         match self.custom_json_name() {
             Some(name) => Cow::Borrowed(name),
@@ -384,18 +368,16 @@ impl Field {
         }
     }
 
-    /// Whether another field has the same name, also in JSON.
+    /// Whether `other` has the same name and the same JSON name.
     pub fn is_named_like(&self, other: &Self) -> bool {
         self.name == other.name && self.custom_json_name() == other.custom_json_name()
     }
 
-    /// The name in JSON, unless it follows from the name of the field.
     fn custom_json_name(&self) -> Option<&str> {
         self.rare.as_ref()?.json_name.as_deref()
     }
 }
 
-/// A oneof.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Oneof {
     /// The simple name.
@@ -404,22 +386,20 @@ pub struct Oneof {
     pub members: Vec<u32>,
     /// Whether the compiler generated it for a proto3 `optional` field, its only member.
     pub synthetic: bool,
-    /// A feature of the oneof that the contract does not cover.
+    /// A oneof-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
-/// An enum.
 #[derive(Debug, PartialEq)]
 pub struct Enum {
     /// The full name.
     pub name: Arc<str>,
-    /// The file that declares it.
     pub file: FileId,
-    /// The message that contains its declaration.
+    /// The enclosing message.
     pub parent: Option<MessageId>,
-    /// Its index among the enums of its parent or file.
+    /// The index among sibling enums.
     pub index: u32,
     /// Values in declaration order, including aliases.
     pub values: Vec<EnumValue>,
@@ -427,15 +407,14 @@ pub struct Enum {
     pub closed: bool,
     /// Numbers and names that values must not use.
     pub reserved: Reserved,
-    /// A feature of the enum that the contract does not cover.
+    /// An enum-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// Indices in `values`, ordered by name.
+    /// Indices into `values`, sorted by name.
     pub(in crate::lang::protobuf) by_name: Box<[u32]>,
-    /// Whether other files can use it, by its keyword or by the default of its file.
+    /// The effective visibility, from the keyword or the file's default.
     pub visibility: Visibility,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
@@ -454,53 +433,41 @@ impl Enum {
     }
 }
 
-/// A value of an enum.
 #[derive(Debug, PartialEq)]
 pub struct EnumValue {
     /// The simple name.
     pub name: EcoString,
-    /// The number. Aliases share one.
+    /// Not unique if the enum has aliases.
     pub number: i32,
-    /// A feature of the value that the contract does not cover.
+    /// A value-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
+    /// All options except `deprecated`.
     pub options: WrittenOptions,
 }
 
-/// A service.
 #[derive(Debug, PartialEq)]
 pub struct Service {
     /// The full name.
     pub name: Arc<str>,
-    /// The file that declares it.
     pub file: FileId,
-    /// Its index among the services of the file.
+    /// The index among the file's services.
     pub index: u32,
     /// Methods in declaration order.
     pub methods: Vec<Method>,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
     pub options: WrittenOptions,
 }
 
-/// A method of a service.
 #[derive(Debug, PartialEq)]
 pub struct Method {
     /// The simple name.
     pub name: EcoString,
-    /// The type of its requests.
     pub request: MessageId,
-    /// The type of its responses.
     pub response: MessageId,
-    /// Whether there is a stream of requests.
     pub client_streaming: bool,
-    /// Whether there is a stream of responses.
     pub server_streaming: bool,
-    /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The other options.
+    /// Options not stored in a dedicated struct field.
     pub options: WrittenOptions,
 }

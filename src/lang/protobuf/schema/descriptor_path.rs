@@ -1,9 +1,9 @@
-//! Leads from an element of a pool back to its declaration, when a report needs a line.
+//! Maps pool elements back to their declarations, for reporting source locations.
 //!
-//! The pool stores no positions. They are looked up by *path*, as in
-//! `google.protobuf.SourceCodeInfo`. A path starts at the descriptor of a file. Each step is the
-//! number of a field in `descriptor.proto`, followed by an index if that field is repeated. So
-//! `[4, 0, 2, 1, 3]` means `message_type[0].field[1].number`.
+//! The pool does not store positions. They are looked up by *path*, as in
+//! `google.protobuf.SourceCodeInfo`. A path starts at a file descriptor. Each step is a field
+//! number from `descriptor.proto`, followed by an index if the field is repeated. For example, `[4,
+//! 0, 2, 1, 3]` means `message_type[0].field[1].number`.
 
 use std::hash::{BuildHasher as _, Hasher as _};
 use std::sync::Arc;
@@ -21,24 +21,24 @@ use crate::lang::protobuf::descriptor::numbers;
 pub struct DescriptorPath {
     /// The import path of the file.
     pub file: Arc<str>,
-    /// The path in the descriptor of that file.
+    /// The path within the file descriptor.
     pub path: Vec<i32>,
     /// The map field, if the element is a map entry or inside one. Descriptor sets have no
     /// positions for map entries, so reports point at the map field instead.
     pub map_field: Option<MapFieldPath>,
 }
 
-/// The map field that stands in for an element inside its entry.
+/// The fallback location for an element inside a map entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MapFieldPath {
-    /// How many steps of the element's path lead to the entry.
+    /// The length of the path prefix that identifies the entry.
     pub entry_depth: usize,
     /// The path of the map field.
     pub path: Vec<i32>,
 }
 
 impl Pool {
-    /// Returns where an element is in the descriptor of its file.
+    /// Returns the location of an element within its file descriptor.
     pub fn descriptor_path(&self, element: ElementId) -> DescriptorPath {
         let file = self.file(element);
         let path = self.element_path(element);
@@ -49,8 +49,8 @@ impl Pool {
         }
     }
 
-    /// Returns the path of the part of a declaration that a finding points at. For messages,
-    /// oneofs, enums and services, that is their name.
+    /// Returns the path to highlight in a finding. For messages, oneofs, enums and services, this
+    /// is the path of the name.
     fn element_path(&self, element: ElementId) -> Vec<u32> {
         use numbers::{enumeration, file, message, oneof, service};
 
@@ -87,12 +87,13 @@ impl Pool {
         }
     }
 
-    /// Returns the path of a message, even if `id` is that of its copy with extension fields.
+    /// Returns the path of a message. An extended copy resolves to its original.
     fn declared_path(&self, id: MessageId) -> Vec<u32> {
         message_path(&self.messages, self.without_extensions(id))
     }
 
-    /// Returns the path of a field, or of one part of it. `index` counts in [`Message::fields`].
+    /// Returns the path of a field or one of its parts. `index` is an index into
+    /// [`Message::fields`].
     fn field_path(&self, message: MessageId, index: u32, aspect: Aspect) -> Vec<u32> {
         let field = &self[message].fields[index as usize];
         let path = if let Some(extension) = self.extension_location(message, index) {
@@ -129,8 +130,8 @@ impl Pool {
     }
 }
 
-/// Returns the path of a message in its file. `id` is an index into `messages`, which are those of
-/// one file or of the whole pool.
+/// Returns the path of a message in its file. `id` indexes `messages`, which can cover a single
+/// file or the whole pool.
 pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<u32> {
     let message = &messages[id.index()];
     let Some(parent) = message.parent else {
@@ -140,7 +141,7 @@ pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<u32> {
     append(parent_path, &[numbers::message::NESTED_TYPE, message.index])
 }
 
-/// Returns the path of an enum in its file. `messages` contains the messages around it.
+/// Returns the path of an enum in its file. `messages` must include its enclosing messages.
 pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<u32> {
     let index = enumeration.index;
     let Some(parent) = enumeration.parent else {
@@ -150,8 +151,8 @@ pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<u32> {
     append(parent_path, &[numbers::message::ENUM_TYPE, index])
 }
 
-/// Hashes a path, so that a table can use the hash as its key and need not store the path. A
-/// collision would only make a report point at the wrong line.
+/// Hashes a path so that tables can be keyed by it without storing it. At worst, a collision makes
+/// a report point at the wrong line.
 pub fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
     let mut hasher = FixedState::default().build_hasher();
     for step in path {

@@ -1,4 +1,4 @@
-//! One kind of id for everything that a finding can point at, and what the pool knows about each.
+//! A single id type for everything a finding can point at, and pool lookups based on it.
 
 use std::ops::Range;
 
@@ -11,12 +11,12 @@ use crate::lang::protobuf::descriptor::options::WrittenOptions;
 use crate::model::{ElementKind, to_u32};
 use crate::wording::simple_name;
 
-/// An element of a schema that a finding points at.
+/// A schema element that a finding can point at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ElementId {
     /// The syntax or edition of a file.
     File(FileId),
-    /// An option of a file, which `options::file_option_element` finds by its name.
+    /// A file option. `options::file_option_element` looks these up by name.
     FileOption(FileId, i32),
     /// The name of a message.
     Message(MessageId),
@@ -35,7 +35,7 @@ pub enum ElementId {
 }
 
 impl ElementId {
-    /// The declaration of a message or enum. A scalar type has none.
+    /// The declaration of a message or enum, or `None` for a scalar type.
     pub fn from_target(target: Target) -> Option<Self> {
         match target {
             Target::Scalar => None,
@@ -44,7 +44,6 @@ impl ElementId {
         }
     }
 
-    /// The message, if it is one.
     pub fn message(self) -> Option<MessageId> {
         match self {
             Self::Message(id) => Some(id),
@@ -52,12 +51,12 @@ impl ElementId {
         }
     }
 
-    /// Whether it is a service or a method, which describe calls and not data.
+    /// Whether this is a service or a method.
     pub fn is_about_calls(self) -> bool {
         matches!(self, Self::Service(_) | Self::Method(..))
     }
 
-    /// The index of an enum value among those of its enum, if it is one.
+    /// The index of an enum value within its enum, or `None` for any other element.
     pub fn value_index(self) -> Option<u32> {
         match self {
             Self::EnumValue(_, index) => Some(index),
@@ -65,7 +64,7 @@ impl ElementId {
         }
     }
 
-    /// The whole field or file if this is a part of one, and otherwise the element itself.
+    /// Widens part of a field or file to the whole field or file. Other elements are unchanged.
     pub fn whole(self) -> Self {
         match self {
             Self::Field(message, index, _) => Self::Field(message, index, Aspect::Whole),
@@ -74,7 +73,7 @@ impl ElementId {
         }
     }
 
-    /// The word for this kind of element in a sentence.
+    /// The noun used for this kind of element in diagnostics.
     pub fn noun(self) -> &'static str {
         match self {
             Self::File(_) | Self::FileOption(..) => "file",
@@ -94,17 +93,13 @@ impl ElementId {
 pub enum Aspect {
     /// The whole declaration.
     Whole,
-    /// Its number.
     Number,
-    /// Its label.
     Label,
-    /// Its type.
     Type,
-    /// Its default.
     Default,
 }
 
-/// The declarations that ids refer to, and those around them.
+/// Lookups of declarations and their parents.
 impl Pool {
     /// The field that an id refers to, or `None` for any other element.
     pub fn field(&self, element: ElementId) -> Option<&Field> {
@@ -114,7 +109,7 @@ impl Pool {
         self[message].fields.get(index as usize)
     }
 
-    /// What an element is, as the settings call it.
+    /// The element's kind, as named in the settings.
     pub fn kind_of(&self, element: ElementId) -> ElementKind {
         match element {
             ElementId::File(_) | ElementId::FileOption(..) => ElementKind::File,
@@ -131,7 +126,6 @@ impl Pool {
         }
     }
 
-    /// The enum value that an id refers to, or `None` for any other element.
     pub fn enum_value(&self, element: ElementId) -> Option<&EnumValue> {
         let ElementId::EnumValue(enumeration, index) = element else {
             return None;
@@ -139,7 +133,6 @@ impl Pool {
         self[enumeration].values.get(index as usize)
     }
 
-    /// The method that an id refers to, or `None` for any other element.
     pub fn method(&self, element: ElementId) -> Option<&Method> {
         let ElementId::Method(service, index) = element else {
             return None;
@@ -201,10 +194,10 @@ impl Pool {
         }
     }
 
-    /// The message or enum that an element is, or is a member of. Files, services and methods have
-    /// none, so the result is [`Target::Scalar`].
+    /// The message or enum that an element belongs to; a type belongs to itself. Returns
+    /// [`Target::Scalar`] for files, services and methods.
     ///
-    /// The keys and values of a map belong to the message with the map field.
+    /// Map keys and values belong to the message containing the map field.
     pub fn owner(&self, element: ElementId) -> Target {
         match element {
             ElementId::Enum(id) | ElementId::EnumValue(id, _) => Target::Enum(id),
@@ -216,8 +209,8 @@ impl Pool {
         }
     }
 
-    /// The message around the declaration of a message or enum. `None` if the declaration is at the
-    /// top level, and for any other element.
+    /// The message enclosing a nested message or enum. `None` for top-level types and all other
+    /// elements.
     pub fn parent(&self, element: ElementId) -> Option<MessageId> {
         match element {
             ElementId::Message(id) => self[id].parent,
@@ -231,7 +224,7 @@ impl Pool {
         let parent = self.parent_of_entry(entry)?;
         let index = self[entry].map_field;
 
-        // A handwritten entry need not be used by any field of its parent.
+        // A handwritten entry might not be used by any field of its parent.
         let field = self[parent].fields.get(index as usize)?;
         if field.target != Target::Message(entry) {
             return None;
@@ -239,7 +232,7 @@ impl Pool {
         Some(ElementId::Field(parent, index, Aspect::Type))
     }
 
-    /// The message around the declaration of a map entry. `None` for other messages.
+    /// The message enclosing a map entry. `None` for other messages.
     fn parent_of_entry(&self, id: MessageId) -> Option<MessageId> {
         let message = &self[id];
         if message.map_entry {
@@ -254,8 +247,8 @@ impl Pool {
 impl Pool {
     /// The full name of a declaration, or the import path of a file.
     ///
-    /// Unlike in Protobuf, the name of an enum value includes its enum. The key and the value of a
-    /// map have the name of the map field.
+    /// Unlike in Protobuf, enum values are qualified by their enum. Map keys and values take the
+    /// name of the map field.
     pub fn full_name(&self, element: ElementId) -> String {
         match element {
             ElementId::File(id) | ElementId::FileOption(id, _) => self[id].name.to_string(),
@@ -271,12 +264,11 @@ impl Pool {
         }
     }
 
-    /// The full name of a member of the message, enum or service that is called `owner`.
     fn member_name(&self, owner: &str, member: ElementId) -> String {
         format!("{owner}.{}", self.simple_name(member))
     }
 
-    /// The name as it is written in the declaration, or the import path of a file.
+    /// The name as written in the declaration, or the import path of a file.
     pub fn simple_name(&self, element: ElementId) -> &str {
         match element {
             ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].name,
@@ -299,13 +291,13 @@ impl Pool {
         }
     }
 
-    /// The type of a field as one would write it in `file`: `int32`, `map<string, Order>` or
-    /// `google.type.Date`. Types in the package of the file are named without it.
+    /// The field's type as it would be written in `file`: `int32`, `map<string, Order>` or
+    /// `google.type.Date`. The file's own package is omitted.
     pub fn type_name(&self, file: FileId, field: &Field) -> String {
         if let Some(entry) = field.map_entry() {
             let key_and_value = self[entry].fields.iter().take(2);
             let types = key_and_value
-                // Handwritten entries may contain themselves, and the recursion has to end.
+                // Handwritten entries can contain themselves, so avoid infinite recursion.
                 .filter(|part| !part.is_map)
                 .map(|part| self.type_name(file, part))
                 .join(", ");
@@ -321,7 +313,6 @@ impl Pool {
         within_package.unwrap_or(full_name).to_owned()
     }
 
-    /// Whether a declaration has the option `deprecated`.
     pub fn is_deprecated(&self, element: ElementId) -> bool {
         match element {
             ElementId::File(id) | ElementId::FileOption(id, _) => self[id].is_deprecated,
@@ -335,7 +326,7 @@ impl Pool {
         }
     }
 
-    /// The options of a declaration, except those that it has as attributes.
+    /// The options of a declaration, excluding any stored in a dedicated struct field.
     pub fn options(&self, element: ElementId) -> &WrittenOptions {
         match element {
             ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].options,
@@ -349,7 +340,7 @@ impl Pool {
         }
     }
 
-    /// The declaration whose braces are around an element, or else its file. A file has none.
+    /// The declaration or file that lexically encloses an element. `None` for a file.
     pub fn enclosing(&self, element: ElementId) -> Option<ElementId> {
         let enclosing_message = match element {
             ElementId::File(_) | ElementId::FileOption(..) => return None,
@@ -359,7 +350,8 @@ impl Pool {
                 if let Some(oneof) = self[id].fields[index as usize].oneof {
                     return Some(ElementId::Oneof(id, oneof));
                 }
-                // An extension is written elsewhere than in the message that it extends.
+                // An extension is enclosed by the scope of its `extend` block, not by the message
+                // it extends.
                 match self.extension_location(id, index) {
                     Some(extension) => extension.parent,
                     None => Some(id),
@@ -377,7 +369,7 @@ impl Pool {
     }
 }
 
-/// The indices of a list, in the type that ids have.
+/// The indices of `list` as `u32`, the type used by ids.
 fn indices<T>(list: &[T]) -> Range<u32> {
     0..to_u32(list.len())
 }

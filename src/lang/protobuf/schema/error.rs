@@ -1,26 +1,24 @@
-//! Why a file cannot be linked.
+//! Link errors.
 
 use std::sync::Arc;
 
 use crate::lang::protobuf::descriptor::numbers;
 
-/// An error in a file, and where it is.
+/// A link error and its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file}: {message}")]
 pub struct LinkError {
     /// The import path of the file.
     pub file: Arc<str>,
-    /// The faulty element, as `google.protobuf.SourceCodeInfo` identifies it. An empty path stands
-    /// for the whole file.
+    /// The `google.protobuf.SourceCodeInfo` path of the offending element. An empty path refers to
+    /// the whole file.
     pub path: Vec<i32>,
-    /// What is wrong.
     pub message: String,
-    /// What to do about it.
     pub help: Option<String>,
 }
 
 impl LinkError {
-    /// Creates an error without help. `path` leads to the faulty element in the file's descriptor.
+    /// Creates an error with no help text. `path` is the descriptor path of the offending element.
     pub fn new(file: &str, path: &[u32], message: impl Into<String>) -> Self {
         Self {
             file: file.into(),
@@ -30,7 +28,6 @@ impl LinkError {
         }
     }
 
-    /// Adds what to do about the error.
     pub fn help(self, help: &str) -> Self {
         Self {
             help: Some(help.to_owned()),

@@ -1,7 +1,8 @@
-//! Messages together with the fields that `extend` blocks add to them.
+//! Messages merged with the fields from their `extend` blocks.
 //!
-//! The pool has an extended message twice, under two ids: as it is declared, and with its extension
-//! fields among its own. So the code that looks at a message need not know about extensions.
+//! The pool stores each extended message twice, under different ids: once as declared, and once
+//! with its extension fields merged in. This lets code inspect a message without knowing about
+//! extensions.
 
 use std::collections::BTreeMap;
 
@@ -9,50 +10,50 @@ use super::declarations::{Field, Message};
 use super::ids::{FileId, MessageId};
 use crate::model::to_u32;
 
-/// A message with its extension fields among its own. The ids of such messages follow those of
+/// A message with its extension fields merged in. Its id comes after all ids in
 /// [`super::Pool::messages`].
 #[derive(Debug, PartialEq)]
 pub struct ExtendedMessage {
-    /// The message with all fields. Extension fields have names such as `[shop.priority]`.
+    /// The merged message. Extension fields have names like `[shop.priority]`.
     ///
-    /// Files that know nothing of each other may use the same number. So the fields are sorted by
-    /// number, and then by name.
+    /// Unrelated files can use the same extension number, so fields are sorted by number and then
+    /// by name.
     pub(super) message: Message,
-    /// The id of the message as it is declared, without extension fields.
+    /// The id of the message as declared, without extension fields.
     pub(super) original_id: MessageId,
-    /// Where each extension field is declared, by its index among the fields.
+    /// The location of each extension field, keyed by field index.
     pub(super) locations: BTreeMap<u32, ExtensionLocation>,
 }
 
 /// An extension field whose type is resolved.
 #[derive(Debug)]
 pub struct ExtensionField {
-    /// The field as it becomes part of the extended message.
+    /// The field as it appears in the extended message.
     pub field: Field,
-    /// Where it is declared.
     pub location: ExtensionLocation,
 }
 
 impl ExtensionField {
-    /// What identifies it among the extensions of a message.
+    /// Uniquely identifies the extension within a message.
     fn key(&self) -> (i32, &str) {
         (self.field.number, &self.field.name)
     }
 }
 
-/// Where an extension field is declared. That need not be the file of the message that it extends.
+/// The location of an extension field, which can be in a different file from the message it
+/// extends.
 #[derive(Debug, PartialEq)]
 pub struct ExtensionLocation {
-    /// The file with the `extend` block.
+    /// The file containing the `extend` block.
     pub file: FileId,
-    /// The message around that block.
+    /// The message enclosing the `extend` block.
     pub parent: Option<MessageId>,
-    /// The path of the field in the descriptor of that file.
+    /// The field's path within the file descriptor.
     pub path: Vec<u32>,
 }
 
 impl ExtendedMessage {
-    /// Copies the message `original`, which has the id `id`, and adds extension fields to the copy.
+    /// Creates a copy of `original` with `extensions` merged in. `id` is the id of `original`.
     pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
         let extensions = sort_and_remove_conflicts(extensions, original);
 
@@ -89,8 +90,8 @@ impl ExtendedMessage {
     }
 }
 
-/// Sorts the extensions of a message by number and name. One is left out if a field of the message
-/// has its number, or if an earlier extension has both its number and its name.
+/// Sorts and deduplicates extensions by number and name, dropping any whose number is taken by a
+/// regular field.
 fn sort_and_remove_conflicts(
     mut extensions: Vec<ExtensionField>,
     message: &Message,

@@ -1,29 +1,27 @@
-//! The ids by which declarations refer to each other. Each is an index into a list of a
-//! [`Pool`](super::Pool), and means nothing in another one.
+//! Ids for references between declarations. Each is an index into a [`Pool`](super::Pool) and is
+//! only valid for that pool.
 
 /// The index of a file in its pool.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct FileId(pub u32);
 
 impl FileId {
-    /// The index in any list that has an item for each file.
     pub fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// The index of a message in its pool. Ids past the end of that list are those of messages with
-/// their extension fields, which [`super::Pool::with_extensions`] returns.
+/// The index of a message in its pool. Ids past the end of the list refer to the extended copies
+/// returned by [`super::Pool::with_extensions`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct MessageId(pub u32);
 
 impl MessageId {
-    /// The message as the type of a field.
+    /// Converts the id to a field type.
     pub fn target(self) -> Target {
         Target::Message(self)
     }
 
-    /// The index in any list that has an item for each message.
     pub fn index(self) -> usize {
         self.0 as usize
     }
@@ -34,7 +32,6 @@ impl MessageId {
 pub struct EnumId(pub u32);
 
 impl EnumId {
-    /// The index in any list that has an item for each enum.
     pub fn index(self) -> usize {
         self.0 as usize
     }
@@ -45,7 +42,6 @@ impl EnumId {
 pub struct ServiceId(pub u32);
 
 impl ServiceId {
-    /// The index in any list that has an item for each service.
     pub fn index(self) -> usize {
         self.0 as usize
     }
@@ -54,16 +50,14 @@ impl ServiceId {
 /// The message or enum that a field uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
-    /// Neither: the field has a scalar type.
+    /// The field has a scalar type.
     Scalar,
     /// A message or group.
     Message(MessageId),
-    /// An enum.
     Enum(EnumId),
 }
 
 impl Target {
-    /// The message, if it is one.
     pub fn message(self) -> Option<MessageId> {
         match self {
             Self::Message(id) => Some(id),
@@ -71,7 +65,6 @@ impl Target {
         }
     }
 
-    /// The enum, if it is one.
     pub fn enumeration(self) -> Option<EnumId> {
         match self {
             Self::Enum(id) => Some(id),

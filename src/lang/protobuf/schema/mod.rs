@@ -1,11 +1,11 @@
-//! The model of a schema: files with their messages, fields, oneofs, enums and services.
+//! The schema model: files and their messages, fields, oneofs, enums and services.
 //!
-//! Type names are resolved and features are applied, so each field says directly how it is read and
-//! written. Nothing here reads files or knows a compatibility rule.
+//! Type names and features are already resolved, so each field fully describes how it is read and
+//! written. This module does no I/O and contains no compatibility rules.
 //!
-//! Start with `declarations`. A [`Pool`] owns all of them, and they refer to each other by `ids`.
-//! An [`ElementId`] names any one of them, and a [`DescriptorPath`] leads from there back to a
-//! position in a file.
+//! Start with `declarations`. A [`Pool`] owns all declarations, which refer to each other through
+//! `ids`. An [`ElementId`] identifies any declaration, and a [`DescriptorPath`] maps it back to a
+//! source position.
 
 mod names;
 mod error;

@@ -1,22 +1,22 @@
-//! The spelling of names. A *simple name* is one word, such as `Order`. A *full name* also has the
-//! package and the enclosing messages, separated by dots: `shop.Order`.
+//! Name syntax. A *simple name* is a single identifier, such as `Order`. A *full name* is qualified
+//! by the package and any enclosing messages: `shop.Order`.
 
-/// Whether `name` is the last parts of a full name, or all of it: `type.Date` may mean
-/// `google.type.Date`.
+/// Whether `name` equals `full_name` or its trailing components. For example, `type.Date` is short
+/// for `google.type.Date`.
 pub fn is_short_for(name: &str, full_name: &str) -> bool {
     full_name
         .strip_suffix(name)
         .is_some_and(|scope| scope.is_empty() || scope.ends_with('.'))
 }
 
-/// Whether a text can be the simple name of a declaration: `[A-Za-z_][A-Za-z0-9_]*`.
+/// Whether `text` is a valid simple name: `[A-Za-z_][A-Za-z0-9_]*`.
 pub fn is_name(text: &str) -> bool {
     text.bytes().all(is_word) && text.starts_with(|first: char| !first.is_ascii_digit())
 }
 
-/// Whether a byte may be part of a simple name.
+/// Whether `byte` can appear in a simple name.
 pub fn is_word(byte: u8) -> bool {
-    // A table is faster than comparisons, whose results are hard to predict.
+    // A lookup table is faster than a series of unpredictable branches.
     static TABLE: [bool; 256] = {
         let mut table = [false; 256];
         let mut byte = 0u8;

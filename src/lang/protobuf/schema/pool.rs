@@ -10,10 +10,10 @@ use super::extended::{ExtendedMessage, ExtensionLocation};
 use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
 use crate::model::to_u32;
 
-/// The number of the field `value` in the entry of a map.
+/// The field number of `value` in a map entry.
 const MAP_VALUE_NUMBER: i32 = 2;
 
-/// The schema of a topic: a root message and everything that it uses.
+/// A topic's schema: a root message and its dependencies.
 #[derive(Clone, Debug)]
 pub struct Schema {
     pool: Arc<Pool>,
@@ -21,12 +21,11 @@ pub struct Schema {
 }
 
 impl Schema {
-    /// Creates a schema whose values are messages of the type `root`.
+    /// Creates a schema for messages of type `root`.
     pub fn new(pool: Arc<Pool>, root: MessageId) -> Self {
         Self { pool, root }
     }
 
-    /// The root message.
     pub fn root(&self) -> MessageId {
         self.root
     }
@@ -36,44 +35,40 @@ impl Schema {
         &self.pool[self.root].name
     }
 
-    /// The root file and everything that it imports.
+    /// The root file and its transitive imports.
     pub fn pool(&self) -> &Arc<Pool> {
         &self.pool
     }
 }
 
-/// Linked files. An id is an index into one of these lists, and `pool[id]` is the element.
+/// A set of linked files. Use `pool[id]` to look up an element.
 ///
-/// Messages, enums and services are in the order of their files. If a type may come from a missing
-/// import, an empty message stands in for it. These *unknown types* belong to a last file that has
-/// no name.
+/// Messages, enums and services are sorted by file. A type that might come from a missing import is
+/// represented by an empty placeholder message. These *unknown types* belong to a final, unnamed
+/// file.
 #[derive(Debug, Default, PartialEq)]
 pub struct Pool {
-    /// Files. Imports come before the files that import them.
+    /// Imports come before the files that import them.
     pub files: Vec<File>,
-    /// Messages. Nested messages come after the message that contains them.
+    /// Nested messages come after their parent.
     #[expect(clippy::vec_box, reason = "linking need not copy them")]
     pub messages: Vec<Box<Message>>,
-    /// Enums.
     pub enums: Vec<Enum>,
-    /// Services.
     pub services: Vec<Service>,
     /// A copy of each extended message, with its extension fields. Sorted by the original's id.
     pub(in crate::lang::protobuf) extended: Vec<ExtendedMessage>,
 }
 
 impl Pool {
-    /// The ids of all files.
     pub fn file_ids(&self) -> impl Iterator<Item = FileId> + use<> {
         (0..to_u32(self.files.len())).map(FileId)
     }
 
-    /// The ids of all messages.
     pub fn message_ids(&self) -> impl DoubleEndedIterator<Item = MessageId> + use<> {
         (0..to_u32(self.messages.len())).map(MessageId)
     }
 
-    /// All messages and enums, except the entries of maps.
+    /// All messages and enums, except map entries.
     pub fn types(&self) -> impl Iterator<Item = Target> {
         let messages = self.message_ids().filter(|id| !self[*id].map_entry);
         let enums = (0..to_u32(self.enums.len())).map(EnumId);
@@ -130,19 +125,16 @@ impl Pool {
         &self.enums[indices]
     }
 
-    /// The services of a file.
     pub fn services_of(&self, file: FileId) -> &[Service] {
         let indices = range_of_file(&self.services, file, |service| service.file);
         &self.services[indices]
     }
 
-    /// The ids of [`Self::enums_of`].
     pub(super) fn enum_ids_of(&self, file: FileId) -> impl Iterator<Item = EnumId> + use<> {
         let indices = range_of_file(&self.enums, file, |enumeration| enumeration.file);
         indices.map(|index| EnumId(to_u32(index)))
     }
 
-    /// The ids of [`Self::services_of`].
     pub(super) fn service_ids_of(&self, file: FileId) -> impl Iterator<Item = ServiceId> + use<> {
         let indices = range_of_file(&self.services, file, |service| service.file);
         indices.map(|index| ServiceId(to_u32(index)))
@@ -154,22 +146,22 @@ impl Pool {
         self[file].is_broken
     }
 
-    /// Whether a message only stands in for a type that no available file declares.
+    /// Whether a message is a placeholder for a type not declared in any available file.
     pub fn is_unknown(&self, id: MessageId) -> bool {
         let file = self[id].file;
         self[file].name.is_empty()
     }
 
-    /// The names of types that no available file declares.
+    /// The names of types not declared in any available file.
     pub fn unknown_types(&self) -> impl Iterator<Item = &str> {
-        // Their stand-ins are at the end of the list of messages.
+        // Placeholders are at the end of the message list.
         self.message_ids()
             .rev()
             .take_while(|id| self.is_unknown(*id))
             .map(|id| &*self[id].name)
     }
 
-    /// The message or enum that a field uses. For a map, it is that of the values.
+    /// The message or enum that a field uses. For a map, this is the value type.
     pub fn used_type(&self, field: &Field) -> Target {
         let Some(entry) = field.map_entry() else {
             return field.target;
@@ -180,7 +172,7 @@ impl Pool {
         }
     }
 
-    /// Returns the enums that any field has as its type.
+    /// Returns the enums used by at least one field.
     pub fn enums_of_fields(&self) -> HashSet<EnumId> {
         let messages = self.message_ids().map(|id| &self[self.with_extensions(id)]);
         let fields = messages.flat_map(|message| &message.fields);
@@ -189,14 +181,14 @@ impl Pool {
             .collect()
     }
 
-    /// Returns the requests of all methods, and all types that they reach.
+    /// Returns all request types and the types reachable from them.
     pub fn types_in_requests(&self) -> HashSet<Target> {
         let requests = self.methods().map(|method| method.request);
         self.reachable_types(requests).into_iter().collect()
     }
 
-    /// Returns the messages in `starts`, and all messages and enums that their fields use, directly
-    /// or indirectly. The nearest come first. A map field leads straight to the type of its values.
+    /// Returns `starts` and all messages and enums reachable from them, in breadth-first order. Map
+    /// entries are skipped in favor of their value type.
     pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
         self.nearest_types(starts, usize::MAX)
     }
@@ -215,7 +207,7 @@ impl Pool {
             }
         }
 
-        // The result is also the queue of types whose fields have not been followed yet.
+        // The result doubles as the work queue.
         let mut next = 0;
         while let Some(&current) = reached.get(next)
             && reached.len() < limit
@@ -235,7 +227,7 @@ impl Pool {
     }
 }
 
-/// Messages with their extension fields.
+/// Extension support.
 impl Pool {
     /// Returns the id of the copy of a message that includes its extension fields. If the message
     /// is not extended, `id` itself is returned.
@@ -249,7 +241,7 @@ impl Pool {
         }
     }
 
-    /// Returns the id of the message as it is declared. This undoes [`Self::with_extensions`].
+    /// Returns the id of the message as declared. The inverse of [`Self::with_extensions`].
     pub fn without_extensions(&self, id: MessageId) -> MessageId {
         match self.extended_message(id) {
             Some(extended) => extended.original_id,
@@ -257,7 +249,7 @@ impl Pool {
         }
     }
 
-    /// The messages that have extension fields, each with the files that declare these.
+    /// Returns each extended message and the files that declare its extensions.
     pub fn extended_messages(
         &self,
     ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
@@ -267,7 +259,7 @@ impl Pool {
         })
     }
 
-    /// Where the field with this index in a message is declared, if it is an extension field.
+    /// Returns the location of the field at `index`, if it is an extension.
     pub(super) fn extension_location(
         &self,
         message: MessageId,
@@ -276,14 +268,14 @@ impl Pool {
         self.extended_message(message)?.locations.get(&index)
     }
 
-    /// The extended message with this id, or `None` if it is the id of a message as it is declared.
+    /// Returns `None` unless `id` refers to an extended copy.
     fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
         let index = id.index().checked_sub(self.messages.len())?;
         self.extended.get(index)
     }
 }
 
-/// Returns the indices of the declarations of one file, in a list that is sorted by file.
+/// Returns the index range of the declarations in `file`. The list must be sorted by file.
 fn range_of_file<T>(declarations: &[T], file: FileId, file_of: fn(&T) -> FileId) -> Range<usize> {
     let start = declarations.partition_point(|declaration| file_of(declaration) < file);
     let end = declarations.partition_point(|declaration| file_of(declaration) <= file);

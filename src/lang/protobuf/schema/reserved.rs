@@ -1,6 +1,6 @@
-//! Reserved numbers and names, kept in order so that they can be searched.
+//! Reserved numbers and names, sorted for binary search.
 //!
-//! A range of numbers is a pair `(first, last)` that includes both ends.
+//! Ranges are inclusive `(first, last)` pairs.
 
 use std::borrow::Cow;
 
@@ -8,7 +8,7 @@ use std::borrow::Cow;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Reserved(Option<Box<Reservations>>);
 
-/// The content of [`Reserved`]. It is boxed, because most types reserve nothing.
+/// The contents of [`Reserved`], boxed because most types reserve nothing.
 #[derive(Clone, Debug, PartialEq)]
 struct Reservations {
     numbers: Box<[(i32, i32)]>,
@@ -16,8 +16,8 @@ struct Reservations {
 }
 
 impl Reserved {
-    /// Reserves ranges of numbers, and names. The ranges may be in any order and may overlap. One
-    /// that ends before it starts is ignored.
+    /// Creates a set of reservations. Ranges can overlap and be in any order. Inverted ranges are
+    /// ignored.
     pub fn new(ranges: impl Iterator<Item = (i32, i32)>, names: &[Cow<'_, str>]) -> Self {
         let numbers = sort_and_merge(ranges);
         if numbers.is_empty() && names.is_empty() {
@@ -58,14 +58,12 @@ impl Reserved {
         self.numbers().last().map(|(_, last)| *last)
     }
 
-    /// Whether a number is reserved.
     pub fn has_number(&self, number: i32) -> bool {
         self.ranges_from(number)
             .first()
             .is_some_and(|(first, _)| *first <= number)
     }
 
-    /// Whether a name is reserved.
     pub fn has_name(&self, name: &str) -> bool {
         self.names()
             .binary_search_by(|reserved| (**reserved).cmp(name))
@@ -85,7 +83,7 @@ impl Reserved {
             if gap_start < first_reserved {
                 gaps.push((gap_start, first_reserved - 1));
             }
-            // No number comes after a range that ends at `i32::MAX`.
+            // There can be no gap after a range that ends at `i32::MAX`.
             let Some(next_number) = last_reserved.checked_add(1) else {
                 return gaps;
             };
@@ -98,12 +96,11 @@ impl Reserved {
         gaps
     }
 
-    /// Whether there is neither a number nor a name.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Returns the numbers and names that `other` has, too.
+    /// Returns the intersection with `other`.
     #[must_use]
     pub fn shared_with(&self, other: &Self) -> Self {
         let mut ranges = Vec::new();
@@ -117,7 +114,7 @@ impl Reserved {
         Self::new(ranges.into_iter(), &names)
     }
 
-    /// Returns a range as it is written in a source: `4`, or `4 to 9`.
+    /// Formats a range in `.proto` syntax: `4` or `4 to 9`.
     pub fn range_text((first, last): (i32, i32)) -> String {
         if first == last {
             first.to_string()
@@ -134,13 +131,13 @@ impl Reserved {
     }
 }
 
-/// Sorts ranges, drops the empty ones, and joins those that overlap. Ranges that only touch, such
-/// as `(1, 2)` and `(3, 4)`, stay apart.
+/// Sorts ranges, drops empty ones and merges overlaps. Adjacent ranges, such as `(1, 2)` and `(3,
+/// 4)`, are not merged.
 fn sort_and_merge(ranges: impl Iterator<Item = (i32, i32)>) -> Vec<(i32, i32)> {
     let mut ranges: Vec<_> = ranges.filter(|(first, last)| first <= last).collect();
     ranges.sort_unstable();
 
-    // A range that overlaps the previous one is removed, and the previous one grows to cover it.
+    // Merge each overlapping range into its predecessor.
     ranges.dedup_by(|(first, last), (_, previous_last)| {
         let overlaps = *first <= *previous_last;
         if overlaps {

@@ -9,11 +9,11 @@ use super::ids::{FileId, MessageId};
 use super::pool::Pool;
 
 impl Pool {
-    /// Finds the message in a file that a stored root name refers to.
+    /// Resolves a stored root name to a message in `file`.
     ///
-    /// Two lookups are tried. The relative one takes the name to be inside the file's package. The
-    /// legacy one, from older clients, treats the package as a regular expression. If the package
-    /// is not a valid expression, the search ends with `None` as soon as it gets to that lookup.
+    /// Two lookups are tried. The relative lookup resolves the name within the file's package. The
+    /// legacy lookup, inherited from older clients, treats the package as a regular expression. If
+    /// the expression is invalid, reaching the legacy lookup ends the search with `None`.
     pub fn find_root_in(&self, file: FileId, name: &str) -> Option<MessageId> {
         let package = &*self[file].package;
 
@@ -32,17 +32,17 @@ impl Pool {
             .or_else(|| self.find_relative(file, name))
     }
 
-    /// Finds a message as older clients did: they remove the first match of the package from the
-    /// name, and then the first dot of the rest.
+    /// Finds a message the way older clients did: remove the first match of the package from the
+    /// name, then the first remaining dot.
     ///
-    /// In the package `a.b`, the names `.Order`, `aXb.Order` and `a.bOrder` all find `a.b.Order`.
+    /// In package `a.b`, the names `.Order`, `aXb.Order` and `a.bOrder` all resolve to `a.b.Order`.
     fn find_legacy(&self, file: FileId, name: &str, package: &Regex) -> Option<MessageId> {
         let without_package = package.replace(name, NoExpand(""));
         let relative_name = without_package.replacen('.', "", 1);
         self.find_relative(file, &relative_name)
     }
 
-    /// Finds a message of a file by its name within the package. Trailing dots are ignored.
+    /// Finds a message in `file` by its package-relative name. Trailing dots are ignored.
     fn find_relative(&self, file: FileId, name: &str) -> Option<MessageId> {
         let name = name.trim_end_matches('.');
         let package = &*self[file].package;
@@ -59,8 +59,8 @@ impl Pool {
     }
 }
 
-/// Returns a name without the package and the dot after it, or `None` if it does not start with
-/// them. Without a package, there is nothing to remove.
+/// Strips the `package.` prefix from `name`, or returns `None` if it is absent. An empty package
+/// always matches.
 fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
     if package.is_empty() {
         return Some(name);

@@ -1,4 +1,4 @@
-//! Looks things up in two versions of a schema at once.
+//! Lookups in two versions of a schema at once.
 
 use std::ops::Index;
 
@@ -9,7 +9,7 @@ use super::pool::Pool;
 use crate::model::{OldNew, WriterReader};
 
 impl<'p> OldNew<&'p Pool> {
-    /// Returns what two ids stand for.
+    /// Looks up each id in its own pool.
     pub(crate) fn get<I>(self, ids: OldNew<I>) -> OldNew<&'p <Pool as Index<I>>::Output>
     where
         Pool: Index<I>,
@@ -17,17 +17,17 @@ impl<'p> OldNew<&'p Pool> {
         self.zip(ids).map(|(pool, id)| &pool[id])
     }
 
-    /// Returns the ids of the files that declare two elements.
+    /// Returns the id of the file declaring each element.
     pub(crate) fn file_ids(self, elements: OldNew<ElementId>) -> OldNew<FileId> {
         self.zip(elements).map(|(pool, element)| pool.file(element))
     }
 
-    /// Returns the files that declare two elements.
+    /// Returns the file declaring each element.
     pub(crate) fn files(self, elements: OldNew<ElementId>) -> OldNew<&'p File> {
         self.get(self.file_ids(elements))
     }
 
-    /// Returns two fields, or `None` if one of the elements is something else.
+    /// Returns `None` unless both elements are fields.
     pub(crate) fn fields(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Field>> {
         let fields = self
             .zip(elements)
@@ -35,19 +35,19 @@ impl<'p> OldNew<&'p Pool> {
         fields.both()
     }
 
-    /// Returns two methods, or `None` if one of the elements is something else.
+    /// Returns `None` unless both elements are methods.
     pub(crate) fn methods(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Method>> {
         let methods = self.zip(elements).map(|(pool, id)| pool.method(id));
         methods.both()
     }
 
-    /// Returns the full names of two messages or enums, or `None` if one is a scalar type.
+    /// Returns the full names of both types, or `None` if either is a scalar.
     pub(crate) fn type_names(self, types: OldNew<Target>) -> Option<OldNew<&'p str>> {
         let names = self.zip(types).map(|(pool, id)| pool.target_name(id));
         names.both()
     }
 
-    /// Returns the messages or enums that two fields use. For maps, these are those of the values.
+    /// Returns the message or enum used by each field. For a map, this is the value type.
     pub(crate) fn used_types(self, fields: OldNew<&Field>) -> OldNew<Target> {
         self.zip(fields).map(|(pool, field)| pool.used_type(field))
     }
@@ -64,7 +64,7 @@ impl OldNew<Target> {
 }
 
 impl<'p> WriterReader<&'p Pool> {
-    /// Returns what two ids stand for.
+    /// Looks up each id in its own pool.
     pub(crate) fn get<I>(self, ids: WriterReader<I>) -> WriterReader<&'p <Pool as Index<I>>::Output>
     where
         Pool: Index<I>,
@@ -72,7 +72,7 @@ impl<'p> WriterReader<&'p Pool> {
         self.zip(ids).map(|(pool, id)| &pool[id])
     }
 
-    /// Whether only the name of one of two messages is known.
+    /// Whether either message is known only by name.
     pub(crate) fn has_incomplete(self, ids: WriterReader<MessageId>) -> bool {
         self.writer.is_incomplete(ids.writer) || self.reader.is_incomplete(ids.reader)
     }

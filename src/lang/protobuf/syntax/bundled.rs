@@ -1,8 +1,8 @@
-//! The files that are part of `protoc`, for sources that import them.
+//! Bundled copies of the `.proto` files that ship with `protoc`.
 //!
-//! They have the same declarations as in `protoc` 36.2, but no comments and few options.
+//! Their declarations match `protoc` 36.2, with comments and most options stripped.
 
-/// What the import paths of all bundled files start with.
+/// The import path prefix shared by all bundled files.
 const DIRECTORY: &str = "google/protobuf/";
 
 /// Returns the source of the bundled file with this import path, such as
@@ -22,13 +22,12 @@ pub fn bundled_path_of_type(full_name: &str) -> Option<String> {
     Some(file.import_path())
 }
 
-/// Returns the import paths of all bundled files.
 #[cfg(test)]
 pub fn bundled_paths() -> impl Iterator<Item = String> {
     FILES.iter().map(BundledFile::import_path)
 }
 
-/// A file that is compiled into the program.
+/// A `.proto` file embedded in the binary.
 struct BundledFile {
     /// The import path without [`DIRECTORY`].
     name: &'static str,
@@ -40,15 +39,14 @@ impl BundledFile {
         format!("{DIRECTORY}{}", self.name)
     }
 
-    /// Whether the file has a top-level message or enum with this simple name. Nested ones do not
-    /// match, because they are indented.
+    /// Whether the file declares a top-level message or enum called `name`. Nested types are
+    /// indented, so they never match.
     fn declares(&self, name: &str) -> bool {
         self.text.contains(&format!("\nmessage {name} {{"))
             || self.text.contains(&format!("\nenum {name} {{"))
     }
 }
 
-/// Includes a file of the directory `bundled`.
 macro_rules! include_proto {
     ($name:literal) => {
         BundledFile {

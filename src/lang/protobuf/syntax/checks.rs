@@ -1,9 +1,8 @@
-//! Checks a whole file for duplicate and reserved names and numbers, and for open enums without a
-//! zero value.
+//! File-level checks for duplicate or reserved names and numbers, and for open enums without a zero
+//! value.
 //!
-//! These checks look at the finished descriptor, which has no positions. So an error names the path
-//! of its element, and its span is looked up later. Everything that depends on other files is
-//! checked when the schema is linked.
+//! The checks run on the finished descriptor, which has no spans. Each error records a descriptor
+//! path that is resolved to a span later. Checks that involve other files happen during linking.
 
 use std::borrow::Cow;
 use std::hash::BuildHasher as _;
@@ -21,9 +20,9 @@ use crate::lang::protobuf::descriptor::{
 };
 use crate::lang::protobuf::schema::MAX_FIELD_NUMBER;
 
-/// The walk through a file, and the checks of names.
+/// Traversal and name checks.
 impl Parser<'_> {
-    /// Checks all declarations of a file that was parsed completely.
+    /// Checks every declaration in a fully parsed file.
     pub(super) fn check_file(&mut self, file: &FileDescriptor<'_>) {
         let features = Features::defaults(self.edition).merge(file.features.as_bytes());
 
@@ -42,10 +41,11 @@ impl Parser<'_> {
         }
     }
 
-    /// Checks that the names in a file or message differ, and checks its enums and messages.
+    /// Checks a file or message for duplicate names, and recurses into its enums and messages,
+    /// which inherit `features`.
     ///
-    /// `names` starts with the names that `scope` does not know: a file's services, or a message's
-    /// fields and oneofs. The enums and messages inherit `features`.
+    /// The caller seeds `names` with declarations not covered by `scope`: a file's services, or a
+    /// message's fields and oneofs.
     fn check_scope<'a>(
         &mut self,
         scope: &DeclarationScope<'a>,
@@ -69,7 +69,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Checks the message that is the current element, and everything in it.
+    /// Recursively checks `message`, which must be the current element.
     fn check_message(&mut self, message: &MessageDescriptor<'_>, inherited: Features) {
         self.check_extension_ranges(message);
 
@@ -88,23 +88,23 @@ impl Parser<'_> {
         self.check_scope(&DeclarationScope::of_message(message), names, features);
     }
 
-    /// Reports the first extension range that goes beyond the largest field number. Only a
-    /// MessageSet may have such ranges.
+    /// Reports the first extension range that exceeds the maximum field number. A MessageSet is
+    /// exempt.
     fn check_extension_ranges(&mut self, message: &MessageDescriptor<'_>) {
         if message.message_set_wire_format {
             return;
         }
 
-        // The end is not part of the range.
+        // The end is exclusive.
         let mut ranges = message.extension_ranges.iter();
         if let Some(index) = ranges.position(|&(_, end)| end > MAX_FIELD_NUMBER + 1) {
             let part = [tag::message::EXTENSION_RANGES, descriptor_index(index)];
-            let error = "extension numbers go up to 536870911";
+            let error = "extension numbers cannot exceed 536870911";
             self.report_at(&part, error, "write `to max`");
         }
     }
 
-    /// Checks the values of the enum that is the current element.
+    /// Checks the values of `enumeration`, which must be the current element.
     fn check_enum(&mut self, enumeration: &EnumDescriptor<'_>, inherited: Features) {
         let Some(first_value) = enumeration.values.first() else {
             let help = "add a value such as `UNSPECIFIED = 0;`";
@@ -112,7 +112,7 @@ impl Parser<'_> {
             return;
         };
 
-        // A field that is not set has the first value of its enum.
+        // An unset field defaults to the first value of its enum.
         if first_value.number != 0 {
             let features = inherited.merge(enumeration.features.as_bytes());
             if !features.closed {
@@ -127,13 +127,12 @@ impl Parser<'_> {
         self.check_members(members, NumberingRules::of_enum(enumeration));
     }
 
-    /// Reports names that are declared twice in a scope.
     fn check_duplicate_names(&mut self, mut names: Vec<NameInScope<'_>>) {
         if are_certainly_distinct(&names) {
             return;
         }
 
-        // Any order will do in which equal names are neighbors. Lengths are quick to compare.
+        // The sort only needs to make equal names adjacent, and lengths are cheap to compare.
         names.sort_unstable_by_key(|declared| (declared.name.len(), declared.name, declared.path));
         for (first, second) in names.iter().tuple_windows() {
             if first.name != second.name {
@@ -143,25 +142,25 @@ impl Parser<'_> {
             let message = format!("`{}` is already declared here", first.name);
             let help = if first.is_enum_value || second.is_enum_value {
                 "enum values are in the same scope as their enum; \
-                 start the name with that of the enum"
+                 prefix the value with the enum's name"
             } else {
-                "choose another name"
+                "choose a different name"
             };
             self.report_at_later_of(&first.path, &second.path, message, help);
         }
     }
 }
 
-/// The checks of the *members* of the current element: a message's fields, or an enum's values.
+/// Checks on the current element's *members*: message fields or enum values.
 impl Parser<'_> {
-    /// Reports duplicate numbers, and the use of reserved numbers and names. `members` are the
-    /// names and numbers in the order of their declaration.
+    /// Reports duplicate numbers and uses of reserved numbers or names. `members` yields `(name,
+    /// number)` in declaration order.
     fn check_members<'a>(
         &mut self,
         members: impl Iterator<Item = (&'a str, i32)> + Clone,
         rules: NumberingRules<'_>,
     ) {
-        // Usually nothing is reserved and the numbers ascend. Then there is nothing to find.
+        // Fast path: usually nothing is reserved and the numbers are strictly increasing.
         let reserves_nothing = rules.reserved_ranges.is_empty() && rules.reserved_names.is_empty();
         let numbers = members.clone().map(|(_, number)| number);
         if reserves_nothing && numbers.is_sorted_by(|previous, next| previous < next) {
@@ -182,7 +181,7 @@ impl Parser<'_> {
         self.check_reservations(&by_number, rules);
     }
 
-    /// Reports members with the number of an earlier one. `members` must be sorted by number.
+    /// Reports members that reuse a number. `members` must be sorted by number.
     fn check_duplicate_numbers(&mut self, members: &[NumberedMember<'_>], rules: &NumberingRules) {
         let Some(help) = rules.duplicate_number_help else {
             return;
@@ -198,8 +197,8 @@ impl Parser<'_> {
         }
     }
 
-    /// Reports members whose number or name is reserved. `members` must be sorted by number, so
-    /// that one pass over them and the sorted ranges is enough.
+    /// Reports members whose number or name is reserved. `members` must be sorted by number, which
+    /// allows a single pass over the members and ranges.
     fn check_reservations(&mut self, members: &[NumberedMember<'_>], rules: NumberingRules<'_>) {
         let mut reserved_names: Vec<&str> = rules.reserved_names.iter().map(Cow::as_ref).collect();
         reserved_names.sort_unstable();
@@ -208,8 +207,8 @@ impl Parser<'_> {
         ranges.sort_unstable_by_key(|range| range.first);
         let mut ranges = ranges.into_iter().peekable();
 
-        // Ranges may overlap: after `reserved 1 to 9, 2;`, the number 3 is reserved. So of all
-        // ranges that start at or before a member's number, we remember the one that ends last.
+        // Ranges can overlap: `reserved 1 to 9, 2;` still reserves 3. Track the highest end of any
+        // range that starts at or before the member's number.
         let mut furthest_end: Option<ForbiddenRangeEnd> = None;
         for member in members {
             while let Some(range) = ranges.next_if(|range| range.first <= member.number) {
@@ -235,14 +234,12 @@ impl Parser<'_> {
 
 /// Errors.
 impl Parser<'_> {
-    /// Reports an error at a part of the current element. `part` is the path from the element to
-    /// that part, such as `[tag::NAME]`.
+    /// Reports an error at `part`, a path relative to the current element, such as `[tag::NAME]`.
     fn report_at(&mut self, part: &[i32], message: impl Into<String>, help: &str) {
         self.report_at_later_of(part, part, message, help);
     }
 
-    /// Reports an error at one of two parts of the current element: the one that comes later in the
-    /// source.
+    /// Reports an error at whichever of `part` and `other_part` appears later in the source.
     fn report_at_later_of(
         &mut self,
         part: &[i32],
@@ -260,7 +257,7 @@ impl Parser<'_> {
     }
 }
 
-/// What both files and messages can declare, with the tags of these lists in their descriptor.
+/// The declaration lists common to files and messages, with their descriptor tags.
 struct DeclarationScope<'a> {
     messages: &'a [MessageDescriptor<'a>],
     messages_tag: i32,
@@ -330,7 +327,7 @@ struct NameInScope<'a> {
 }
 
 impl<'a> NameInScope<'a> {
-    /// The name of the element at `index` in one of the current element's lists.
+    /// Creates the entry for the current element's child at `index` in the list `list_tag`.
     fn new(name: &'a str, list_tag: i32, index: i32) -> Self {
         Self {
             name,
@@ -339,7 +336,7 @@ impl<'a> NameInScope<'a> {
         }
     }
 
-    /// The name of a method, if the current element is the file.
+    /// Creates the entry for a method. The current element must be the file.
     fn of_method(name: &'a str, service_index: i32, method_index: i32) -> Self {
         Self {
             name,
@@ -355,17 +352,15 @@ impl<'a> NameInScope<'a> {
     }
 }
 
-/// A quick test for duplicates, which needs no sorting. `true` means that there are none, and
-/// `false` that there may be some.
+/// Cheaply rules out duplicates without sorting. A result of `false` is inconclusive.
 ///
-/// The hash of each name selects one of 4096 bits. Equal names select the same bit, so if no bit is
-/// selected twice, all names differ.
+/// Each name is hashed to one of 4096 bits. If there are no collisions, all names are distinct.
 fn are_certainly_distinct(names: &[NameInScope<'_>]) -> bool {
     let mut seen = [0u64; 64];
 
     for declared in names {
         let hash = FixedState::default().hash_one(declared.name);
-        // The highest six bits choose the word, and the lowest six the bit in it.
+        // The top six bits select the word, and the bottom six select the bit.
         let word = &mut seen[(hash >> 58) as usize];
         let bit = 1 << (hash % 64);
 
@@ -377,29 +372,28 @@ fn are_certainly_distinct(names: &[NameInScope<'_>]) -> bool {
     true
 }
 
-/// A field or an enum value. Members are sorted by number, and then in the order of declaration.
+/// A field or enum value, ordered by number and then by declaration order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct NumberedMember<'a> {
     number: i32,
-    /// The index in its message or enum.
+    /// The index within the parent message or enum.
     index: i32,
     name: &'a str,
 }
 
-/// Which numbers and names the members of a message or enum may have, and where errors point.
+/// Constraints on the member numbers and names of a message or enum, plus the tags needed to locate
+/// errors.
 struct NumberingRules<'a> {
-    /// The tag of the list of members.
     members_tag: i32,
-    /// The tag of a member's number.
     number_tag: i32,
     reserved_ranges: Vec<ForbiddenRange>,
     reserved_names: &'a [Cow<'a, str>],
-    /// The help for a number that is used twice, or `None` if that is allowed.
+    /// The help text for a duplicate number, or `None` if duplicates are allowed.
     duplicate_number_help: Option<&'static str>,
 }
 
 impl<'a> NumberingRules<'a> {
-    /// Returns the rules for the fields of a message. They may not use extension ranges either.
+    /// Returns the rules for a message's fields. Extension ranges are treated as reserved.
     fn of_message(message: &'a MessageDescriptor<'a>) -> Self {
         let mut reserved_ranges = Vec::new();
         for (first, last) in to_inclusive(&message.reserved_ranges) {
@@ -422,11 +416,10 @@ impl<'a> NumberingRules<'a> {
             number_tag: tag::field::NUMBER,
             reserved_ranges,
             reserved_names: &message.reserved_names,
-            duplicate_number_help: Some("choose another number"),
+            duplicate_number_help: Some("choose a different number"),
         }
     }
 
-    /// Returns the rules for the values of an enum.
     fn of_enum(enumeration: &'a EnumDescriptor<'a>) -> Self {
         let mut reserved_ranges = Vec::new();
         for &(first, last) in &enumeration.reserved_ranges {
@@ -440,7 +433,7 @@ impl<'a> NumberingRules<'a> {
         let duplicate_number_help = if enumeration.allow_alias {
             None
         } else {
-            Some("choose another number, or add `option allow_alias = true;`")
+            Some("choose a different number, or add `option allow_alias = true;`")
         };
 
         Self {
@@ -453,11 +446,11 @@ impl<'a> NumberingRules<'a> {
     }
 }
 
-/// Numbers that no member may have.
+/// An inclusive range of numbers that members cannot use.
 struct ForbiddenRange {
     first: i32,
     last: i32,
-    /// What completes the error "number 7 is …".
+    /// Completes the error message "number 7 is …".
     purpose: &'static str,
 }
 
@@ -470,7 +463,7 @@ impl ForbiddenRange {
     }
 }
 
-/// A [`ForbiddenRange`] whose start no longer matters. The one that ends later is greater.
+/// The upper bound of a [`ForbiddenRange`], ordered by `last`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct ForbiddenRangeEnd {
     last: i32,

@@ -1,4 +1,5 @@
-//! Tells whether two versions of a source declare some types alike, without parsing them.
+//! Checks whether selected types are unchanged between two versions of a file, without parsing
+//! either version.
 
 use std::sync::LazyLock;
 
@@ -9,13 +10,14 @@ use super::lexer::{Lexer, TokenKind};
 
 static EXTEND: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new("extend"));
 
-/// A source without its unrelated messages, enums and services. If two valid sources have equal
+/// Source text with unrelated messages, enums and services removed. If two valid files have equal
 /// excerpts, the selected types have the same members and reservations in both.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Excerpt(Vec<u8>);
 
 impl Excerpt {
-    /// Selects the top-level declarations with these simple names, and any that may extend them.
+    /// Keeps the top-level declarations listed in `names`, plus any declaration that might extend
+    /// them.
     pub fn scan(text: &[u8], names: &HashSet<&[u8]>) -> Self {
         let mut kept = Vec::new();
         let mut lexer = Lexer::new(text);

@@ -1,7 +1,8 @@
-//! Finds out how a source relates to others, much faster than parsing it.
+//! Extracts a file's package, imports and `extend` statements without a full parse.
 //!
-//! This uses the lexer, so it agrees with the parser about comments and strings. It is fast because
-//! it stops after the last place where a statement of interest may be, usually near the top.
+//! The scan uses the lexer, so it handles comments and strings exactly like the parser. It is much
+//! faster because it stops after the last relevant keyword, which is usually near the top of the
+//! file.
 
 use std::sync::LazyLock;
 
@@ -11,45 +12,40 @@ use memchr::memrchr;
 use super::lexer::{Lexer, Token, TokenKind, string_value};
 use crate::lang::protobuf::schema::is_word;
 
-/// The words with which the statements of interest start.
 static KEYWORDS: LazyLock<[Finder<'static>; 3]> =
     LazyLock::new(|| ["package", "import", "extend"].map(Finder::new));
 
-/// What a source says about other files. If it has syntax errors, this is a good guess.
+/// A file's relationships to other files. Best effort if the file has syntax errors.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileHeader {
     /// The package, or an empty string.
     pub package: String,
-    /// The imports, in the order of the text.
+    /// The imports, in source order.
     pub imports: Vec<HeaderImport>,
-    /// What its `extend` statements are for.
     pub extends: Extends,
 }
 
-/// An import statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeaderImport {
-    /// The path as it is written.
+    /// The path as written.
     pub path: String,
-    /// Whether it is an `import public`.
     pub is_public: bool,
 }
 
-/// What a file extends, from the least to the most that this can affect.
+/// The targets of a file's `extend` statements, ordered by increasing impact.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Extends {
-    /// Nothing.
     #[default]
     Nothing,
-    /// Only messages in `google.protobuf`, to define options.
+    /// Only messages in `google.protobuf`, which defines custom options.
     Options,
-    /// Other messages.
+    /// At least one message outside `google.protobuf`.
     Messages,
 }
 
 impl FileHeader {
-    /// Reads the `package`, `import` and `extend` statements of a source. This stops after the last
-    /// of these words in the text, so most of a file is never split into tokens.
+    /// Scans for `package`, `import` and `extend` statements. Stops after the last occurrence of
+    /// these keywords, so most of the file is never tokenized.
     pub fn scan(text: &[u8]) -> Self {
         let Some(last_keyword) = last_possible_keyword(text) else {
             return Self::default();
@@ -84,7 +80,7 @@ impl FileHeader {
     }
 }
 
-/// Returns the offset of the last keyword that is not clearly in a comment or in another word.
+/// Returns the offset of the last keyword that is not obviously part of a comment or a longer word.
 fn last_possible_keyword(text: &[u8]) -> Option<usize> {
     let mut last = None;
     for keyword in &*KEYWORDS {
@@ -99,9 +95,10 @@ fn last_possible_keyword(text: &[u8]) -> Option<usize> {
     last
 }
 
-/// Whether the line of an offset starts with `//`, and no block comment can end in it before that.
+/// Whether the line containing `offset` starts with `//` and cannot close a block comment before
+/// `offset`.
 fn is_in_line_comment(text: &[u8], offset: usize) -> bool {
-    /// In longer lines, it is faster to leave the question to the lexer.
+    /// Beyond this column, it is faster to fall back to the lexer.
     const MAX_COLUMN: usize = 200;
 
     let nearby = &text[offset.saturating_sub(MAX_COLUMN)..offset];
@@ -124,7 +121,7 @@ fn read_name(lexer: &mut Lexer<'_>) -> String {
     name
 }
 
-/// Reads what follows the word `import`. Adjacent strings are one path.
+/// Reads the rest of an `import` statement, concatenating adjacent strings.
 fn read_import(lexer: &mut Lexer<'_>) -> HeaderImport {
     let modifier = read_name(lexer);
 
@@ -139,7 +136,7 @@ fn read_import(lexer: &mut Lexer<'_>) -> HeaderImport {
     }
 }
 
-/// Reads what follows the word `extend`.
+/// Reads and classifies the type name after `extend`.
 fn read_extended(lexer: &mut Lexer<'_>) -> Extends {
     let name = read_name(lexer);
     if name.trim_start_matches('.').starts_with("google.protobuf.") {

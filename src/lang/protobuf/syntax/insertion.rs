@@ -1,31 +1,30 @@
-//! Finds the place for new `reserved` statements in a message or enum, and the white space that the
-//! file has there, so that what `--fix` writes looks like the rest of the file.
+//! Chooses where to insert `reserved` statements in a message or enum, and detects the surrounding
+//! whitespace so that `--fix` matches the file's formatting.
 
 use super::lexer::{Lexer, Token, TokenKind};
 use super::span::Span;
 
-/// How many bytes at the start of a file are searched for an example of its indentation.
+/// The number of leading bytes sampled to detect a file's indentation.
 const INDENTATION_SAMPLE_SIZE: usize = 16 * 1024;
 
-/// Where new statements go. Each one stands between `indentation` and `terminator`.
+/// An insertion point. Each new statement is written between `indentation` and `terminator`.
 #[derive(Clone, Debug)]
 pub struct Insertion {
-    /// The position in the source, in bytes.
+    /// The byte offset in the source.
     pub offset: u32,
-    /// A space if the first statement would otherwise touch the token before it, or else nothing.
+    /// A space if needed to separate the first statement from the preceding token, otherwise empty.
     pub leading_space: &'static str,
-    /// The indentation of each statement.
     pub indentation: String,
     /// The line break or space after each statement.
     pub terminator: &'static str,
 }
 
 impl Insertion {
-    /// Finds the place in a declaration, given its span or that of its name. Returns `None` if it
-    /// has no body.
+    /// Finds the insertion point in a declaration, given the span of the declaration or its name.
+    /// Returns `None` if it has no body.
     ///
-    /// The place is below the last `reserved` statement, if nothing follows that on its line.
-    /// Otherwise it is the end of the body. This never separates a comment from its statement.
+    /// New statements go below the last `reserved` statement if it ends its line, and at the end of
+    /// the body otherwise. This never separates a comment from its statement.
     pub fn new(text: &[u8], declaration: Span) -> Option<Self> {
         let body = DeclarationBody::find(text, declaration.start)?;
 
@@ -42,7 +41,7 @@ impl Insertion {
         }
     }
 
-    /// Gives each statement a line of its own. `offset` is the start of a line in `body`.
+    /// Puts each statement on its own line. `offset` must be the start of a line in `body`.
     fn on_new_lines(text: &[u8], body: &DeclarationBody, offset: u32) -> Option<Self> {
         let line_break = if text[..offset as usize].ends_with(b"\r\n") {
             "\r\n"
@@ -69,9 +68,8 @@ impl Insertion {
     }
 }
 
-/// Positions between the braces of a declaration, in bytes from the start of the source.
+/// Byte offsets of interest within a declaration's braces, relative to the start of the file.
 struct DeclarationBody {
-    /// The start of the first statement, if there is one.
     first_statement: Option<u32>,
     /// The end of the last `reserved` statement, if there is one.
     end_of_reserved: Option<u32>,
@@ -79,8 +77,7 @@ struct DeclarationBody {
 }
 
 impl DeclarationBody {
-    /// Scans the first body after the offset `start`. Returns `None` if the source ends before the
-    /// body does.
+    /// Scans the first body after `start`. Returns `None` if the body is unterminated.
     fn find(text: &[u8], start: u32) -> Option<Self> {
         let mut scanner = BraceScanner {
             lexer: Lexer::starting_at(text, start as usize),
@@ -112,8 +109,8 @@ impl DeclarationBody {
         }
     }
 
-    /// Returns the indentation for a new statement: that of the first statement if it starts a
-    /// line, or else one level more than the closing brace has.
+    /// Returns the indentation for a new statement. Matches the first statement if it starts a
+    /// line, and otherwise indents one level past the closing brace.
     fn statement_indentation(&self, text: &[u8]) -> Vec<u8> {
         if let Some(start) = self.first_statement
             && let Some(indentation) = indentation_before(text, start)
@@ -126,10 +123,10 @@ impl DeclarationBody {
     }
 }
 
-/// Reads tokens, and counts the braces among them.
+/// A lexer that tracks brace depth.
 struct BraceScanner<'a> {
     lexer: Lexer<'a>,
-    /// How many braces are open after the last token.
+    /// The number of unclosed braces, including the last token read.
     depth: i32,
 }
 
@@ -146,10 +143,10 @@ impl BraceScanner<'_> {
         Some(token)
     }
 
-    /// Reads up to and including the brace that opens the body of a declaration.
+    /// Consumes tokens up to and including the opening brace of a declaration's body.
     ///
-    /// That is not always the first brace, because a group can have options before its body:
-    /// `group Address = 3 [(rules) = { … }] { … }`.
+    /// This is not always the first brace, because a group can have options before its body: `group
+    /// Address = 3 [(rules) = { … }] { … }`.
     fn enter_body(&mut self) -> Option<()> {
         let mut is_in_options = false;
         loop {
@@ -163,7 +160,7 @@ impl BraceScanner<'_> {
     }
 }
 
-/// Returns the start of the line below `offset`, if only white space follows on its own line.
+/// Returns the start of the next line, if the rest of the line after `offset` is blank.
 fn start_of_next_line(text: &[u8], offset: u32) -> Option<u32> {
     let rest = &text[offset as usize..];
     let space_length = rest.iter().position(|byte| !b" \t\r".contains(byte))?;
@@ -173,13 +170,13 @@ fn start_of_next_line(text: &[u8], offset: u32) -> Option<u32> {
     u32::try_from(offset as usize + space_length + 1).ok()
 }
 
-/// Returns the start of the line of `offset`, if only white space comes before it on that line.
+/// Returns the start of the line containing `offset`, if the line is blank up to `offset`.
 fn start_of_line(text: &[u8], offset: u32) -> Option<u32> {
     let indentation = indentation_before(text, offset)?;
     u32::try_from(offset as usize - indentation.len()).ok()
 }
 
-/// Returns the white space before `offset`, if nothing else comes before it on its line.
+/// Returns the leading whitespace of the line, if the line is blank up to `offset`.
 fn indentation_before(text: &[u8], offset: u32) -> Option<&[u8]> {
     let before = &text[..offset as usize];
     let last_other = before.iter().rposition(|byte| !b" \t".contains(byte))?;
@@ -189,8 +186,8 @@ fn indentation_before(text: &[u8], offset: u32) -> Option<&[u8]> {
     Some(&before[last_other + 1..])
 }
 
-/// Guesses one level of a file's indentation: that of the first indented statement near its start,
-/// or else two spaces.
+/// Infers the file's indentation unit from its first indented statement. Defaults to two spaces if
+/// the sample contains none.
 fn indentation_unit(text: &[u8]) -> &[u8] {
     let sample = &text[..text.len().min(INDENTATION_SAMPLE_SIZE)];
 

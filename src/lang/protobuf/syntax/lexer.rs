@@ -1,8 +1,8 @@
-//! Splits a source into tokens, and reads the values of numbers and strings.
+//! Tokenizes source text and decodes number and string literals.
 //!
-//! A token is only a kind and a position, so nothing is copied. After most errors, the lexer
-//! continues. If it cannot know what the rest of the source means, as after a string without an
-//! end, it *closes*: it skips the rest.
+//! A token is just a kind and a span, so nothing is copied. The lexer recovers from most errors.
+//! When it cannot, for example after an unterminated string, it *closes*, skipping the remaining
+//! input.
 
 use std::borrow::Cow;
 
@@ -13,10 +13,9 @@ use crate::lang::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, u
 use crate::lang::protobuf::schema::is_word;
 use crate::model::BYTE_ORDER_MARK;
 
-/// How many errors of one file are reported. A hostile file could have millions.
+/// The maximum number of errors reported per file. A malicious file could produce millions.
 pub(super) const MAX_ERRORS: usize = 100;
 
-/// One token.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Token {
     pub(super) kind: TokenKind,
@@ -24,13 +23,11 @@ pub(super) struct Token {
 }
 
 impl Token {
-    /// Whether the token is this symbol.
     pub(super) fn is(self, symbol: u8) -> bool {
         self.kind == TokenKind::Symbol(symbol)
     }
 }
 
-/// What a token is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum TokenKind {
     /// The end of the source.
@@ -38,34 +35,32 @@ pub(super) enum TokenKind {
     End,
     /// An identifier or keyword.
     Word,
-    /// A decimal, octal or hexadecimal number without a sign.
+    /// An unsigned decimal, octal or hexadecimal integer.
     Integer,
-    /// A number with a point or an exponent, without a sign.
+    /// An unsigned number with a decimal point or an exponent.
     Float,
-    /// A string with its quotes.
+    /// A string literal, including its quotes.
     String,
-    /// Any other character. Characters that are not allowed have been reported.
+    /// Any other character. If it is invalid, the lexer has already reported it.
     Symbol(u8),
 }
 
-/// Reads the tokens of one source.
 #[derive(Debug, Default)]
 pub(super) struct Lexer<'a> {
-    /// The whole source.
     pub(super) text: &'a [u8],
-    /// The first byte that has not been read.
+    /// The offset of the next unread byte.
     offset: usize,
-    /// The errors so far. The parser adds its errors here, too.
+    /// Errors from both the lexer and the parser.
     pub(super) errors: Vec<Diagnostic>,
-    /// Whether the rest of the source is skipped. If so, the parser reports no more errors: it
-    /// would only complain that the file ends too early.
+    /// Whether the remaining input was skipped. This suppresses further parser errors, which would
+    /// only report an unexpected end of file.
     pub(super) is_closed: bool,
 }
 
 impl<'a> Lexer<'a> {
-    /// Starts at the beginning of a source, after the byte order mark if there is one.
+    /// Creates a lexer for `text`, skipping any byte order mark.
     ///
-    /// A source that is binary or too large for a [`Span`] gets an error, and has no tokens.
+    /// Input that is binary or too large for a [`Span`] produces an error and no tokens.
     pub(super) fn new(text: &'a [u8]) -> Self {
         if u32::try_from(text.len()).is_err() {
             let mut lexer = Self::default();
@@ -78,16 +73,16 @@ impl<'a> Lexer<'a> {
             lexer.offset = BYTE_ORDER_MARK.len();
         }
 
-        // `protoc` rejects this byte even in strings and comments.
+        // `protoc` rejects NUL bytes even in strings and comments.
         if let Some(nul) = memchr(0, text) {
             let message = "not a Protobuf source: it contains binary data";
-            let help = "if this is text in UTF-16, save it as UTF-8";
+            let help = "if the file is UTF-16, save it as UTF-8";
             lexer.report_and_close(nul, nul + 1, message, help);
         }
         lexer
     }
 
-    /// Starts at `offset`, without the checks of [`Self::new`]. The source must have passed them.
+    /// Creates a lexer at `offset`. `text` must already have passed the checks in [`Self::new`].
     pub(super) fn starting_at(text: &'a [u8], offset: usize) -> Self {
         Self {
             text,
@@ -96,8 +91,8 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Reads the next token, after any white space and comments. At the end of the source, this is
-    /// always [`TokenKind::End`].
+    /// Returns the next token, skipping whitespace and comments. Keeps returning [`TokenKind::End`]
+    /// once the input is exhausted.
     pub(super) fn next_token(&mut self) -> Token {
         loop {
             self.skip_while(is_white_space);
@@ -131,11 +126,11 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Skips to the next `{` or `}` outside of strings and comments, and reads it. If there is
-    /// none, this returns the end of the source.
+    /// Skips ahead and returns the next `{` or `}` outside strings and comments, or the end token
+    /// if there is none.
     pub(super) fn next_brace(&mut self) -> Token {
         loop {
-            // Strings and comments have to be read properly, because they may contain braces.
+            // Strings and comments must be fully lexed because they can contain braces.
             self.skip_while(|byte| !matches!(byte, b'{' | b'}' | b'"' | b'\'' | b'/'));
             let token = self.next_token();
             if matches!(token.kind, TokenKind::Symbol(b'{' | b'}') | TokenKind::End) {
@@ -144,7 +139,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Returns the next token without reading it or reporting its errors.
+    /// Returns the next token without consuming it or reporting errors.
     pub(super) fn peek_token(&self) -> Token {
         Self::starting_at(self.text, self.offset).next_token()
     }
@@ -172,13 +167,13 @@ impl<'a> Lexer<'a> {
         match next_delimiter {
             Some(end) if self.text[end] == b'*' => self.offset = end + 2,
             Some(nested) => {
-                let help = "block comments do not nest: end the first one before it, or use `//`";
-                // What follows may not be meant as a comment.
+                let help = "block comments cannot be nested; close the outer comment first";
+                // Recovery is unsafe: the remaining text could be either comment or code.
                 self.report_and_close(nested, nested + 2, "`/*` inside a block comment", help);
             }
             None => {
-                let help = "add `*/` at its end";
-                self.report_and_close(start, content_start, "the comment is not closed", help);
+                let help = "add `*/` to close the comment";
+                self.report_and_close(start, content_start, "unterminated block comment", help);
             }
         }
     }
@@ -191,14 +186,14 @@ impl<'a> Lexer<'a> {
         if is_hexadecimal {
             self.offset += 1;
             if !self.peek().is_ascii_hexdigit() {
-                self.report(start, "`0x` needs hexadecimal digits", NO_HELP);
+                self.report(start, "expected hex digits after `0x`", NO_HELP);
             }
             self.skip_while(|byte| byte.is_ascii_hexdigit());
         } else if is_octal {
             self.skip_digits();
             let digits = &self.text[start..self.offset];
             if digits.iter().any(|&digit| digit > b'7') {
-                let message = "numbers with a leading zero are octal and have no 8 or 9";
+                let message = "invalid digit in octal number";
                 self.report(start, message, "remove the leading zero");
             }
         } else {
@@ -212,7 +207,7 @@ impl<'a> Lexer<'a> {
         TokenKind::Integer
     }
 
-    /// Reads the rest of a float such as `.5`, after its point.
+    /// Reads the rest of a float such as `.5`, after the decimal point.
     fn read_float_with_leading_point(&mut self, start: usize) -> TokenKind {
         let touches_word = start > 0 && is_word(self.text[start - 1]);
         if touches_word {
@@ -221,7 +216,7 @@ impl<'a> Lexer<'a> {
         self.read_fraction_and_exponent(start)
     }
 
-    /// Reads the end of a float: the `25e-3` of `1.25e-3`. Both of these parts are optional.
+    /// Reads the optional fraction and exponent of a float: the `25e-3` in `1.25e-3`.
     fn read_fraction_and_exponent(&mut self, start: usize) -> TokenKind {
         self.skip_digits();
 
@@ -239,21 +234,22 @@ impl<'a> Lexer<'a> {
         TokenKind::Float
     }
 
-    /// Reports letters and points that touch the end of a number, as in `10f` or `1.2.3`. They
-    /// become part of its token.
+    /// Reports letters or dots directly after a number, as in `10f` or `1.2.3`, and consumes them
+    /// as part of the token.
     fn reject_number_suffix(&mut self, start: usize) {
         let following = self.peek();
         self.skip_while(|byte| is_word(byte) || byte == b'.');
 
         if is_word(following) {
-            let help = "numbers have no suffix, and names do not start with a digit";
+            let help = "numbers cannot have a suffix, and names cannot start with a digit";
             self.report(start, "expected a space after the number", help);
         } else if following == b'.' {
             self.report(start, "unexpected `.` in a number", NO_HELP);
         }
     }
 
-    /// Reads the rest of `"…"` or `'…'`, after the opening quote. A string gets at most one error.
+    /// Reads the rest of `"…"` or `'…'` after the opening quote. Reports at most one error per
+    /// string.
     fn read_string(&mut self, start: usize, quote: u8) -> TokenKind {
         let earlier_errors = self.errors.len();
 
@@ -267,13 +263,13 @@ impl<'a> Lexer<'a> {
         }
 
         if self.eat(quote) {
-            // A Windows path has many invalid escape sequences, and the first one says enough.
+            // Report only the first invalid escape. A Windows path would produce many.
             self.errors.truncate(earlier_errors + 1);
         } else {
             self.errors.truncate(earlier_errors);
-            let help = "strings end on the line they start on; adjacent strings are joined";
-            // We cannot go on, because the rest of the line may have closed a block.
-            self.report_and_close(start, self.offset, "the string has no closing quote", help);
+            let help = "close the string on this line; adjacent strings are concatenated";
+            // Recovery is unsafe because the rest of the line might have closed a block.
+            self.report_and_close(start, self.offset, "unterminated string", help);
         }
         TokenKind::String
     }
@@ -311,7 +307,7 @@ impl<'a> Lexer<'a> {
         self.report(start, message, NO_HELP);
     }
 
-    /// Reads and reports a run of characters that may only be in strings and comments.
+    /// Consumes and reports a run of characters that are only valid in strings and comments.
     fn read_forbidden_characters(&mut self, start: usize, first: u8) -> TokenKind {
         self.skip_while(is_forbidden);
 
@@ -324,17 +320,16 @@ impl<'a> Lexer<'a> {
         TokenKind::Symbol(first)
     }
 
-    /// Returns the text that has not been read.
     fn rest(&self) -> &'a [u8] {
         &self.text[self.offset..]
     }
 
-    /// Returns the next byte without reading it, or 0 at the end of the source.
+    /// Returns the next byte without consuming it, or 0 at the end of input.
     fn peek(&self) -> u8 {
         self.text.get(self.offset).copied().unwrap_or(0)
     }
 
-    /// Reads `byte` if it comes next, and returns whether it did.
+    /// Consumes `byte` if it is next. Returns `true` on a match.
     fn eat(&mut self, byte: u8) -> bool {
         let is_next = self.text.get(self.offset) == Some(&byte);
         if is_next {
@@ -353,16 +348,15 @@ impl<'a> Lexer<'a> {
         self.offset += length.unwrap_or(rest.len());
     }
 
-    /// Makes a token of everything that was read since `start`.
     fn token_from(&self, start: usize, kind: TokenKind) -> Token {
         let span = self.span_from(start);
         Token { kind, span }
     }
 
-    /// Returns the span of everything that was read since `start`.
+    /// Returns the span from `start` to the current offset.
     #[expect(
         clippy::cast_possible_truncation,
-        reason = "`new` refuses larger sources"
+        reason = "`new` rejects larger inputs"
     )]
     fn span_from(&self, start: usize) -> Span {
         Span {
@@ -371,7 +365,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Reports an error in what was read since `start`.
+    /// Reports an error spanning from `start` to the current offset.
     #[cold]
     fn report(&mut self, start: usize, message: &str, help: &str) {
         if self.errors.len() < MAX_ERRORS {
@@ -380,7 +374,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Reports an error in the text from `start` to `end`, and skips the rest of the source.
+    /// Reports an error at `start..end` and skips the remaining input.
     fn report_and_close(&mut self, start: usize, end: usize, message: &str, help: &str) {
         self.offset = end;
         self.report(start, message, help);
@@ -388,13 +382,13 @@ impl<'a> Lexer<'a> {
     }
 }
 
-/// Whether a byte is white space. This includes the vertical tab and the form feed.
+/// Whether `byte` is whitespace, including vertical tab and form feed.
 fn is_white_space(byte: u8) -> bool {
     matches!(byte, b' ' | b'\n' | b'\t' | b'\r' | 0x0b | 0x0c)
 }
 
-/// Whether a byte may only be in strings and comments: it is a control character other than white
-/// space, or it is not ASCII.
+/// Whether `byte` is non-ASCII or a non-whitespace control character. These are only valid in
+/// strings and comments.
 fn is_forbidden(byte: u8) -> bool {
     matches!(byte, 0..=8 | 0x0e..0x20 | 0x80..)
 }
@@ -409,15 +403,15 @@ pub(super) fn integer_value(token: &[u8]) -> Option<u64> {
 
     let mut value = 0u64;
     for &digit in digits {
-        // The lexer has already reported digits that are not allowed.
+        // The lexer has already reported invalid digits.
         let digit = char::from(digit).to_digit(radix).unwrap_or(0);
         value = value.checked_mul(radix.into())?.checked_add(digit.into())?;
     }
     Some(value)
 }
 
-/// Returns the value of a [`TokenKind::String`]: its bytes without the quotes, and with escape
-/// sequences replaced. If one of them is invalid, all stay as they are written.
+/// Unquotes and unescapes a [`TokenKind::String`]. If any escape sequence is invalid, the contents
+/// are returned verbatim.
 pub(super) fn string_value(token: &[u8]) -> Cow<'_, [u8]> {
     let Some((&quote, rest)) = token.split_first() else {
         return Cow::Borrowed(token);

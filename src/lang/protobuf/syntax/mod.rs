@@ -1,20 +1,19 @@
-//! Reads `.proto` files in proto2, proto3 and all editions.
+//! A parser for `.proto` files in proto2, proto3 and all editions.
 //!
-//! [`parse`] turns one file into its descriptor and reports what is wrong with it. It never looks
-//! at other files: the names of types are resolved when the schema is linked. Everything that
-//! `protoc` accepts is accepted. Errors that do not affect how values are read are left to
-//! `protoc`.
+//! The entry point, [`parse`], turns a single file into a descriptor and a list of errors. It never
+//! reads other files, since type names are resolved during linking. It accepts everything that
+//! `protoc` accepts, and leaves errors that do not affect decoding to `protoc`.
 //!
 //! | file | contents |
 //! |---|---|
-//! | `lexer` | tokens, and the values of numbers and strings |
-//! | `parser` | the parser's state, and the parts that all statements share |
+//! | `lexer` | tokens and literals |
+//! | `parser` | parser state and shared primitives |
 //! | `statements` | the grammar; start here |
-//! | `value` | the values of options |
+//! | `value` | option values |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
-//! | `span`, `tag`, `outline`, `insertion` | positions |
-//! | `header` | the package and the imports of a file, without parsing it |
-//! | `excerpt` | the text of some types, without parsing it |
+//! | `span`, `tag`, `outline`, `insertion` | source locations |
+//! | `header` | fast scan for a file's package and imports |
+//! | `excerpt` | fast scan for the text of selected types |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
@@ -54,15 +53,15 @@ pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
     Parser::new(text).parse_file(name)
 }
 
-/// Like [`parse`], for a text that a registry printed from a descriptor. Such a text may declare
-/// the entries of maps like other messages.
+/// Like [`parse`], but for source that a registry generated from a descriptor, which can declare
+/// map entry messages explicitly.
 pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
     let mut parser = Parser::new(text);
     parser.mode = ParseMode::Generated;
     parser.parse_file(name)
 }
 
-/// Returns the tokens of a source, without its comments and white space.
+/// Returns the tokens in `text`, skipping comments and whitespace.
 pub fn tokens(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut lexer = lexer::Lexer::new(text);
     std::iter::repeat_with(move || lexer.next_token())

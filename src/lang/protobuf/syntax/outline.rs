@@ -1,7 +1,7 @@
-//! Finds positions in large sources.
+//! Lazy span lookup for large files.
 //!
-//! A report needs only a few positions. Parsing only the messages that contain them is much faster
-//! than parsing all messages.
+//! A report needs only a few spans, so it is much faster to parse just the messages that contain
+//! them.
 
 use std::sync::OnceLock;
 
@@ -9,20 +9,19 @@ use super::parser::{DescriptorList, ParseMode, Parser};
 use super::span::{Span, Spans};
 use super::tag;
 
-/// The spans of a source without errors. Those inside a top-level message are found when the first
-/// of them is asked for.
+/// The spans of a valid file. Spans inside each top-level message are computed on first use.
 #[derive(Debug)]
 pub struct Outline {
     /// The spans of everything but the contents of top-level messages.
     outside_messages: Spans,
     /// The spans in each top-level message, as if the file consisted of only that message.
     inside_messages: Vec<OnceLock<Spans>>,
-    /// The number of the file's `google.protobuf.Edition`.
+    /// The file's `google.protobuf.Edition` value.
     edition: i32,
 }
 
 impl Outline {
-    /// Finds the top-level messages in a source.
+    /// Parses `text`, skipping the bodies of top-level messages.
     pub fn new(text: &[u8]) -> Self {
         let mut parser = Parser::recording_spans(text);
         parser.mode = ParseMode::Outline;
@@ -35,15 +34,14 @@ impl Outline {
         }
     }
 
-    /// Returns the span of a path, or of the innermost element around it that has one. The text
-    /// must be the one that was passed to [`Self::new`].
+    /// Returns the span of `path`, falling back to its closest ancestor with a span. `text` must be
+    /// the same text that was passed to [`Self::new`].
     pub fn nearest(&self, text: &[u8], path: &[i32]) -> Option<Span> {
         self.nearest_inside_message(text, path)
             .or_else(|| self.outside_messages.nearest(path))
     }
 
-    /// Like [`Self::nearest`], for a path into a message whose contents were skipped. `None` for
-    /// all other paths.
+    /// Like [`Self::nearest`], but returns `None` unless `path` points into a skipped message body.
     fn nearest_inside_message(&self, text: &[u8], path: &[i32]) -> Option<Span> {
         let &[tag::file::MESSAGES, index, ref inner_path @ ..] = path else {
             return None;
@@ -60,8 +58,8 @@ impl Outline {
         let cache = self.inside_messages.get(index)?;
         let spans = cache.get_or_init(|| self.spans_of_message(message_text));
 
-        // The message was parsed on its own. So in `spans`, it has the index 0, and offsets count
-        // from its start.
+        // The message was parsed in isolation, so it has index 0 in `spans` and offsets are
+        // relative to its start.
         let relative_path = [&[tag::file::MESSAGES, 0], inner_path].concat();
         let relative_span = spans.nearest(&relative_path)?;
         Some(Span {
@@ -70,7 +68,6 @@ impl Outline {
         })
     }
 
-    /// Parses the text of one top-level message, and returns its spans.
     fn spans_of_message(&self, message_text: &[u8]) -> Spans {
         let mut parser = Parser::recording_spans(message_text);
         parser.edition = self.edition;

@@ -1,14 +1,14 @@
-//! The parser's state, and the parts that all statements share: names, numbers, strings and blocks.
+//! Parser state and shared primitives for names, numbers, strings and blocks.
 //!
 //! This is a recursive descent parser that builds descriptors directly, without a syntax tree. The
-//! files in `statements` add the methods for the grammar. Their names follow a pattern:
+//! grammar itself lives in `statements`. Method names follow a convention:
 //!
-//! - `parse_…` reads a construct that starts at the current token.
-//! - `eat…` reads a token only if it comes next, and `expect…` fails if it does not.
-//! - `fail…` reports a syntax error and returns `None`. A `None` ends the file, because what
-//!   follows a syntax error could only be guessed.
-//! - `report_and_continue` reports any other mistake, such as a wrong label. Parsing goes on, so
-//!   that all such mistakes are shown together.
+//! - `parse_…` parses a construct starting at the current token.
+//! - `eat…` consumes a token if it matches, and `expect…` fails if it does not.
+//! - `fail…` reports a syntax error and returns `None`, which aborts the parse. Recovering from a
+//!   syntax error would be guesswork.
+//! - `report_and_continue` reports a recoverable error, such as an invalid label, so that several
+//!   can be shown at once.
 
 use std::borrow::Cow;
 
@@ -21,67 +21,64 @@ use crate::lang::protobuf::descriptor::features::PROTO2;
 use crate::model::position;
 use crate::wording;
 
-/// How the first line starts that git writes for a merge conflict.
+/// The marker that opens a git merge conflict.
 pub(super) const CONFLICT_START: &[u8] = b"<<<<<<<";
 
-/// How all lines start that git writes for a merge conflict.
 const CONFLICT_MARKERS: [&[u8]; 3] = [CONFLICT_START, b"=======", b">>>>>>>"];
 
-/// Reads one source.
 #[derive(Default)]
 pub(super) struct Parser<'a> {
     pub(super) lexer: Lexer<'a>,
-    /// The source, if it is valid UTF-8. Checking that once is faster than checking each name.
+    /// The source, if it is valid UTF-8. Validating it once is faster than validating each name.
     utf8_text: Option<&'a str>,
     pub(super) mode: ParseMode,
 
-    /// The current token: the first one that has not been parsed.
+    /// The current token, which has not been consumed yet.
     pub(super) token: Token,
-    /// The span of the token before it.
+    /// The span of the last consumed token.
     pub(super) previous_span: Span,
 
-    /// The number of the file's `google.protobuf.Edition`.
+    /// The file's `google.protobuf.Edition` value.
     pub(super) edition: i32,
-    /// Whether the file says which syntax or edition it has.
+    /// Whether the file has a `syntax` or `edition` statement.
     pub(super) has_syntax: bool,
-    /// The package, once it has been read.
+    /// Empty until the `package` statement is parsed.
     pub(super) package: Cow<'a, str>,
-    /// The positions of all imports except `import option`.
+    /// The spans of all imports except `import option`.
     pub(super) import_spans: Vec<Span>,
-    /// The positions of the imports with `import option`.
     pub(super) option_import_spans: Vec<Span>,
 
-    /// The path of the current element. See [`tag`] for what it consists of.
+    /// The descriptor path of the current element. See [`tag`] for the format.
     pub(super) path: Vec<i32>,
-    /// How many messages contain the current element.
+    /// The current message nesting depth.
     pub(super) depth: u32,
-    /// The keyword before the next message or enum.
+    /// The pending `export` or `local` modifier for the next message or enum.
     pub(super) next_visibility: Option<Visibility>,
-    /// How many elements were declared so far. [`MAX_DECLARED`] is the limit.
+    /// The number of declarations so far, limited by [`MAX_DECLARED`].
     pub(super) declared: usize,
 
-    /// The spans of all elements so far. `None` unless the source is parsed to find them.
+    /// The spans recorded so far, or `None` if recording is disabled.
     pub(super) spans: Option<Spans>,
-    /// The errors whose spans are looked up at the end.
+    /// Errors whose spans are resolved after parsing.
     pub(super) deferred_errors: Vec<DeferredError>,
 }
 
-/// How the messages of a source are read.
+/// Controls how messages are parsed.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum ParseMode {
-    /// As `protoc` reads them.
+    /// Matches `protoc`.
     #[default]
     Normal,
-    /// The text was printed from a descriptor, and may declare map entries like other messages.
+    /// Allows explicit map entry messages, for source generated from a descriptor.
     Generated,
-    /// The contents of messages are skipped, for [`super::Outline`].
+    /// Skips message bodies, for [`super::Outline`].
     Outline,
 }
 
-/// A list in a descriptor that the parser adds declarations to, such as the enums of a message.
+/// A descriptor list that the parser appends to, such as a message's enums.
 pub(super) struct DescriptorList<'list, T> {
     pub(super) items: &'list mut Vec<T>,
-    /// The tag of the list in its descriptor. It is part of the paths of the items.
+    /// The list's descriptor tag, used to build the path of each item.
     pub(super) tag: i32,
 }
 
@@ -93,7 +90,6 @@ impl<'list, T> DescriptorList<'list, T> {
 
 /// Tokens.
 impl<'a> Parser<'a> {
-    /// Starts at the first token of a source.
     pub(super) fn new(text: &'a [u8]) -> Self {
         let mut lexer = Lexer::new(text);
         Self {
@@ -105,7 +101,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Like [`Self::new`], for a parser that records where each element is.
+    /// Like [`Self::new`], but also records the span of each element.
     pub(super) fn recording_spans(text: &'a [u8]) -> Self {
         Self {
             spans: Some(Spans::default()),
@@ -113,29 +109,26 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Returns the spans that were recorded.
     pub(super) fn into_spans(self) -> Spans {
         self.spans.unwrap_or_default()
     }
 
-    /// Goes on to the next token.
     pub(super) fn advance(&mut self) {
         self.previous_span = self.token.span;
         self.token = self.lexer.next_token();
     }
 
-    /// Goes past a keyword that the caller has already seen with [`Self::peek_word`].
+    /// Consumes a keyword that the caller has already matched with [`Self::peek_word`].
     pub(super) fn skip_keyword(&mut self, keyword: &[u8]) {
         debug_assert_eq!(self.peek_word(), keyword);
         self.advance();
     }
 
-    /// Returns the text of the current token.
     pub(super) fn token_bytes(&self) -> &'a [u8] {
         &self.lexer.text[self.token.span.range()]
     }
 
-    /// Returns the text of the current token if it is a word, or else an empty text.
+    /// Returns the current token if it is a word, or an empty slice otherwise.
     pub(super) fn peek_word(&self) -> &'a [u8] {
         if self.token.kind == TokenKind::Word {
             self.token_bytes()
@@ -144,7 +137,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Returns a part of the source as text. Invalid UTF-8 becomes U+FFFD.
+    /// Returns the text at `span`, replacing invalid UTF-8 with U+FFFD.
     pub(super) fn text(&self, span: Span) -> Cow<'a, str> {
         match self.utf8_text.and_then(|text| text.get(span.range())) {
             Some(text) => Cow::Borrowed(text),
@@ -152,12 +145,12 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Returns the span from the token at `start` to the last one that was parsed.
+    /// Returns the span from `start` through the last consumed token.
     pub(super) fn span_from(&self, start: Span) -> Span {
         start.to(self.previous_span)
     }
 
-    /// Reads a symbol if it comes next, and returns whether it did.
+    /// Consumes `symbol` if it is next. Returns `true` on a match.
     pub(super) fn eat(&mut self, symbol: u8) -> bool {
         let is_next = self.token.is(symbol);
         if is_next {
@@ -166,7 +159,7 @@ impl<'a> Parser<'a> {
         is_next
     }
 
-    /// Reads a word if it comes next, and returns whether it did.
+    /// Consumes `word` if it is next. Returns `true` on a match.
     pub(super) fn eat_word(&mut self, word: &[u8]) -> bool {
         let is_next = self.peek_word() == word;
         if is_next {
@@ -175,9 +168,9 @@ impl<'a> Parser<'a> {
         is_next
     }
 
-    /// Reads a symbol that has to come next.
+    /// Consumes `symbol` or fails.
     ///
-    /// Here and in other methods, `expected` completes the error "expected …, found …".
+    /// Throughout the parser, `expected` completes the error message "expected …, found …".
     pub(super) fn expect(&mut self, symbol: u8, expected: &str) -> Option<()> {
         if self.eat(symbol) {
             Some(())
@@ -186,7 +179,6 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads the semicolon that ends a statement.
     pub(super) fn expect_semicolon(&mut self) -> Option<()> {
         if self.eat(b';') {
             Some(())
@@ -198,7 +190,7 @@ impl<'a> Parser<'a> {
 
 /// Names, values, lists and blocks.
 impl<'a> Parser<'a> {
-    /// Parses a name without dots, such as `Order`.
+    /// Parses an unqualified name, such as `Order`.
     pub(super) fn parse_name(&mut self, expected: &str) -> Option<Cow<'a, str>> {
         if self.token.kind != TokenKind::Word {
             return self.fail_expected(expected);
@@ -208,14 +200,14 @@ impl<'a> Parser<'a> {
         Some(name)
     }
 
-    /// Parses a name that may have dots, such as `Order` or `.shop.Order`.
+    /// Parses a possibly qualified name, such as `Order` or `.shop.Order`.
     ///
     /// ```text
     /// full_name = [ "." ] name { "." name }
     /// ```
     pub(super) fn parse_full_name(&mut self, mut expected: &str) -> Option<Cow<'a, str>> {
         let start = self.token.span;
-        // This stays empty, unless there are spaces or comments in the name: `shop . Order`.
+        // Only used if the name contains whitespace or comments, as in `shop . Order`.
         let mut joined = String::new();
 
         if self.token.is(b'.') {
@@ -241,10 +233,10 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads a word or dot of the name that begins at `start`.
+    /// Consumes the next word or dot of the name beginning at `start`.
     ///
-    /// As long as its tokens touch each other, the name can be borrowed from the source, and
-    /// `joined` stays empty. From the first gap on, `joined` holds the name so far.
+    /// While the tokens are contiguous, the name can be borrowed from the source and `joined` stays
+    /// empty. After the first gap, the name is accumulated in `joined`.
     fn add_token_to_name(&mut self, start: Span, joined: &mut String) {
         let is_first = self.token.span == start;
         let follows_gap = !is_first && self.token.span.start != self.previous_span.end;
@@ -258,7 +250,7 @@ impl<'a> Parser<'a> {
         self.advance();
     }
 
-    /// Parses a string. Adjacent ones are joined: `"shop/" "order.proto"`.
+    /// Parses a string, concatenating adjacent literals such as `"shop/" "order.proto"`.
     pub(super) fn parse_bytes(&mut self, expected: &str) -> Option<Cow<'a, [u8]>> {
         if self.token.kind != TokenKind::String {
             return self.fail_expected(expected);
@@ -284,7 +276,7 @@ impl<'a> Parser<'a> {
         Some(text)
     }
 
-    /// Parses an integer that fits into 32 bits, such as `7`, `-1` or `0x1F`.
+    /// Parses a 32-bit integer, such as `7`, `-1` or `0x1F`.
     pub(super) fn parse_integer(&mut self, expected: &str) -> Option<i32> {
         let sign = if self.eat(b'-') { -1 } else { 1 };
         if self.token.kind != TokenKind::Integer {
@@ -297,13 +289,12 @@ impl<'a> Parser<'a> {
         self.advance();
 
         if value.is_none() {
-            let message = "the number does not fit into 32 bits";
+            let message = "the number does not fit in 32 bits";
             return self.fail(self.previous_span, message, "choose a smaller number");
         }
         value
     }
 
-    /// Parses `true` or `false`.
     pub(super) fn parse_boolean(&mut self) -> Option<bool> {
         if self.eat_word(b"true") {
             Some(true)
@@ -314,7 +305,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses one or more items with commas between them.
+    /// Parses one or more comma-separated items.
     ///
     /// ```text
     /// list = item { "," item }
@@ -351,7 +342,7 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Skips `{ … }` without splitting it into tokens. The current token is the opening brace.
+    /// Skips `{ … }` without tokenizing it. The current token must be the opening brace.
     pub(super) fn skip_block(&mut self) {
         let mut depth = 1usize;
         while depth > 0 && self.token.kind != TokenKind::End {
@@ -366,12 +357,12 @@ impl<'a> Parser<'a> {
     }
 }
 
-/// The current element, and its spans.
+/// Path and span tracking.
 impl<'a> Parser<'a> {
-    /// Parses a keyword and a name, such as `message Order`, and enters the element that they
-    /// declare. Returns the name.
+    /// Parses a keyword and name, such as `message Order`, enters the new element and returns its
+    /// name.
     ///
-    /// The element will be at `index` in its parent's list with the tag `list_tag`.
+    /// `list_tag` and `index` locate the element within its parent.
     pub(super) fn begin_declaration(
         &mut self,
         expected_name: &str,
@@ -395,36 +386,35 @@ impl<'a> Parser<'a> {
         self.count_declarations(1);
     }
 
-    /// Makes a child the current element: the one at `index` in the list with the tag `list_tag`.
+    /// Descends into the child at `index` in the list `list_tag`.
     pub(super) fn enter_element(&mut self, list_tag: i32, index: usize) {
         self.path.extend([list_tag, descriptor_index(index)]);
     }
 
-    /// Makes the parent of the current element the current one again.
+    /// Returns to the parent element.
     pub(super) fn leave_element(&mut self) {
         self.path.truncate(self.parent_path_length());
     }
 
-    /// Returns the length of the path without the tag and the index of the current element.
+    /// Returns the path length excluding the current element's tag and index.
     pub(super) fn parent_path_length(&self) -> usize {
         self.path.len().saturating_sub(2)
     }
 
-    /// Records the span of the whole current element, if this parser records spans.
+    /// Records the span of the current element, if recording is enabled.
     pub(super) fn record_element_span(&mut self, span: Span) {
         self.record_span(&[], span);
     }
 
-    /// Records the span of a part of the current element, if this parser records spans. `part` is
-    /// the path from the element to that part, such as `[tag::NAME]`.
+    /// Records the span of `part`, if recording is enabled. `part` is a path relative to the
+    /// current element, such as `[tag::NAME]`.
     pub(super) fn record_span(&mut self, part: &[i32], span: Span) {
         if let Some(spans) = &mut self.spans {
             spans.insert(&self.path, part, span);
         }
     }
 
-    /// Adds to the number of declarations. If there are too many, the rest of the source is
-    /// skipped.
+    /// Increases the declaration count, and skips the remaining input if it exceeds the limit.
     pub(super) fn count_declarations(&mut self, count: usize) {
         self.declared = self.declared.saturating_add(count);
         if self.declared > MAX_DECLARED {
@@ -435,10 +425,10 @@ impl<'a> Parser<'a> {
 
 /// Errors.
 impl Parser<'_> {
-    /// Reports an error after which parsing can go on.
+    /// Reports a recoverable error.
     ///
-    /// If the error is at the marker of a merge conflict or at the `{{` of a template, that is
-    /// reported instead, because it is the real cause.
+    /// If `span` points at a merge conflict marker or a template's `{{`, reports that root cause
+    /// instead.
     #[cold]
     pub(super) fn report_and_continue(
         &mut self,
@@ -447,7 +437,7 @@ impl Parser<'_> {
         help: &str,
     ) {
         let errors = &self.lexer.errors;
-        // A token gets only one error, and the lexer may have found one first.
+        // Report at most one error per token, including lexer errors.
         let is_duplicate = errors.last().is_some_and(|error| error.span == span);
         if is_duplicate || self.lexer.is_closed || errors.len() >= MAX_ERRORS {
             return;
@@ -461,7 +451,7 @@ impl Parser<'_> {
             let help = "keep one of the two sides and delete the marker lines";
             Diagnostic::new(span, "unresolved merge conflict", help)
         } else if text.starts_with(b"{{") {
-            let help = "check what the template generates, or leave it out: `--exclude ./PATH`";
+            let help = "if this file is a template, skip it with `--exclude ./PATH`";
             Diagnostic::new(span, "unexpected `{{`", help)
         } else {
             Diagnostic::new(span, message, help)
@@ -469,7 +459,7 @@ impl Parser<'_> {
         self.lexer.errors.push(error);
     }
 
-    /// Reports an error after which the rest of the file cannot be read, and returns `None`.
+    /// Reports a fatal error and returns `None`.
     pub(super) fn fail<T>(
         &mut self,
         span: Span,
@@ -480,7 +470,7 @@ impl Parser<'_> {
         None
     }
 
-    /// Fails because the current token is not what should come here.
+    /// Fails with "expected …, found …" at the current token.
     #[cold]
     pub(super) fn fail_expected<T>(&mut self, expected: &str) -> Option<T> {
         let message = format!("expected {expected}, found {}", self.describe_token());
@@ -495,8 +485,7 @@ impl Parser<'_> {
         self.fail(self.token.span, message, &help)
     }
 
-    /// Fails because a statement does not end with a semicolon. The help only suggests adding one
-    /// if the line ends here.
+    /// Fails on a missing semicolon. Only suggests adding one at the end of a line.
     #[cold]
     fn fail_missing_semicolon(&mut self) -> Option<()> {
         let gap = self.previous_span.end as usize..self.token.span.start as usize;
@@ -511,7 +500,7 @@ impl Parser<'_> {
         self.fail(self.token.span, message, &help)
     }
 
-    /// Returns what error messages call the current token.
+    /// Describes the current token for an error message.
     fn describe_token(&self) -> String {
         match self.token.kind {
             TokenKind::End => "the end of the file".to_owned(),
@@ -524,7 +513,7 @@ impl Parser<'_> {
     }
 }
 
-/// Converts an index to the type that descriptors and their paths use.
+/// Converts an index to the `i32` used in descriptors and descriptor paths.
 pub(super) fn descriptor_index(index: usize) -> i32 {
     i32::try_from(index).unwrap_or(i32::MAX)
 }

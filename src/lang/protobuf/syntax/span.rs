@@ -1,7 +1,7 @@
-//! Positions in a source.
+//! Source spans and diagnostics.
 //!
-//! Descriptors do not contain them, because most are never needed. To report a line,
-//! [`super::Outline`] parses the source again.
+//! Descriptors do not store spans, because most are never needed. When a report needs a line
+//! number, [`super::Outline`] reparses the file.
 
 use std::ops::Range;
 
@@ -9,18 +9,16 @@ use foldhash::HashMap;
 
 use crate::lang::protobuf::schema::hash_path;
 
-/// A range of bytes of a source.
+/// A half-open byte range in a source file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
-    /// The first byte.
     pub start: u32,
-    /// The byte after the last.
     pub end: u32,
 }
 
 impl Span {
-    /// Returns the span from the start of this one to the end of `last`. It is empty if `last` ends
-    /// before this one starts.
+    /// Returns the span from the start of `self` to the end of `last`, or an empty span if `last`
+    /// ends before `self` starts.
     #[must_use]
     pub fn to(self, last: Span) -> Span {
         Span {
@@ -29,23 +27,19 @@ impl Span {
         }
     }
 
-    /// Returns the span as a range, for slicing.
     pub fn range(self) -> Range<usize> {
         self.start as usize..self.end as usize
     }
 }
 
-/// The help text of an error for which there is no advice.
+/// Passed as `help` for errors with no suggestion.
 pub(super) const NO_HELP: &str = "";
 
-/// An error in a source.
+/// An error in a source file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// Where the error is.
     pub span: Span,
-    /// What is wrong.
     pub message: String,
-    /// What to do about it.
     pub help: Option<String>,
 }
 
@@ -64,10 +58,10 @@ impl Diagnostic {
     }
 }
 
-/// The spans of a source by the paths of `google.protobuf.SourceCodeInfo`: `[4, 0, 2, 1]` is the
-/// second field of the first message, and `[4, 0, 2, 1, 3]` its number.
+/// A file's spans, keyed by `google.protobuf.SourceCodeInfo` path. For example, `[4, 0, 2, 1]` is
+/// the second field of the first message, and `[4, 0, 2, 1, 3]` is its number.
 ///
-/// These parts of an element have a span:
+/// Spans are recorded for these parts of each element:
 ///
 /// | element | parts |
 /// |---|---|
@@ -77,30 +71,29 @@ impl Diagnostic {
 /// | enum value | `2` number |
 /// | method | `2` request, `3` response |
 ///
-/// The message of a map field has the span of the field, and its key and value have the spans of
-/// their types.
+/// A map entry message shares the span of its map field. Its key and value fields point at their
+/// types.
 #[derive(Clone, Debug, Default)]
 pub struct Spans {
-    /// The spans by the hashes of their paths.
+    /// Keyed by path hash.
     by_path: HashMap<u64, Span>,
 }
 
 impl Spans {
-    /// Adds the span of the path that consists of `element` and then `part`.
+    /// Records the span for the concatenation of `element` and `part`.
     ///
-    /// This replaces an earlier span, because an element that could not be read has the same path
-    /// as the next one.
+    /// Overwrites any existing span, because an element that fails to parse shares its path with
+    /// the next element.
     pub(super) fn insert(&mut self, element: &[i32], part: &[i32], span: Span) {
         let path = element.iter().chain(part).copied();
         self.by_path.insert(hash_path(path), span);
     }
 
-    /// Returns the span of an element, or of a part of it.
     pub fn get(&self, path: &[i32]) -> Option<Span> {
         self.by_path.get(&hash_path(path.iter().copied())).copied()
     }
 
-    /// Returns the span of a path, or of the innermost element around it that has one.
+    /// Returns the span of `path`, falling back to its closest ancestor with a span.
     pub fn nearest(&self, path: &[i32]) -> Option<Span> {
         (1..=path.len())
             .rev()
@@ -114,8 +107,8 @@ impl Spans {
     }
 }
 
-/// An error that knows the paths of the two elements that cause it, but not yet its span. If one
-/// element causes it, the paths are the same.
+/// An error whose span has not been resolved yet. Holds the paths of the two conflicting elements,
+/// or the same path twice if only one element is involved.
 pub(super) struct DeferredError {
     pub(super) path: Vec<i32>,
     pub(super) other_path: Vec<i32>,
@@ -123,7 +116,7 @@ pub(super) struct DeferredError {
 }
 
 impl DeferredError {
-    /// Returns the error with the span of the element that comes later in the source.
+    /// Attaches the span of whichever element appears later in the source.
     pub(super) fn locate(self, spans: &Spans) -> Diagnostic {
         let span = spans.nearest(&self.path);
         let other_span = spans.nearest(&self.other_path);

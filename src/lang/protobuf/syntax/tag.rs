@@ -1,17 +1,16 @@
-//! The steps from which the parser makes the paths of elements.
+//! Constants for building descriptor paths.
 //!
-//! `google.protobuf.SourceCodeInfo` identifies an element by the way to it from the file's
-//! descriptor: `[file::MESSAGES, 0, message::FIELDS, 1, field::NUMBER]` is the number of the second
-//! field of the first message. The steps are indices and the [`numbers`] of `descriptor.proto`,
-//! which are signed in a path. We call the latter tags, to tell them from the field numbers that a
-//! source declares.
+//! `google.protobuf.SourceCodeInfo` identifies an element by its path from the file descriptor. For
+//! example, `[file::MESSAGES, 0, message::FIELDS, 1, field::NUMBER]` is the number of the second
+//! field of the first message. A path consists of indices and `descriptor.proto` field [`numbers`],
+//! as signed integers. We call those numbers *tags* to distinguish them from the field numbers in a
+//! user's schema.
 
 use crate::lang::protobuf::descriptor::numbers;
 
-/// The name of an element. It has the same tag in all descriptors.
+/// An element's name. All descriptor types use the same tag.
 pub const NAME: i32 = numbers::message::NAME.cast_signed();
 
-/// The parts of a file.
 pub mod file {
     use super::numbers::file;
 
@@ -27,7 +26,6 @@ pub mod file {
     pub const OPTION_IMPORTS: i32 = file::OPTION_DEPENDENCY.cast_signed();
 }
 
-/// The parts of a message.
 pub mod message {
     use super::numbers::message;
 
@@ -41,7 +39,6 @@ pub mod message {
     pub const RESERVED_NAMES: i32 = message::RESERVED_NAME.cast_signed();
 }
 
-/// The parts of a field.
 pub mod field {
     use super::numbers::field;
 
@@ -55,7 +52,6 @@ pub mod field {
     pub const DEFAULT: i32 = field::DEFAULT_VALUE.cast_signed();
 }
 
-/// The parts of an enum.
 pub mod enumeration {
     use super::numbers::enumeration;
 
@@ -64,21 +60,18 @@ pub mod enumeration {
     pub const RESERVED_NAMES: i32 = enumeration::RESERVED_NAME.cast_signed();
 }
 
-/// The parts of an enum value.
 pub mod enum_value {
     use super::numbers::enum_value;
 
     pub const NUMBER: i32 = enum_value::NUMBER.cast_signed();
 }
 
-/// The parts of a service.
 pub mod service {
     use super::numbers::service;
 
     pub const METHODS: i32 = service::METHOD.cast_signed();
 }
 
-/// The parts of a method.
 pub mod method {
     use super::numbers::method;
 

@@ -1,4 +1,4 @@
-//! Lists the types of a source without parsing it, so that syntax errors do not hide them.
+//! Lists the types in a file without parsing it, which works even if the file has syntax errors.
 
 use super::header::FileHeader;
 use super::lexer::{Lexer, TokenKind};

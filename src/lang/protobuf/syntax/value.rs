@@ -1,7 +1,6 @@
-//! The values of options, in Protobuf's text format.
+//! Parses option values in the Protobuf text format.
 //!
-//! The parser of files only skips them and keeps their text. They are read here, when they are
-//! needed.
+//! The file parser stores option values as raw text, and this module parses them on demand.
 
 use std::collections::VecDeque;
 
@@ -9,25 +8,24 @@ use super::lexer::{self, TokenKind};
 use super::parser::Parser;
 use crate::lang::protobuf::descriptor::options::OptionValue;
 
-/// How deep the value of an option may nest.
+/// The maximum nesting depth of an option value.
 pub const MAX_OPTION_DEPTH: usize = 100;
 
-/// How long a name in an option may be, in bytes. Each item of a list has a copy.
+/// The maximum length of a name within an option, in bytes. Names are copied for each list item.
 pub const MAX_NAME_LENGTH: usize = 200;
 
-/// How many values an option may contain.
+/// The maximum number of values in an option.
 pub const MAX_OPTION_VALUES: usize = 100_000;
 
-/// What follows the name of an option in one statement, such as `.get = "/v1/orders"`.
+/// The part of an option statement after the name, such as `.get = "/v1/orders"`.
 pub struct OptionAssignment {
-    /// The fields that lead from the option to the one that is set. Empty if it is set as a whole.
+    /// The path to the assigned subfield. Empty if the whole option is assigned.
     pub path: VecDeque<String>,
     /// The value, or the items of a list.
     pub values: Vec<OptionValue>,
 }
 
 impl OptionAssignment {
-    /// Makes an assignment that sets an option or field as a whole.
     pub fn whole(value: OptionValue) -> Self {
         Self {
             path: VecDeque::new(),
@@ -35,8 +33,8 @@ impl OptionAssignment {
         }
     }
 
-    /// Parses an assignment, and takes the number of its values from `values_left`. Returns `None`
-    /// if the text is malformed or exceeds a limit.
+    /// Parses an assignment, deducting its values from the `values_left` budget. Returns `None` if
+    /// the text is malformed or exceeds a limit.
     ///
     /// ```text
     /// assignment = { "." field_name } "=" value
@@ -60,7 +58,7 @@ impl OptionAssignment {
         Some(Self { path, values })
     }
 
-    /// Returns what is assigned to the option as a whole: `.get = "/"` is short for `= {get: "/"}`.
+    /// Expands the path into nested messages, so that `.get = "/"` becomes `= {get: "/"}`.
     pub fn into_values(self) -> Vec<OptionValue> {
         let mut values = self.values;
         for name in self.path.into_iter().rev() {
@@ -71,18 +69,17 @@ impl OptionAssignment {
     }
 }
 
-/// Reads the value of one option.
 struct OptionValueParser<'a> {
-    /// Reads names, strings and symbols. Its error messages are never shown.
+    /// Used only for names, strings and symbols. Its errors are discarded.
     tokens: Parser<'a>,
-    /// How many values are around the current token.
+    /// The current nesting depth.
     depth: usize,
-    /// How many more values there may be.
+    /// The remaining value budget.
     values_left: &'a mut usize,
 }
 
 impl OptionValueParser<'_> {
-    /// Counts a value that starts here. Returns `None` if it exceeds a limit.
+    /// Updates the depth and budget for a new value. Returns `None` if either limit is exceeded.
     fn enter_value(&mut self) -> Option<()> {
         *self.values_left = self.values_left.checked_sub(1)?;
         self.depth += 1;
@@ -160,7 +157,7 @@ impl OptionValueParser<'_> {
     /// `(pb.java)`.
     fn parse_extension_name(&mut self, closing_bracket: u8) -> Option<String> {
         let mut name = self.tokens.parse_full_name("a name")?.into_owned();
-        // The content of a `google.protobuf.Any` is named by a URL.
+        // A `google.protobuf.Any` payload is keyed by its type URL.
         while self.tokens.eat(b'/') {
             name.push('/');
             name.push_str(&self.tokens.parse_full_name("a name")?);
@@ -169,7 +166,8 @@ impl OptionValueParser<'_> {
         Some(format!("({})", name.trim_start_matches('.')))
     }
 
-    /// Parses a string, number or word. Integers become decimal: `-0x10` is the word `-16`.
+    /// Parses a string, number or word. Integers are normalized to decimal, so `-0x10` becomes
+    /// `-16`.
     fn parse_scalar(&mut self) -> Option<OptionValue> {
         let sign = if self.tokens.eat(b'-') { "-" } else { "" };
 
@@ -192,7 +190,7 @@ impl OptionValueParser<'_> {
         Some(OptionValue::Word(format!("{sign}{word}")))
     }
 
-    /// Reads one of two symbols if it comes next, and returns whether it did.
+    /// Consumes the next token if it is either symbol. Returns `true` on a match.
     fn eat_either(&mut self, first: u8, second: u8) -> bool {
         self.tokens.eat(first) || self.tokens.eat(second)
     }

@@ -1,8 +1,8 @@
-//! Answers that may be "unknown".
+//! Three-valued logic.
 //!
-//! Some rules cannot be evaluated, and a guess about them must never look like knowledge.
+//! Some rules cannot be evaluated, and a guess must never be presented as a definite result.
 
-/// Whether something is the case. The order is that of certainty.
+/// A truth value that can be unknown, ordered from `No` to `Yes`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Answer {
     No,
@@ -11,7 +11,6 @@ pub enum Answer {
 }
 
 impl Answer {
-    /// Whether both are the case.
     pub fn and(self, other: Self) -> Self {
         self.min(other)
     }
@@ -23,19 +22,17 @@ impl From<bool> for Answer {
     }
 }
 
-/// Whether a new rule accepts all that the old rules accept.
+/// Whether a new rule accepts every value that the old rules accept.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inclusion {
-    /// It certainly does.
     Holds,
-    /// It rejects this example, which is given in words.
+    /// The new rule rejects a value. Holds a description of the counterexample.
     Fails(String),
-    /// Neither is certain.
     Unknown,
 }
 
 impl Inclusion {
-    /// Combines the results for two sets of values. The first example stays.
+    /// Combines the results for two sets of values, keeping the first counterexample.
     pub fn and(self, other: Self) -> Self {
         match (self, other) {
             (Self::Fails(example), _) | (_, Self::Fails(example)) => Self::Fails(example),

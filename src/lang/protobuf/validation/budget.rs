@@ -1,48 +1,46 @@
-//! Limits the work of comparing rules, which is exponential for some patterns.
+//! Bounds the cost of comparing rules, which is exponential for some patterns.
 //!
-//! Work is counted in steps, each about as much as one lookup in a hash table. Nothing depends on a
-//! clock, so the same schemas always give the same result.
+//! Work is measured in steps, each roughly one hash table lookup. Counting steps instead of time
+//! keeps the results deterministic.
 
 use crate::model::Result;
 
-/// The steps that all comparisons of two schemas share.
+/// The budget shared by all comparisons between two schemas.
 const SHARED_STEPS: usize = 30_000_000;
 
-/// The steps that each field adds. They are enough for ordinary rules, so those are still compared
-/// after other fields have used up everything else.
+/// The extra budget granted per field. It is enough to compare ordinary rules even after other
+/// fields have exhausted the shared budget.
 const STEPS_PER_FIELD: usize = 4_000;
 
-/// The steps of one search for a string. This also limits its memory.
+/// The step limit for a single string search. This also bounds its memory usage.
 const STEPS_PER_SEARCH: usize = 1_000_000;
 
-/// A question has no answer, because a limit is reached or a rule is not understood.
+/// No result is available, because a limit was reached or a rule is unsupported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Undecidable;
 
-/// How much work may still be done.
+/// The remaining work budget.
 pub struct Budget {
     steps_left: usize,
 }
 
 impl Budget {
-    /// Returns the budget for comparing two schemas.
     pub fn new() -> Self {
         Self {
             steps_left: SHARED_STEPS,
         }
     }
 
-    /// Adds the share of one more field.
+    /// Grants the extra budget for one more field.
     pub fn add_field(&mut self) {
         self.steps_left = self.steps_left.saturating_add(STEPS_PER_FIELD);
     }
 
-    /// How many steps can still be taken.
     pub fn steps_left(&self) -> usize {
         self.steps_left
     }
 
-    /// Takes some steps. If there are not enough, it takes the rest, and fails.
+    /// Deducts `steps`. If too few remain, empties the budget and returns an error.
     pub fn spend(&mut self, steps: usize) -> Result<(), Undecidable> {
         let Some(rest) = self.steps_left.checked_sub(steps) else {
             self.steps_left = 0;
@@ -52,7 +50,7 @@ impl Budget {
         Ok(())
     }
 
-    /// Runs one search, which may only use a part of the budget.
+    /// Runs `search` with at most `STEPS_PER_SEARCH` steps of this budget.
     pub fn with_limit_of_one_search<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
         let granted = self.steps_left.min(STEPS_PER_SEARCH);
         let mut part = Self {

@@ -1,4 +1,4 @@
-//! One validation rule, whichever way it is written, and whether it accepts a value.
+//! A normalized representation of validation rules, and their evaluation.
 
 use super::answer::Answer;
 use super::budget::Budget;
@@ -10,55 +10,52 @@ use super::text::TextCheck;
 /// A rule for a field, or for its items, keys or values.
 #[derive(Clone, Debug)]
 pub struct Constraint {
-    /// What it demands.
     pub check: Check,
-    /// The values that it does not look at.
     pub exemption: Exemption,
-    /// How it is written. `None` if it follows from something other than the options of the field.
+    /// The rule as written, or `None` if it is implied rather than set in the field's options.
     pub written: Option<WrittenRule>,
 }
 
-/// A rule as users know it.
+/// A rule as the user wrote it.
 #[derive(Clone, Debug)]
 pub struct WrittenRule {
-    /// The library that it belongs to.
     pub family: Family,
-    /// Its name and value: `items.max_len = 10`.
+    /// The name and value: `items.max_len = 10`.
     pub text: String,
 }
 
-/// The values that a rule does not look at.
+/// The values that a rule skips.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Exemption {
-    /// A field that is not set. Otherwise, it is validated as if it were zero.
+    /// Whether an unset field is skipped. If not, it is validated as zero.
     pub unset: bool,
-    /// Zero, or an empty value.
+    /// Whether zero and empty values are skipped.
     pub zero: bool,
 }
 
-/// What a rule demands.
+/// The condition that a rule enforces.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Check {
-    /// That a field with presence is set.
+    /// A field with presence must be set.
     IsSet,
-    /// That a field without presence is not zero or empty.
+    /// A field without presence must not be zero or empty.
     IsNotZero,
     Number(NumberCheck),
     Text(TextCheck),
     Mask(MaskCheck),
-    /// A limit for the size of a string, list or map.
+    /// A limit on the size of a string, list or map.
     Size(Measure, SizeLimit),
-    /// That the items of a list differ.
+    /// List items must be distinct.
     Unique,
-    /// A CEL expression or a predefined rule, with its text. It is only known to equal itself.
+    /// The text of a CEL expression or predefined rule. It can only be compared for equality.
     Opaque(String),
-    /// Something that cannot be read, with its text. It may even demand that the field is set.
+    /// The text of an unparsable rule. It could require anything, including that the field is set.
     Malformed(String),
-    /// Whatever an expression of the message demands of the field.
+    /// An unknown constraint imposed by a message-level expression.
     OfMessage,
 }
 
-/// What a size counts.
+/// The unit of a size limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measure {
     Characters,
@@ -67,7 +64,7 @@ pub enum Measure {
     Items,
 }
 
-/// One end of the allowed sizes.
+/// An inclusive lower or upper bound on a size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SizeLimit {
     AtLeast(u64),
@@ -82,7 +79,7 @@ impl SizeLimit {
         }
     }
 
-    /// The limit that allows exactly the other sizes. `None` if there are none.
+    /// Returns the complement of this limit, or `None` if it allows every size.
     pub fn opposite(self) -> Option<Self> {
         match self {
             Self::AtLeast(least) => least.checked_sub(1).map(Self::AtMost),
@@ -91,27 +88,27 @@ impl SizeLimit {
     }
 }
 
-/// A value to try rules with. Strings are not among them, because those are searched for.
+/// A value to test rules against. Strings are found by search instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sample {
     /// The field is not set.
     Unset,
-    /// Zero, false or empty, whatever the type is.
+    /// The zero value of the type: zero, false or empty.
     Zero,
-    /// Any other number.
+    /// A non-zero number.
     Number(Number),
-    /// Any other field mask, with its paths.
+    /// The paths of a non-empty field mask.
     Mask(Vec<String>),
-    /// A list or map with so many items or keys, which all differ.
+    /// A list or map with this many distinct items or keys.
     DistinctItems(u64),
-    /// A list that has one item so many times, at least twice.
+    /// A list with this many copies of one item (at least two).
     EqualItems(u64),
-    /// Some message, of which nothing else is known.
+    /// An arbitrary message.
     Message,
 }
 
 impl Sample {
-    /// The position of the number, if it is an ordinary one.
+    /// Returns the position of a numeric sample, unless it is NaN or a relative time.
     pub fn position(&self) -> Option<i128> {
         match self {
             Self::Number(Number::At(position)) => Some(*position),
@@ -121,7 +118,7 @@ impl Sample {
 }
 
 impl Constraint {
-    /// Makes a rule that no option of the field states.
+    /// Creates a rule that is implied rather than set in the field's options.
     pub fn implicit(check: Check, exemption: Exemption) -> Self {
         Self {
             check,
@@ -130,7 +127,6 @@ impl Constraint {
         }
     }
 
-    /// Whether it looks at a value at all.
     pub fn applies_to(&self, sample: &Sample) -> bool {
         match sample {
             Sample::Unset => !self.exemption.unset,
@@ -139,8 +135,8 @@ impl Constraint {
         }
     }
 
-    /// Whether a value passes. That is unknown if the check is not understood, or is for values of
-    /// another type.
+    /// Whether `sample` passes. The answer is unknown if the check is opaque or applies to a
+    /// different type.
     pub fn allows(&self, sample: &Sample, budget: &mut Budget) -> Answer {
         if !self.applies_to(sample) {
             return Answer::Yes;
@@ -168,9 +164,9 @@ impl Constraint {
 }
 
 impl Check {
-    /// Whether it is plain to see that each value that passes also passes another check.
+    /// Whether this check trivially implies `other`.
     ///
-    /// This spares most rules a search, and it is all that is known about opaque ones.
+    /// This avoids a search for most rules, and is the only way to compare opaque rules.
     pub fn implies(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Number(narrow), Self::Number(wide)) => narrow.implies(wide),

@@ -1,16 +1,16 @@
-//! Which values a field can have, and so which rules fit it.
+//! The value domain of a field, which determines the rules that apply to it.
 
 use super::number::Scale;
 use crate::lang::protobuf::schema::{Field, Kind, Pool, Target};
 
-/// The values of a field, or of its items, keys or values.
+/// The set of possible values for a field, list item, map key or map value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Domain {
     /// Numbers, booleans, enums, durations and timestamps.
     Number(Scale),
     String,
     Bytes,
-    /// `google.protobuf.Any`. Its rules are about the URL of its type, which is a string.
+    /// `google.protobuf.Any`. Its rules apply to the type URL, which is a string.
     Any,
     FieldMask,
     List,
@@ -20,12 +20,12 @@ pub enum Domain {
 }
 
 impl Domain {
-    /// Whether its rules are about strings or bytes.
+    /// Whether this domain is validated as a string or bytes.
     pub fn is_text(self) -> bool {
         matches!(self, Self::String | Self::Bytes | Self::Any)
     }
 
-    /// Whether the rules for another domain can be asked about the values of this one.
+    /// Whether rules for `other` can be evaluated on values from this domain.
     pub fn is_evaluated_by(self, other: Self) -> bool {
         match (self, other) {
             (Self::Number(one), Self::Number(other)) if one.is_integer() => other.is_integer(),
@@ -35,14 +35,14 @@ impl Domain {
     }
 }
 
-/// A type as validation sees it. A wrapper such as `Int32Value` counts as the type that it wraps.
+/// A type for the purposes of validation. Wrappers such as `Int32Value` are treated as the wrapped
+/// type.
 #[derive(Clone, Copy, Debug)]
 pub struct ValidatedType {
-    /// Its values.
     pub domain: Domain,
-    /// The field of the option that has the rules for this type, such as `sint32`.
+    /// The option field that holds the rules for this type, such as `sint32`.
     pub rules_name: &'static str,
-    /// The message or enum, if it is one.
+    /// The referenced message or enum, if any.
     pub target: Target,
 }
 
@@ -92,17 +92,17 @@ impl ValidatedType {
     }
 }
 
-/// Returns the type inside the well-known wrapper with this simple name.
+/// Returns the type wrapped by a well-known wrapper, given the wrapper's simple name.
 fn wrapped_kind(name: &str) -> Option<Kind> {
     let kind: Kind = name.strip_suffix("Value")?.parse().ok()?;
-    // `EnumValue` describes a value, and wraps nothing.
+    // Despite its name, `EnumValue` is not a wrapper.
     if kind == Kind::Enum {
         return None;
     }
     Some(kind)
 }
 
-/// Returns the values of a kind of field, and the field of the option that has its rules.
+/// Returns the domain of `kind` and the name of the option field that holds its rules.
 fn domain_and_name(kind: Kind) -> (Domain, &'static str) {
     match kind {
         Kind::Double => (Domain::Number(Scale::Double), "double"),

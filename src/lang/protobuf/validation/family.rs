@@ -1,21 +1,20 @@
-//! The two libraries whose options are understood.
+//! The two supported validation libraries.
 //!
-//! Most of their rules have the same names and meanings. A declaration can have options of both,
-//! and then a value has to pass both.
+//! Most of their rules share the same names and semantics. If a declaration uses both libraries, a
+//! value must satisfy both.
 
 use strum::VariantArray;
 
-/// A library for validation.
+/// A validation library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub enum Family {
-    /// protovalidate.
     Protovalidate,
-    /// Its predecessor, protoc-gen-validate.
+    /// The predecessor of protovalidate.
     ProtocGenValidate,
 }
 
 impl Family {
-    /// The option with the rules of a field.
+    /// The option that holds a field's rules.
     pub fn field_option(self) -> &'static str {
         match self {
             Self::Protovalidate => "(buf.validate.field)",
@@ -31,7 +30,7 @@ impl Family {
         }
     }
 
-    /// The options of a message.
+    /// The message-level options.
     pub fn message_options(self) -> &'static [&'static str] {
         match self {
             Self::Protovalidate => &[MESSAGE_RULES],
@@ -39,12 +38,12 @@ impl Family {
         }
     }
 
-    /// The options of all kinds of declarations.
+    /// All of this library's options.
     pub fn options(self) -> impl Iterator<Item = &'static str> {
         let of_messages = self.message_options().iter().copied();
         of_messages.chain([self.field_option(), self.oneof_option()])
     }
 }
 
-/// The option with the rules of a message as a whole. Only protovalidate has such rules.
+/// The option that holds message-level rules, which only protovalidate supports.
 pub const MESSAGE_RULES: &str = "(buf.validate.message)";

@@ -1,15 +1,15 @@
-//! The rules about a `google.protobuf.FieldMask`.
+//! Validation rules for `google.protobuf.FieldMask`.
 
 use std::collections::BTreeSet;
 
-/// What a rule demands of the paths of a mask.
+/// A constraint on the paths in a field mask.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MaskCheck {
-    /// Exactly these, in this order.
+    /// The mask must contain exactly these paths, in order.
     Const(Vec<String>),
-    /// Each is one of these, or lies below one.
+    /// Every path must be listed or be a subpath of a listed path.
     In(BTreeSet<String>),
-    /// None is one of these, or lies below one.
+    /// No path may be listed or be a subpath of a listed path.
     NotIn(BTreeSet<String>),
 }
 
@@ -24,15 +24,16 @@ impl MaskCheck {
     }
 }
 
-/// Whether a path, or a path above it, is listed.
+/// Whether `path` or one of its ancestors is listed.
 fn is_covered(path: &str, listed: &BTreeSet<String>) -> bool {
     let mut above = path.match_indices('.').map(|(end, _)| &path[..end]);
     listed.contains(path) || above.any(|parent| listed.contains(parent))
 }
 
-/// Returns the masks that are worth trying with some checks, apart from the empty one.
+/// Returns the non-empty masks worth testing against `checks`.
 ///
-/// Only `const` looks at several paths together, so all other masks need just one.
+/// Only `const` considers several paths together, so single-path masks are enough for the other
+/// rules.
 pub fn masks_to_try(checks: &[&MaskCheck]) -> Vec<Vec<String>> {
     let mut masks = Vec::new();
     let mut named = BTreeSet::new();

@@ -1,13 +1,13 @@
-//! Whether new validation rules reject what the old ones accept.
+//! Checks whether new validation rules reject previously valid values.
 //!
-//! The rules are those of protovalidate and protoc-gen-validate. They are compared by the values
-//! that they accept, and nothing is guessed: new rules are only *tighter* if there is an example
-//! that the old ones certainly accept and the new ones certainly reject, and only *not tighter* if
-//! there certainly is none. Everything else, such as a changed CEL expression, is undecided.
+//! Rules from protovalidate and protoc-gen-validate are compared by the values they accept. The
+//! analysis never guesses: new rules are *tighter* only if there is a definite counterexample, and
+//! *not tighter* only if there provably is none. Everything else, such as a changed CEL expression,
+//! is undecided.
 //!
-//! Start at [`Validator`]. `read` turns options into `constraint`s, each of which has a check of a
-//! `number`, a `mask`, a `text` or a size. `compare` looks for a value that tells two versions of
-//! them apart.
+//! The entry point is [`Validator`]. `read` parses options into `constraint`s, each of which checks
+//! a `number`, `mask`, `text` or size. `compare` searches for a value that distinguishes the two
+//! versions.
 
 mod answer;
 mod budget;
@@ -36,27 +36,27 @@ use crate::model::OldNew;
 /// How new rules compare with the old ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Strictness {
-    /// They certainly accept all that the old ones accept.
+    /// The new rules provably accept every previously valid value.
     NotTighter,
-    /// They certainly do not.
+    /// The new rules provably reject a previously valid value.
     Tighter(Proof),
-    /// Neither is certain.
+    /// Neither could be proved.
     Undecided,
 }
 
-/// Shows that new rules are tighter.
+/// Evidence that the new rules are tighter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
     /// The option that rejects the example, such as `(buf.validate.field)`.
     pub option: &'static str,
-    /// The rules that are gone, and the tighter ones: `max_len = 10`.
+    /// The removed rules and the tighter new rules, such as `max_len = 10`.
     pub rules: OldNew<BTreeSet<String>>,
-    /// What only the old rules accept, in words: `"abc"`, or `a size of 4`.
+    /// A description of the counterexample: `"abc"` or `a size of 4`.
     pub example: String,
 }
 
 impl Proof {
-    /// Makes the proof that one new rule rejects an example.
+    /// Creates a proof that the new `rule` rejects `example`.
     fn new(option: &'static str, rule: String, example: String) -> Self {
         let rules = OldNew {
             old: BTreeSet::new(),
@@ -82,7 +82,7 @@ impl Strictness {
         }
     }
 
-    /// Adds the result for further rules. One proof is enough, so the first example stays.
+    /// Merges in the result for additional rules, keeping the first counterexample.
     fn add(&mut self, other: Self) {
         match (&mut *self, other) {
             (Self::Tighter(proof), Self::Tighter(further)) => {
@@ -95,12 +95,12 @@ impl Strictness {
     }
 }
 
-/// Whether a declaration has an option about validation. This does not parse any values.
+/// Whether a declaration has a validation option. Does not parse option values.
 pub fn has_rules(options: &WrittenOptions) -> bool {
     option_name(options).is_some()
 }
 
-/// Returns the name of the first option about validation that a declaration has.
+/// Returns the name of a declaration's first validation option.
 pub fn option_name(options: &WrittenOptions) -> Option<&'static str> {
     if options.is_empty() {
         return None;

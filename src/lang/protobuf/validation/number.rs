@@ -1,7 +1,7 @@
-//! Numbers of all types, and the rules about them.
+//! Numeric values and their validation rules.
 //!
-//! Every number is mapped to an integer, its *position*, so that the order stays and neighbors
-//! differ by one. Then `gt: x` is the same as `gte: x + 1` for every type, and nothing is rounded.
+//! Every number is mapped to an integer *position* such that order is preserved and adjacent values
+//! differ by one. This makes `gt: x` equivalent to `gte: x + 1` for every type, with no rounding.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -20,16 +20,15 @@ const MAX_DURATION: i128 = 315_576_000_000 * SECOND;
 /// The valid timestamps: the years 1 to 9999.
 const TIMESTAMPS: Positions = -62_135_596_800 * SECOND..=253_402_300_800 * SECOND - 1;
 
-/// What is assumed about the moment of validation: it is between the years 2020 and 2200.
+/// The assumed range for the time of validation: the years 2020 to 2200.
 const NOW: Positions = 1_577_836_800 * SECOND..=7_258_118_400 * SECOND;
 
-/// Stands for a missing limit. It is beyond all positions, and far from an overflow.
+/// A sentinel for a missing bound. Larger than any position, but far from overflowing.
 pub const UNLIMITED: i128 = 1 << 100;
 
-/// The positions from one number to another.
 pub type Positions = RangeInclusive<i128>;
 
-/// A type of numbers. It says how they are mapped to positions.
+/// A numeric type, which determines how values map to positions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scale {
     Bool,
@@ -37,18 +36,18 @@ pub enum Scale {
     Int64,
     Uint32,
     Uint64,
-    /// The position is made of the bits of the number, and its sign.
+    /// The position is the bit pattern of the magnitude, negated for negative numbers.
     Float,
     /// Like [`Self::Float`].
     Double,
-    /// The position counts nanoseconds.
+    /// The position is in nanoseconds.
     Duration,
-    /// The position counts nanoseconds since 1970.
+    /// The position is in nanoseconds since the Unix epoch.
     Timestamp,
 }
 
 impl Scale {
-    /// All values, including the infinities.
+    /// Returns the full range of positions, including the infinities.
     pub fn positions(self) -> Positions {
         match self {
             Self::Bool => 0..=1,
@@ -64,7 +63,6 @@ impl Scale {
         }
     }
 
-    /// Whether it is `float` or `double`.
     pub fn is_floating(self) -> bool {
         matches!(self, Self::Float | Self::Double)
     }
@@ -74,7 +72,7 @@ impl Scale {
         !self.is_floating() && !matches!(self, Self::Duration | Self::Timestamp)
     }
 
-    /// Returns the position of a number in a rule, or `None` if it is not of this type.
+    /// Parses a number in a rule into its position. Returns `None` if it is invalid for this type.
     pub fn read(self, value: &OptionValue) -> Option<i128> {
         let position = match self {
             Self::Bool => value.word().parse::<bool>().ok()?.into(),
@@ -90,7 +88,7 @@ impl Scale {
         Some(position)
     }
 
-    /// Writes the number at a position for an example.
+    /// Formats the number at `position` for an example.
     pub fn show(self, position: i128) -> String {
         match self {
             Self::Bool => (position != 0).to_string(),
@@ -100,9 +98,10 @@ impl Scale {
         }
     }
 
-    /// Returns the numbers that are worth trying if rules name these limits, simple ones first.
+    /// Returns the positions worth testing against the given `limits`, simplest first.
     ///
-    /// Rules treat all numbers between two limits alike, so each of them is represented.
+    /// Rules treat all numbers between two adjacent limits the same, so these positions represent
+    /// every number.
     pub fn around(self, limits: &BTreeSet<i128>) -> Vec<i128> {
         let mut positions = BTreeSet::new();
         for &limit in limits {
@@ -130,10 +129,11 @@ impl Scale {
         [whole - unit, whole, whole + unit]
     }
 
-    /// Returns a number between two others. For integers, a neighbor makes the better example.
+    /// Returns a number between `low` and `high`. For integers, a number next to a bound makes a
+    /// better example.
     fn middle(self, low: i128, high: i128) -> i128 {
         if self.is_floating() {
-            // Two digits read better, and it does no harm if they miss a narrow gap.
+            // Two significant digits are more readable, and missing a narrow gap is harmless.
             let exact = self.float_at(low).midpoint(self.float_at(high));
             self.float_position(format!("{exact:.1e}").parse().unwrap_or(exact))
         } else if self.is_integer() || high - low > SECOND {
@@ -195,7 +195,7 @@ fn read_nanoseconds(value: &OptionValue) -> Option<i128> {
     Some(seconds * SECOND + nanos)
 }
 
-/// Writes nanoseconds like a duration in JSON: `1.5s`.
+/// Formats nanoseconds as a JSON duration: `1.5s`.
 fn show_seconds(nanoseconds: i128) -> String {
     let sign = if nanoseconds < 0 { "-" } else { "" };
     let magnitude = nanoseconds.abs();
@@ -204,38 +204,37 @@ fn show_seconds(nanoseconds: i128) -> String {
     format!("{sign}{shortest}s")
 }
 
-/// A number that a field may have.
+/// A numeric field value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Number {
-    /// The one with this position.
+    /// The number at this position.
     At(i128),
-    /// The timestamp that is so many nanoseconds after the moment of validation.
+    /// A timestamp, in nanoseconds relative to the time of validation.
     FromNow(i128),
-    /// NaN.
     Nan,
 }
 
-/// What a rule demands of a number.
+/// A constraint on a number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NumberCheck {
     /// `gt`, `gte`, `lt`, `lte` and `finite`.
     Inside(Positions),
-    /// A lower limit that is above the upper one.
+    /// An inverted range, whose lower bound is greater than its upper bound.
     Outside(Positions),
     /// `const`, `in` and `defined_only`.
     In(BTreeSet<i128>),
     /// `not_in`.
     NotIn(BTreeSet<i128>),
-    /// `within`, `lt_now` and `gt_now`, in nanoseconds after the moment of validation.
+    /// `within`, `lt_now` and `gt_now`, in nanoseconds relative to the time of validation.
     FromNow(Positions),
 }
 
 impl NumberCheck {
-    /// Whether a number passes. That may be unknown for a timestamp, if it depends on the moment of
+    /// Whether `number` passes. For a timestamp, the answer is unknown if it depends on the time of
     /// validation.
     pub fn allows(&self, number: Number) -> Answer {
-        // That moment is only roughly known. So a fixed time has a range of distances from it, and
-        // a time at a fixed distance has a range of positions.
+        // The time of validation is only known approximately, so an absolute time maps to a range
+        // of offsets, and an offset to a range of positions.
         let positions;
         let from_now;
         match number {
@@ -264,7 +263,7 @@ impl NumberCheck {
         }
     }
 
-    /// Whether it is plain to see that each number that passes also passes another check.
+    /// Whether this check trivially implies `other`.
     pub fn implies(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Inside(narrow), Self::Inside(wide))
@@ -275,11 +274,12 @@ impl NumberCheck {
         }
     }
 
-    /// The positions at which the answer may change. Those of [`Self::FromNow`] are relative.
+    /// Returns the positions at which the result can change. They are relative for
+    /// [`Self::FromNow`].
     pub fn limits(&self) -> Vec<i128> {
         match self {
             Self::Inside(range) | Self::Outside(range) | Self::FromNow(range) => {
-                // A rule with `gt` or `lt` has named the number next to an end.
+                // For `gt` and `lt`, the bound as written lies just outside the range.
                 let first = *range.start();
                 let last = *range.end();
                 vec![first - 1, first, last, last + 1]
@@ -289,7 +289,7 @@ impl NumberCheck {
     }
 }
 
-/// Whether a number of which only the `possible` positions are known lies in a range.
+/// Whether a number known only to be within `possible` lies in `range`.
 fn is_inside(possible: &Positions, range: &Positions) -> Answer {
     if range.contains(possible.start()) && range.contains(possible.end()) {
         Answer::Yes

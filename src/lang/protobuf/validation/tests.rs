@@ -1,5 +1,5 @@
-//! Runs the cases in `cases.txt`. `tests/e2e/validation/` asks protovalidate itself about random
-//! ones.
+//! Runs the cases in `cases.txt`. `tests/e2e/validation/` checks random cases against protovalidate
+//! itself.
 
 use itertools::Itertools;
 

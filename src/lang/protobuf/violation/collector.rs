@@ -1,4 +1,4 @@
-//! Collects violations, and keeps track of the changes that none of them is about.
+//! Collects violations and tracks which changes have been handled.
 
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -8,16 +8,16 @@ use crate::lang::protobuf::diff::{Earlier, LocatedChange, NodePair};
 use crate::lang::protobuf::schema::{ElementId, Target};
 use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
 
-/// What a comparison is asked.
+/// The parameters of a comparison.
 #[derive(Clone, Copy)]
 pub struct ComparisonRequest<'r> {
-    /// Who must be able to read. Violations about the other direction are made, too: they show
-    /// whether an order of upgrades helps.
+    /// The directions that must be compatible. The other direction is checked too, to find out
+    /// whether a particular upgrade order would help.
     pub directions: &'r [Direction],
-    /// Whether a rule about JSON or about an edit is reported. Breaks in binary data always are.
+    /// Whether a JSON rule or edit rule is enabled. Binary breaks are always reported.
     pub is_wanted: &'r dyn Fn(&Rule) -> bool,
-    /// Returns the other versions of some old types, those of the past newest first. It is only
-    /// called if there are new members.
+    /// Returns other versions of the given old types, with past versions ordered newest first. Only
+    /// called if members were added.
     pub earlier: FindEarlierVersions<'r>,
 }
 
@@ -25,26 +25,25 @@ pub struct ComparisonRequest<'r> {
 type FindEarlierVersions<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
 
 impl ComparisonRequest<'_> {
-    /// Returns both directions, starting with those that are asked about.
+    /// Returns both directions, with the requested directions first.
     pub fn asked_directions_first(&self) -> impl Iterator<Item = Direction> {
         let all = self.directions.iter().chain(&Direction::BOTH);
         all.copied().unique()
     }
 }
 
-/// How far rules have dealt with a change.
+/// How a change was handled, from weakest to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Treatment {
-    /// A rule knows whom it affects, but the user does not ask about them: they read in the other
-    /// direction, or read JSON.
+    /// A rule matched, but the change only affects unchecked readers: the other direction, or JSON.
     Understood,
-    /// A rule objects to it, but the user does not want to hear that.
+    /// A rule flagged the change, but that rule is disabled.
     Silenced,
-    /// A violation about it counts.
+    /// An enabled rule reported the change.
     Reported,
 }
 
-/// The treatment of the properties of the declarations of one version.
+/// The treatment of each changed property in one version.
 type Treatments = HashMap<(ElementId, Property), Treatment>;
 
 /// The violations of a comparison.
@@ -55,7 +54,6 @@ pub struct Collector<'r> {
 }
 
 impl<'r> Collector<'r> {
-    /// Starts without violations.
     pub fn new(request: ComparisonRequest<'r>) -> Self {
         Self {
             request,
@@ -64,23 +62,22 @@ impl<'r> Collector<'r> {
         }
     }
 
-    /// Returns what the comparison is asked.
     pub fn request(&self) -> ComparisonRequest<'r> {
         self.request
     }
 
-    /// Whether the violations of a rule are reported. A rule need only ask if it has much to do.
+    /// Whether `rule` is enabled. Rules only need to call this to skip expensive work.
     pub fn wants(&self, rule: &Rule) -> bool {
         matches!(rule.levels, Levels::Break | Levels::Undecided) || (self.request.is_wanted)(rule)
     }
 
-    /// Adds a violation, which deals with its changes.
+    /// Adds a violation and marks its changes as handled.
     pub fn add(&mut self, violation: ProtobufViolation) {
         self.add_explaining(violation, []);
     }
 
-    /// Adds a violation that also explains some changes besides its own, so that no later rule
-    /// reports them again. For example, a renamed package explains why its files are in another
+    /// Adds a violation and also marks the `explained` changes as handled, so that later rules do
+    /// not report them. For example, a package rename explains why files moved to a different
     /// directory.
     pub fn add_explaining<'c>(
         &mut self,
@@ -109,7 +106,7 @@ impl<'r> Collector<'r> {
         }
     }
 
-    /// Handles a change for a rule that is not wanted, without the cost of building a violation.
+    /// Marks a change as handled by a disabled rule, without the cost of building a violation.
     pub fn silence(&mut self, node: NodePair, change: &Change) {
         self.record(node, change, Treatment::Silenced);
     }
@@ -123,17 +120,17 @@ impl<'r> Collector<'r> {
         }
     }
 
-    /// Whether a violation that counts is about this change of a declaration.
+    /// Whether a reported violation covers this change.
     pub fn reports(&self, node: NodePair, change: &Change) -> bool {
         self.treatment(node, change) == Some(Treatment::Reported)
     }
 
-    /// Whether a rule objects to this change of a declaration, even one that is turned off.
+    /// Whether any rule flagged this change, even a disabled rule.
     pub fn objects_to(&self, node: NodePair, change: &Change) -> bool {
         self.treatment(node, change) >= Some(Treatment::Silenced)
     }
 
-    /// Whether any rule has said something about this change of a declaration.
+    /// Whether any rule handled this change in any way.
     pub fn understands(&self, node: NodePair, change: &Change) -> bool {
         self.treatment(node, change).is_some()
     }
@@ -147,13 +144,13 @@ impl<'r> Collector<'r> {
         old.max(new)
     }
 
-    /// Returns the violations that are wanted, in the order in which they were added.
+    /// Returns the violations of enabled rules, in insertion order.
     pub fn into_vec(self) -> Vec<ProtobufViolation> {
         self.wanted
     }
 }
 
-/// Notes how a change of a declaration was treated, unless another rule has gone further.
+/// Records the treatment of a change, keeping the strongest seen so far.
 fn raise_treatment(
     treatments: &mut Treatments,
     declaration: ElementId,

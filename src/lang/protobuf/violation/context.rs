@@ -1,4 +1,4 @@
-//! What a rule has at hand when it puts a violation into words, and how it names the element.
+//! The context that rules use to describe a violation and name its element.
 
 use super::suggester::Suggester;
 use crate::lang::protobuf::diff::NodePair;
@@ -8,22 +8,18 @@ use crate::wording::simple_name;
 
 /// A violation that is being described.
 pub struct Context<'c, 'h> {
-    /// Both schemas.
     pub pools: OldNew<&'c Pool>,
-    /// The declaration.
     pub node: NodePair,
-    /// Its full name.
+    /// The declaration's full name.
     pub element: &'c str,
-    /// The changes of the violation.
     pub changes: &'c [Change],
-    /// Where both versions are, for a sentence: `on main` and `here`.
+    /// Phrases that locate each version in a sentence, such as `on main` and `here`.
     pub places: &'c OldNew<String>,
     pub(super) suggester: &'c mut Suggester<'h>,
 }
 
 impl<'c> Context<'c, '_> {
-    /// Returns the element for a sentence: in backticks, and with its old name if it is a field
-    /// that had another one.
+    /// Formats the element's name in backticks, followed by the old name if it is a renamed field.
     pub fn subject(&self) -> String {
         let element = self.element;
         match self.fields().both() {
@@ -36,14 +32,14 @@ impl<'c> Context<'c, '_> {
 
     /// Returns the last part of the element's name.
     pub fn name(&self) -> &'c str {
-        // The name of an extension field has dots of its own: `shop.Order.[shop.priority]`.
+        // An extension field's name itself contains dots: `shop.Order.[shop.priority]`.
         match self.element.find(".[") {
             Some(dot) => &self.element[dot + 1..],
             None => simple_name(self.element),
         }
     }
 
-    /// Returns the label for the version that lacks the element: ``without `note` ``.
+    /// Returns the label for the version in which the element is missing: ``without `note` ``.
     pub fn without(&self) -> String {
         format!("without `{}`", self.name())
     }
@@ -53,7 +49,7 @@ impl<'c> Context<'c, '_> {
         self.changes.first().map(Change::texts).unwrap_or_default()
     }
 
-    /// Says in plain words what the first change is, for a rule that knows no more about it.
+    /// Returns a generic description of the first change.
     pub fn describe_change(&self, help: &str) -> Description {
         match self.changes.first() {
             Some(change) => Description::of_change(self.element, change, help),
@@ -61,7 +57,7 @@ impl<'c> Context<'c, '_> {
         }
     }
 
-    /// Returns the declaration in each version in which it is a field.
+    /// Returns the field in each version, if the declaration is a field.
     pub fn fields(&self) -> OldNew<Option<&'c Field>> {
         let sides = self.pools.zip(self.node.declarations);
         sides.map(|(pool, declaration)| pool.field(declaration?))

@@ -1,7 +1,7 @@
-//! The advice that several rules give.
+//! Help text shared by several rules.
 //!
-//! Whoever follows a help must be rid of its finding, and get no error instead. One field can have
-//! several findings, so the advice for it depends on the field, and not on the rule that asks.
+//! Following a suggestion must resolve the finding without causing a new error. A field can have
+//! several findings, so its advice depends on the field rather than on the rule.
 
 use std::iter;
 
@@ -11,24 +11,24 @@ use crate::lang::protobuf::matching::{Member, Members};
 use crate::lang::protobuf::schema::{Field, File, Target};
 use crate::model::{OldNew, Rule};
 
-/// The highest version that is tried in the name of a new field, as in `id_v3`.
+/// The highest version suffix to try in a suggested field name, such as `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
 
 impl Context<'_, '_> {
-    /// Whether an edit that this rule reports passes the check, so that a help can suggest it.
+    /// Whether an edit reported by `rule` still passes the check, and is therefore safe to suggest.
     pub fn passes(&self, rule: &Rule) -> bool {
         self.suggester.passes(rule)
     }
 
-    /// Whether it is a field whose values have another type now, or became or stopped being a list.
+    /// Whether the element is a field whose type or cardinality changed.
     pub fn has_other_type(&self) -> bool {
         let sides = self.pools.zip(self.node.declarations);
         let types = sides.map(|(pool, id)| Some(Member::of(pool, id?)?.simple_type(pool)));
         types.both().is_some_and(|types| types.old != types.new)
     }
 
-    /// Returns `, for example 7` with a new number for the member, or else nothing. The number is
-    /// higher than `floor`.
+    /// Returns a suffix such as `, for example 7` with an unused number above `floor`, or an empty
+    /// string if there is none.
     pub fn example_number_above(&mut self, floor: i32) -> String {
         match self.suggester.number(self.pools, self.node, floor) {
             Some(number) => format!(", for example {number}"),
@@ -36,7 +36,7 @@ impl Context<'_, '_> {
         }
     }
 
-    /// Says how to make an intended change pass if Pulsar's checker rejects it.
+    /// Returns advice for allowing an intentional change that Pulsar's checker rejects.
     pub fn how_to_allow(&self) -> &'static str {
         let levels = self.suggester.levels;
         if levels.gates_deployment && levels.profile.mirrors_broker() {
@@ -51,57 +51,57 @@ impl Context<'_, '_> {
         let pool = self.pools.old;
         let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
         if scopes.any(|id| pool.is_deprecated(id)) {
-            format!("keep it {duration}, and then accept the change")
+            format!("keep it {duration}, then accept the change")
         } else {
             format!("keep it, marked as deprecated, {duration}")
         }
     }
 
-    /// Suggests giving a field or an enum value its old number again, and what that takes.
+    /// Suggests restoring the old number of a field or enum value, including any prerequisite.
     pub fn restore_number(&self) -> String {
         let number = self.values().old;
         let advice = format!("change `{}` back to number {number}", self.name());
 
         match self.conflict_with_old_number() {
-            Some(reason) => format!("{advice}, which {reason}"),
+            Some(step) => format!("{advice} and {step}"),
             None => advice,
         }
     }
 
-    /// Says what else has to change before a member can have its old number again, if anything.
+    /// Describes the step needed to free a member's old number, if any.
     fn conflict_with_old_number(&self) -> Option<String> {
         let ids = self.node.declarations.both()?;
         let number = Member::of(self.pools.old, ids.old)?.number;
         let members = Members::of(self.pools.new, self.pools.new.owner(ids.new))?;
 
         if members.reserved.has_number(number) {
-            return Some("must not be reserved then".to_owned());
+            return Some("remove the reservation".to_owned());
         }
         let holder = members.numbered(number)?;
-        Some(format!("`{}` has to give up", holder.name))
+        Some(format!("renumber `{}`", holder.name))
     }
 
-    /// Suggests a new field instead of a changed one.
+    /// Suggests adding a new field instead of changing the existing field.
     pub fn add_field_instead(&mut self) -> String {
         let Some(fields) = self.fields().both() else {
-            return format!("keep `{}`, and add a new field", self.name());
+            return format!("keep `{}` and add a new field", self.name());
         };
 
         let OldNew { old, new } = fields.map(|field| &field.name);
         if old != new {
             let example = self.example_number_above(0);
-            return format!("keep `{old}`, and give `{new}` a new number{example}");
+            return format!("keep `{old}` and give `{new}` a new number{example}");
         }
 
-        let advice = format!("keep `{new}`, and add a new field");
+        let advice = format!("keep `{new}` and add a new field");
         match self.declare_successor(fields) {
             Some(declaration) => format!("{advice}, for example `{declaration}`"),
             None => advice,
         }
     }
 
-    /// Writes the declaration of a field with the new type, and with a name and a number that were
-    /// never used: `int64 id_v2 = 7;`. Returns `None` if there is no such name or number.
+    /// Formats a field declaration with the new type and an unused name and number: `int64 id_v2 =
+    /// 7;`. Returns `None` if no name or number is available.
     fn declare_successor(&mut self, fields: OldNew<&Field>) -> Option<String> {
         let field = fields.new;
         let pool = self.pools.new;
@@ -121,7 +121,7 @@ impl Context<'_, '_> {
     }
 }
 
-/// Returns the label that a new field like this one needs in a file, with a space after it.
+/// Returns the label needed to declare a field like `field` in `file`, with a trailing space.
 fn label_before_type(file: &File, field: &Field) -> &'static str {
     if field.is_map {
         ""
@@ -134,7 +134,7 @@ fn label_before_type(file: &File, field: &Field) -> &'static str {
     }
 }
 
-/// Returns a word that tells the new version of a field from the old one, if there is a good one.
+/// Returns a descriptive name suffix that distinguishes the new field from the old, if possible.
 fn telling_suffix<'t>(fields: OldNew<&Field>, new_type: &'t str) -> Option<&'t str> {
     let OldNew { old, new } = fields;
     if new.is_map && !old.is_map {

@@ -1,10 +1,9 @@
-//! What rules are written with: violations about Protobuf declarations, and the means to make,
-//! collect and describe them.
+//! Infrastructure for creating, collecting and describing Protobuf violations.
 //!
-//! A rule about edits looks at a [`Diff`](super::diff::Diff), and adds to [`Collector`]. A rule
-//! about reading looks at two declarations in a [`Reading`], and returns its violation. Either
-//! gives it a function that puts it into words. That is only called for the findings that are
-//! reported, with a [`Context`].
+//! An edit rule inspects a [`Diff`](super::diff::Diff) and adds violations to a [`Collector`]. A
+//! reading rule compares two declarations in a [`Reading`] and returns its violation. Both attach a
+//! closure that builds the description from a [`Context`], which is only called for reported
+//! findings.
 
 mod suggester;
 mod context;

@@ -1,4 +1,4 @@
-//! Violations about Protobuf declarations.
+//! The Protobuf-specific parts of a violation.
 
 use super::context::Context;
 use super::suggester::Suggester;
@@ -9,27 +9,26 @@ use crate::model::{
     Change, DedupKey, Description, Direction, ElementKind, Impact, Levels, OldNew, Rule, Violation,
 };
 
-/// What a rule says about a declaration of Protobuf.
+/// A rule violation on a Protobuf declaration.
 pub type ProtobufViolation = Violation<ProtobufNode>;
 
-/// Puts a violation into words.
+/// Lazily builds the description of a violation.
 type Describe = Box<dyn Fn(&mut Context<'_, '_>) -> Description + Send + Sync>;
 
-/// Where the declaration of a violation is, and how to show what happened to it.
+/// The location of a violation, and the data needed to describe and fix it.
 pub struct ProtobufNode {
     /// The declaration in both versions.
     pub location: NodePair,
-    /// What the declaration is.
     pub kind: Option<ElementKind>,
-    /// What an example needs, if a field can show the impact.
+    /// The input for an example, if a field can demonstrate the impact.
     pub evidence: Option<Box<ProtobufEvidence>>,
-    /// What the new message or enum has to reserve to correct it.
+    /// The numbers and names to reserve in the new message or enum to fix the violation.
     pub fix: Reserved,
     describe: Describe,
 }
 
 impl ProtobufViolation {
-    /// Makes a violation about the declaration at a node.
+    /// Creates a violation for the declaration at `node`.
     pub fn about(
         rule: &'static Rule,
         pools: OldNew<&Pool>,
@@ -48,19 +47,19 @@ impl ProtobufViolation {
         Self::new(rule, element, changes, node)
     }
 
-    /// Gives the element another name than its declaration has.
+    /// Overrides the element name, which defaults to the declaration's name.
     #[must_use]
     pub fn named(self, element: String) -> Self {
         Self { element, ..self }
     }
 
-    /// Sets another deduplication key than that of the first change.
+    /// Overrides the deduplication key, which is derived from the first change by default.
     #[must_use]
     pub fn with_dedup_key(self, dedup_key: DedupKey) -> Self {
         Self { dedup_key, ..self }
     }
 
-    /// Adds the inclusive ranges and the names that have to be reserved to correct it.
+    /// Attaches a fix that reserves the given inclusive ranges and names.
     #[must_use]
     pub fn with_fix(mut self, ranges: &[(i32, i32)], names: &[&str]) -> Self {
         let names: Vec<_> = names.iter().map(|&name| name.into()).collect();
@@ -68,14 +67,13 @@ impl ProtobufViolation {
         self
     }
 
-    /// Adds what an example needs.
     #[must_use]
     pub fn with_evidence(mut self, evidence: Option<ProtobufEvidence>) -> Self {
         self.node.evidence = evidence.map(Box::new);
         self
     }
 
-    /// Says that it only affects old readers, which fail on what new writers send.
+    /// Marks the violation as affecting only old readers, which reject data from new writers.
     #[must_use]
     pub fn rejected_by_old_readers(self) -> Self {
         Self {
@@ -85,12 +83,12 @@ impl ProtobufViolation {
         }
     }
 
-    /// Whether its rule is about JSON.
     pub fn is_about_json(&self) -> bool {
         self.rule.levels == Levels::Json
     }
 
-    /// Puts another violation about the same schemas into words, as part of a description.
+    /// Describes this violation for use inside the description of another violation on the same
+    /// schemas.
     pub fn describe_within(&self, outer: &mut Context<'_, '_>) -> Description {
         self.node
             .describe(self, outer.pools, outer.places, outer.suggester)
@@ -98,7 +96,7 @@ impl ProtobufViolation {
 }
 
 impl Diff<'_> {
-    /// Makes a violation about one change of an edit.
+    /// Creates a violation for one change in an edit.
     pub fn violation(
         &self,
         rule: &'static Rule,
@@ -112,9 +110,9 @@ impl Diff<'_> {
 }
 
 impl ProtobufNode {
-    /// Puts the violation with this node into words.
+    /// Describes the violation that owns this node.
     ///
-    /// `places` say where both versions are, such as `on main` and `here`.
+    /// `places` holds a phrase for each version, such as `on main` and `here`.
     pub fn describe<S>(
         &self,
         violation: &Violation<S>,

@@ -1,5 +1,5 @@
-//! Two schemas in the roles of writer and reader, and the pairs of their declarations that rules
-//! about reading look at.
+//! Assigns two schemas the roles of writer and reader, and pairs their declarations for the reading
+//! rules.
 
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -17,32 +17,28 @@ use crate::model::{
     Change, DedupKey, Description, Direction, Impact, OldNew, Property, Rule, WriterReader, to_u32,
 };
 
-/// Whether a comparison knows that a field can be renamed, and another one can take its name or its
-/// number.
+/// Whether a comparison recognizes field renames, including when another field takes over the name
+/// or number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Renames {
-    /// The matching says which fields are versions of each other.
+    /// The matching determines which fields correspond.
     Recognized,
-    /// Any two fields with the same name or number are taken for the same field.
+    /// Fields with the same name or number are assumed to be the same field.
     Ignored,
 }
 
-/// One version of a schema reads what the other one wrote.
+/// A comparison in one direction: one schema version reading data written with the other.
 pub struct Reading<'a> {
-    /// Which declarations belong together.
+    /// The correspondence between old and new declarations.
     pub matching: &'a Matching<'a>,
-    /// Which version reads.
+    /// Determines which version is the reader.
     pub direction: Direction,
-    /// Both schemas.
     pub pools: WriterReader<&'a Pool>,
-    /// What is made of renamed fields.
     pub renames: Renames,
-    /// Finds out what happens to values.
     pub impacts: Impacts<'a>,
 }
 
 impl<'a> Reading<'a> {
-    /// Gives the versions of a matching their roles.
     pub fn new(
         matching: &'a Matching<'a>,
         direction: Direction,
@@ -58,18 +54,17 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Tells which of a writer's and a reader's value belongs to the old version.
+    /// Converts a writer/reader pair to an old/new pair.
     pub fn versions<T>(&self, values: WriterReader<T>) -> OldNew<T> {
         values.versions(self.direction)
     }
 
-    /// Tells which of an old and a new value belongs to the writer.
+    /// Converts an old/new pair to a writer/reader pair.
     pub fn roles<T>(&self, values: OldNew<T>) -> WriterReader<T> {
         WriterReader::from_versions(values, self.direction)
     }
 
-    /// Makes a violation about the readers of this direction. `impact` is `None` if it is not
-    /// known.
+    /// Creates a violation in this direction. `impact` is `None` if unknown.
     pub fn violation(
         &self,
         rule: &'static Rule,
@@ -87,8 +82,8 @@ impl<'a> Reading<'a> {
         violation
     }
 
-    /// Makes a violation about some `properties` of two fields, with the impact that reading one as
-    /// the other has. It points at the part of their declarations that the first property is about.
+    /// Creates a violation for changes to the given `properties` of two fields, and computes its
+    /// impact. The first property determines which part of the declaration is highlighted.
     pub fn fields_violation(
         &mut self,
         rule: &'static Rule,
@@ -105,7 +100,7 @@ impl<'a> Reading<'a> {
             .with_evidence(self.evidence(pair))
     }
 
-    /// Returns the node of two fields. For the keys or values of maps, it is that of the maps.
+    /// Returns the node for two fields. Map keys and values resolve to the enclosing map field.
     pub fn node_of(&self, pair: &FieldPair<'_>, aspect: Aspect) -> NodePair {
         let sides = self.pools.zip(pair.owners);
         let maps = sides.map(|(pool, owner)| pool.field_of_entry(owner));
@@ -115,7 +110,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Returns the changes of some properties between two fields, in the order of these.
+    /// Returns the changes to `properties` between two fields, in the order of `properties`.
     pub fn changes_of(&self, pair: &FieldPair<'_>, properties: &[Property]) -> Vec<Change> {
         let Some(ids) = self.node_of(pair, Aspect::Whole).declarations.both() else {
             return Vec::new();
@@ -132,24 +127,23 @@ impl<'a> Reading<'a> {
         changes
     }
 
-    /// Returns the worst outcome for a value of the writer's field.
+    /// Returns the worst impact on any value of the writer's field.
     pub fn impact_of(&mut self, pair: &FieldPair<'_>) -> Impact {
         let reader_owner = &self.pools.reader[pair.owners.reader];
         self.impacts.of_field(pair.fields, reader_owner)
     }
 
-    /// Returns what an example with two fields needs.
+    /// Returns the input for an example involving two fields.
     pub fn evidence(&self, pair: &FieldPair<'_>) -> Option<ProtobufEvidence> {
         let numbers = pair.fields.map(|field| field.number);
         ProtobufEvidence::of_fields(self.shared_pools(), pair.owners, numbers)
     }
 
-    /// Returns both schemas, for values that outlive the comparison.
+    /// Returns shared handles to both schemas, for values that outlive the comparison.
     pub fn shared_pools(&self) -> WriterReader<&'a Arc<Pool>> {
         self.roles(self.matching.shared_pools())
     }
 
-    /// Returns two messages, ready to have their fields paired.
     pub fn messages(&self, ids: WriterReader<MessageId>) -> MessagePair<'a> {
         MessagePair {
             ids,
@@ -172,11 +166,9 @@ fn aspect_of(property: Option<&Property>) -> Aspect {
     }
 }
 
-/// A message of the writer, and the one that it is read as.
+/// A writer's message and the reader's message used to decode it.
 pub struct MessagePair<'a> {
-    /// Their ids.
     pub ids: WriterReader<MessageId>,
-    /// The messages.
     pub messages: WriterReader<&'a Message>,
     matching: &'a Matching<'a>,
     direction: Direction,
@@ -190,12 +182,11 @@ impl<'a> MessagePair<'a> {
         0..to_u32(self.messages.reader.fields.len())
     }
 
-    /// Returns one of the reader's fields.
     pub fn reader_field(&self, index: u32) -> &'a Field {
         &self.messages.reader.fields[index as usize]
     }
 
-    /// Pairs a field of the reader with the one whose values it gets: that with the same number.
+    /// Pairs a reader's field with the writer's field of the same number.
     pub fn by_number(&self, reader_index: u32) -> Option<FieldPair<'a>> {
         let read = self.reader_field(reader_index);
         let writer = self.messages.writer;
@@ -204,7 +195,8 @@ impl<'a> MessagePair<'a> {
             return Some(self.pair(writer_index, reader_index));
         }
 
-        // Several extensions may have the number, and those of unrelated files never meet.
+        // Several extensions can share a number, and extensions from unrelated files never
+        // interact.
         if let Some(with_same_name) = self.writer_index_of(&read.name)
             && writer.fields[with_same_name as usize].number == read.number
         {
@@ -218,14 +210,14 @@ impl<'a> MessagePair<'a> {
         Some(pair)
     }
 
-    /// Pairs a field of the reader with the writer's field of the same name.
+    /// Pairs a reader's field with the writer's field of the same name.
     pub fn by_name(&self, reader_index: u32) -> Option<FieldPair<'a>> {
         let writer_index = self.writer_index_of(&self.reader_field(reader_index).name)?;
         Some(self.pair(writer_index, reader_index))
     }
 
-    /// Whether two fields with the same name are not versions of each other, because the old one is
-    /// still there under a new name.
+    /// Whether two fields with the same name are unrelated, because the old field still exists
+    /// under a new name.
     pub fn only_share_name(&self, same_named: &FieldPair<'_>) -> bool {
         let pools = self.matching.pools;
         let ids = same_named.ids().versions(self.direction);
@@ -241,7 +233,6 @@ impl<'a> MessagePair<'a> {
         }
     }
 
-    /// Returns the reader's field with this name.
     pub fn reader_field_named(&self, name: &str) -> Option<&'a Field> {
         let indices = &self.indices_by_name.reader;
         let indices = indices.get_or_init(|| indices_by_name(self.messages.reader));
@@ -254,7 +245,7 @@ impl<'a> MessagePair<'a> {
         indices.get(name).copied()
     }
 
-    /// Pairs any two of their fields.
+    /// Pairs two arbitrary fields by index.
     pub fn pair(&self, writer_index: u32, reader_index: u32) -> FieldPair<'a> {
         let indices = WriterReader {
             writer: writer_index,
@@ -276,7 +267,7 @@ impl<'a> MessagePair<'a> {
         }
     }
 
-    /// Returns the node of a declaration that only the reader's message has.
+    /// Returns the node for a declaration that exists only in the reader's message.
     pub fn node_in_reader(&self, declaration: ElementId) -> NodePair {
         let declarations = WriterReader {
             writer: None,
@@ -295,28 +286,26 @@ fn indices_by_name(message: &Message) -> HashMap<&str, u32> {
     names.zip(0..).collect()
 }
 
-/// A field of the writer, and one of the reader.
+/// A writer's field paired with a reader's field.
 #[derive(Clone, Copy)]
 pub struct FieldPair<'a> {
-    /// The messages that contain them.
+    /// The messages that contain the fields.
     pub owners: WriterReader<MessageId>,
-    /// Their indices in these.
+    /// The index of each field in its message.
     pub indices: WriterReader<u32>,
-    /// The fields.
     pub fields: WriterReader<&'a Field>,
-    /// Whether the new field had another number before, and now has that of the old one.
+    /// Whether the new field was renumbered and took over the old field's number.
     is_takeover: bool,
 }
 
 impl FieldPair<'_> {
-    /// Returns the ids of both fields.
     pub fn ids(&self) -> WriterReader<ElementId> {
         let sides = self.owners.zip(self.indices);
         sides.map(|(owner, index)| ElementId::Field(owner, index, Aspect::Whole))
     }
 
-    /// Makes a violation about the two fields part of the finding about the new number, if that is
-    /// the only reason why they meet.
+    /// Merges a violation into the renumbering finding if the fields are only paired because of the
+    /// renumbering.
     #[must_use]
     pub fn adjust_dedup_key(&self, violation: ProtobufViolation) -> ProtobufViolation {
         if self.is_takeover {

@@ -12,7 +12,7 @@ use crate::lang::protobuf::schema::{
 };
 use crate::model::{Level, LevelPolicy, OldNew, Rule};
 
-/// The versions of each message and enum, by the full name that it has in a compared version.
+/// The versions of each message and enum, keyed by its full name in a compared version.
 type VersionsByName = HashMap<Arc<str>, Vec<TypeVersion>>;
 
 /// One version of a message or enum.
@@ -21,12 +21,12 @@ struct TypeVersion {
     target: Target,
 }
 
-/// The suggestions that were made so far for one history.
+/// The suggestions made so far for one history.
 #[derive(Default)]
 pub struct Suggestions {
-    /// Collected when the first number or name is needed.
+    /// Populated lazily, when the first number or name is needed.
     versions: OnceCell<VersionsByName>,
-    /// The used numbers and names, by the full name of the type.
+    /// The used numbers and names, keyed by the type's full name.
     taken: HashMap<Arc<str>, TakenInType>,
 }
 
@@ -34,22 +34,22 @@ pub struct Suggestions {
 pub struct Suggester<'h> {
     /// Returns the compared versions.
     pub compared: &'h dyn Fn() -> Vec<Arc<Pool>>,
-    /// The versions that the history search has found.
+    /// The versions found by the history search.
     pub earlier: &'h [Earlier],
     pub levels: &'h LevelPolicy,
     pub suggestions: &'h mut Suggestions,
 }
 
 impl Suggester<'_> {
-    /// Whether an edit that this rule reports passes the check.
+    /// Whether an edit reported by `rule` still passes the check.
     pub(super) fn passes(&self, rule: &Rule) -> bool {
         self.levels.highest_level(rule) < Level::Error
     }
 
-    /// Returns a new number for the member at a node, or for one that is added in its place. It is
-    /// higher than `floor`. Each member gets another number, but the same one in all its findings.
+    /// Returns an unused number above `floor` for the member at `node` or its replacement. Each
+    /// member gets a distinct number, which stays the same across its findings.
     ///
-    /// Returns `None` if there is none left, or if an extension range may contain it.
+    /// Returns `None` if no numbers remain, or if the number could fall in an extension range.
     pub(super) fn number(
         &mut self,
         pools: OldNew<&Pool>,
@@ -74,7 +74,7 @@ impl Suggester<'_> {
         Some(number)
     }
 
-    /// Whether no version of the type at a node uses or reserves a name.
+    /// Whether `name` is unused and unreserved in every version of the type at `node`.
     pub(super) fn is_free_name(
         &mut self,
         pools: OldNew<&Pool>,
@@ -85,7 +85,8 @@ impl Suggester<'_> {
             .is_some_and(|taken| !taken.names.contains(name))
     }
 
-    /// Returns what is taken in the type of the member at a node, unless that can be extended.
+    /// Returns the numbers and names taken in the type at `node`, or `None` if the type is
+    /// extensible.
     fn taken_at(&mut self, pools: OldNew<&Pool>, node: NodePair) -> Option<&mut TakenInType> {
         let sides = pools.zip(node.positions());
         let owners = sides.map(|(pool, element)| owner_name(pool, element?));
@@ -102,14 +103,14 @@ impl Suggester<'_> {
     }
 }
 
-/// The numbers and names that a new member of one type cannot have.
+/// The numbers and names that are unavailable to new members of a type.
 #[derive(Default)]
 struct TakenInType {
     /// The highest number that is used, reserved or suggested.
     highest_number: i32,
     /// The names that are used or reserved.
     names: HashSet<String>,
-    /// The numbers that were suggested, by the names of the members.
+    /// The numbers suggested so far, keyed by member name.
     suggested_numbers: HashMap<String, i32>,
 }
 
@@ -132,7 +133,8 @@ impl TakenInType {
     }
 }
 
-/// Returns the name of the type that an element is or belongs to, unless it can be extended.
+/// Returns the name of a type, or of a member's enclosing type. Returns `None` for extensible
+/// messages.
 fn owner_name(pool: &Pool, element: ElementId) -> Option<&Arc<str>> {
     match element {
         ElementId::Field(id, ..) | ElementId::Message(id) if !pool[id].extensible => {
@@ -158,7 +160,7 @@ fn versions_by_name(compared: &[Arc<Pool>], remembered: &[Earlier]) -> VersionsB
             }
         }
     }
-    // Git follows a type through moves, so it may have another name there.
+    // The history search follows moves, so an earlier version may use a different name.
     for earlier in remembered {
         for (address, target) in &earlier.types {
             add(&address.name, &earlier.pool, *target);

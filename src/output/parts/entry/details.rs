@@ -1,5 +1,5 @@
-//! What there is to say about a finding besides its message: what it does to values, and which
-//! versions, messages and methods it affects.
+//! The details shown below a finding's message: its impact on values, and the affected versions,
+//! messages and methods.
 
 use itertools::Itertools;
 
@@ -8,10 +8,10 @@ use crate::model::{Finding, Profile, SubjectResult, UsedBy};
 use crate::output::parts::words::{self, Detail};
 use crate::wording;
 
-/// How many of the older versions that a finding affects are named.
+/// The maximum number of older affected versions listed by name.
 const MAX_NAMED_VERSIONS: usize = 3;
 
-/// Returns the details of a finding, except its help, in the order in which they are shown.
+/// Returns a finding's details in display order, excluding the help.
 pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
     let mut details = Vec::new();
 
@@ -24,7 +24,7 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     let profile = subject.map_or(Profile::default(), |subject| subject.profile);
     details.extend(impact::describe(finding, profile));
     if let Some(reasons) = registry_reasons(finding) {
-        details.push(Detail::new("registry", format!("refused as {reasons}")));
+        details.push(Detail::new("registry", format!("rejected as {reasons}")));
     }
 
     if let Some(versions) = list_older_versions(finding) {
@@ -37,7 +37,7 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
         details.push(Detail::new("methods", methods));
     }
 
-    // The broker's path starts at a root message, and names the component itself.
+    // The broker's path requires a root message, and already includes the component.
     if subject.is_some_and(|subject| subject.root.is_some())
         && let Some(path) = broker_path(finding)
     {
@@ -48,7 +48,7 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     details
 }
 
-/// Lists a registry's names for what it rejects. Returns `None` if there are none.
+/// Lists the registry's reason codes, if any.
 pub(super) fn registry_reasons(finding: &Finding) -> Option<String> {
     if finding.registry_reasons.is_empty() {
         return None;
@@ -56,8 +56,8 @@ pub(super) fn registry_reasons(finding: &Finding) -> Option<String> {
     Some(wording::join_with_and(&finding.registry_reasons))
 }
 
-/// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,
-/// v7.proto and 6 other versions`. Returns `None` if there are none.
+/// Lists the affected versions other than the newest, if any: `v9.proto, v8.proto, v7.proto and 6
+/// other versions`.
 fn list_older_versions(finding: &Finding) -> Option<String> {
     let newest = finding.newest().existing.as_ref();
     let older: Vec<_> = finding
@@ -79,15 +79,14 @@ fn list_older_versions(finding: &Finding) -> Option<String> {
     Some(words::abridged_list(names, older.len(), "version"))
 }
 
-/// Lists the messages or methods that use a declaration, in at most `max_items` items. Returns
-/// `None` if there are none.
+/// Returns an abridged list of the messages or methods that use a declaration, if any.
 fn list_users(users: Option<&UsedBy>) -> Option<String> {
     let users = users?;
     if users.count == 0 {
         return None;
     }
 
-    // If not all names fit, `5 other messages` counts as an item of the list, too.
+    // If the names do not all fit, reserve one item for the trailing `5 other messages`.
     let max_items = users.kind.max_shown();
     let limit = if users.count > max_items {
         max_items - 1
@@ -98,8 +97,8 @@ fn list_users(users: Option<&UsedBy>) -> Option<String> {
     Some(words::abridged_list(names, users.count, users.kind.noun()))
 }
 
-/// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
-/// `None` if the broker is not asked, accepts the change, or logs no path.
+/// Returns the path to search for in the broker's log: `shop.Order.id, field 1 (key)`. Returns
+/// `None` unless the broker rejects the change and logs a path.
 fn broker_path(finding: &Finding) -> Option<String> {
     let facts = &finding.occurrences.first()?.facts;
 

@@ -1,5 +1,4 @@
-//! Lists a finding only once if several results have it, as two root messages do that use the same
-//! edited type.
+//! Deduplicates findings across results, such as when two root messages use the same edited type.
 
 use foldhash::HashMap;
 
@@ -8,13 +7,11 @@ use super::{Entry, run_findings};
 use crate::model::{Direction, Finding, Location, Origin};
 use crate::output::parts::view::ReportView;
 
-/// Returns all findings of a report, most serious first, without repeating a finding that
-/// several results have.
+/// Returns the deduplicated findings of a report, most severe first.
 ///
-/// Such a finding is taken from the result in which it has the most occurrences, that is, affects
-/// the most versions. In a tie, the earlier result wins.
+/// Among duplicates, the finding with the most occurrences wins. Ties go to the earlier result.
 pub fn distinct_findings(report: ReportView<'_>) -> Vec<Entry<'_>> {
-    // Collect all findings, and remember the best result to take each one from.
+    // Collect all findings, tracking the best result for each.
     let mut candidates = Vec::new();
     let mut best_results: HashMap<FindingIdentity<'_>, ResultChoice> = HashMap::default();
     for (result_index, result) in report.results().enumerate() {
@@ -45,7 +42,7 @@ pub fn distinct_findings(report: ReportView<'_>) -> Vec<Entry<'_>> {
     entries
 }
 
-/// What the findings of two results must have in common to be shown only once.
+/// Key for deduplicating findings across results.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct FindingIdentity<'a> {
     severity: Severity,
@@ -76,11 +73,11 @@ impl<'a> FindingIdentity<'a> {
     }
 }
 
-/// A result from which a finding could be taken.
+/// A candidate result for a duplicated finding.
 #[derive(Clone, Copy)]
 struct ResultChoice {
     result_index: usize,
-    /// How many occurrences the finding has in that result.
+    /// The number of occurrences of the finding in this result.
     occurrences: usize,
 }
 

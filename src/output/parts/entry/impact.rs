@@ -1,4 +1,4 @@
-//! Says what a finding does to values, in words and, where possible, with an example.
+//! Describes a finding's impact on values, with an example where possible.
 
 use std::cmp::Reverse;
 
@@ -16,7 +16,7 @@ pub fn is_policy(finding: &Finding) -> bool {
     is_error && finding.rule.levels == Levels::Break && finding.affects_no_value()
 }
 
-/// Says what a finding does to values, usually once for each direction in which they are affected.
+/// Describes a finding's impact on values, usually with one line per affected direction.
 ///
 /// ```text
 /// lost: {"id": "abc"} written on main reads as {} here
@@ -49,8 +49,7 @@ pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
         .collect()
 }
 
-/// Describes the worst thing that a finding does to values in one direction. If several existing
-/// versions are affected equally, the newest one is described.
+/// Describes the worst impact in one direction, preferring the newest version on a tie.
 ///
 /// Returns `None` if no value is known to be affected in that direction.
 fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail> {
@@ -68,7 +67,7 @@ fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail>
     Some(Detail::new(impact.into(), text))
 }
 
-/// Says what a reader gets from a writer, with an example if one can be made.
+/// Describes how the reader decodes the writer's data, with an example if one can be generated.
 fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impact) -> String {
     // `writer` and `reader` are phrases that name a version, such as `on main` and `here`.
     let WriterReader { writer, reader } =

@@ -1,4 +1,5 @@
-//! Gives findings, input errors and notes one shape, for the formats that list them side by side.
+//! A common representation of findings, input errors and notes, for formats that list them
+//! together.
 
 mod severity;
 mod impact;
@@ -18,23 +19,22 @@ use crate::model::{Finding, InputError, Location, Origin};
 use crate::output::parts::view::{ReportView, ResultView};
 use crate::vfs::RepoPaths;
 
-/// One thing to report: a finding, an input error or a note.
+/// A finding, input error or note.
 #[derive(Clone, Copy)]
 pub struct Entry<'a> {
     pub severity: Severity,
     pub message: &'a str,
     pub help: Option<&'a str>,
-    /// The proposed schema, or the input with an error. Notices have none, and a run-level finding
-    /// has the file that it is about.
+    /// The proposed schema, the invalid input, or the file of a run-level finding. `None` for
+    /// notes.
     pub input: Option<&'a Origin>,
-    /// The position in the input or, if a file was deleted, in its old version.
+    /// The location in the input, or in the old version of a deleted file.
     pub location: Option<&'a Location>,
     pub source: EntrySource<'a>,
     /// Other findings about the same edit, which are shown as part of this entry.
     related: &'a [Entry<'a>],
 }
 
-/// What an entry was made from.
 #[derive(Clone, Copy)]
 pub enum EntrySource<'a> {
     /// A finding and its result. A run-level finding has no result.
@@ -44,7 +44,7 @@ pub enum EntrySource<'a> {
 }
 
 impl<'a> Entry<'a> {
-    /// Makes the entry for one of the findings of `result`, or for a run-level finding.
+    /// Creates the entry for a finding. `result` is `None` for run-level findings.
     pub fn from_finding(result: Option<ResultView<'a>>, finding: &'a Finding) -> Self {
         let severity = Severity::from_finding(finding);
         let newest = finding.newest();
@@ -62,8 +62,8 @@ impl<'a> Entry<'a> {
 
         let location = match &finding.location {
             Some(location) => Some(location),
-            // If whole files were compared, rather than one root message, a finding without a
-            // location is in a file that was deleted. Point at the old version of that file.
+            // When whole files are compared, a missing location means that the file was deleted.
+            // Point to its old version instead.
             None if subject.is_none_or(|subject| subject.root.is_none()) => {
                 newest.location.as_ref()
             }
@@ -81,7 +81,6 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Makes the entry for an input that cannot be checked.
     pub fn from_error(error: &'a InputError) -> Self {
         Self {
             severity: Severity::Invalid,
@@ -94,7 +93,6 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Makes the entry for a note about the run.
     pub fn from_note(message: &'a str) -> Self {
         Self {
             severity: Severity::Note,
@@ -107,7 +105,6 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the finding, or `None` for an error or a note.
     pub fn finding(&self) -> Option<&'a Finding> {
         match self.source {
             EntrySource::Finding(_, finding) => Some(finding),
@@ -115,17 +112,17 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns whether this is a finding that the timeline of an audit lists.
+    /// Whether this is a finding listed in an audit timeline.
     pub fn is_in_timeline(&self) -> bool {
         matches!(self.source, EntrySource::Finding(Some(result), _) if result.matrix().is_some())
     }
 
-    /// Returns the reason for which the finding is accepted, or `None` if it is not.
+    /// Returns `accepted in FILE: REASON` or `accepted: REASON` if the finding is accepted.
     pub fn accepted_reason(&self) -> Option<String> {
-        self.finding()?.accepted().map(ToString::to_string)
+        Some(self.finding()?.accepted()?.describe())
     }
 
-    /// Returns the id of the rule, the kind of error as JSON names it, or `note`.
+    /// Returns the rule id, the error kind as it appears in JSON, or `note`.
     pub fn id(&self) -> String {
         match self.source {
             EntrySource::Finding(_, finding) => finding.rule.id.to_owned(),
@@ -137,7 +134,8 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns what precedes the message in text: `error[TYPE_CHANGED]`, or `error` without a rule.
+    /// Returns the message prefix in text output: `error[TYPE_CHANGED]`, or just `error` if there
+    /// is no rule.
     pub fn heading(&self) -> String {
         let word = self.severity.word();
         match self.finding() {
@@ -155,7 +153,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the file that the location is in or, without a location, the input.
+    /// Returns the location's file, falling back to the input.
     pub fn file(&self) -> Option<&'a Origin> {
         match self.location {
             Some(location) => Some(&location.file),
@@ -163,7 +161,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the position or, without one, the name of the input. A note has neither.
+    /// Returns the position, falling back to the input name. Returns `None` for notes.
     pub fn position_or_input(&self) -> Option<String> {
         match self.location {
             Some(location) => Some(words::position(location)),
@@ -171,10 +169,10 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the path of the file that a code host should annotate, from the top of the
-    /// repository. For a deleted file, it is the old path.
+    /// Returns the path for a code host to annotate, relative to the repository root. Deleted files
+    /// use their old path.
     ///
-    /// Returns `None` if there is no such file, as for a schema from a registry.
+    /// Returns `None` if there is no file to annotate, as with a schema from a registry.
     pub fn annotated_path(&self, paths: &RepoPaths) -> Option<String> {
         let file = self.file()?;
         let can_be_annotated = is_checked_out(file) || self.is_in_deleted_file();
@@ -184,8 +182,8 @@ impl<'a> Entry<'a> {
         paths.path(file).filter(|path| !path.is_empty())
     }
 
-    /// Returns the range to annotate in the file at [`Self::annotated_path`], or `None` if the
-    /// code host has no such lines.
+    /// Returns the range to annotate in [`Self::annotated_path`], or `None` if the code host cannot
+    /// display those lines.
     pub fn annotated_range(&self) -> Option<&'a Location> {
         if self.is_in_deleted_file() {
             return None;
@@ -194,19 +192,18 @@ impl<'a> Entry<'a> {
             .filter(|location| is_checked_out(&location.file))
     }
 
-    /// Returns whether the location is in the old version, because the new one lacks the file.
+    /// Whether the location refers to the old version of a deleted file.
     pub fn is_in_deleted_file(&self) -> bool {
         let Some(finding) = self.finding() else {
             return false;
         };
-        // The entry then has a location although its finding has none.
+        // This is the only case in which the entry has a location but its finding does not.
         finding.location.is_none() && self.location.is_some()
     }
 
-    /// Returns what there is to say besides the message and the locations, such as the effect on
-    /// values and the help.
+    /// Returns the details that follow the message and locations, such as the impact and help.
     ///
-    /// This is slow, because it builds example values that show the effect.
+    /// This is expensive, because it generates example values.
     pub fn details(&self) -> Vec<Detail> {
         let mut details = match self.source {
             EntrySource::Finding(result, finding) => {
@@ -233,10 +230,10 @@ impl<'a> Entry<'a> {
             .unwrap_or_default()
     }
 
-    /// Returns the message, followed by those of these details that the finding has:
+    /// Returns the message, followed by whichever of these details apply:
     ///
     /// ```text
-    /// MESSAGE: DIFFERENCE (in the key) (registry: NAME) (REASON FOR ACCEPTING IT)
+    /// MESSAGE: DIFFERENCE (in the key) (registry: NAME) (accepted in FILE: REASON)
     /// ```
     pub fn sentence(&self) -> String {
         let mut sentence = self.message.to_owned();
@@ -253,7 +250,11 @@ impl<'a> Entry<'a> {
         if let Some(reasons) = registry_reasons(finding) {
             sentence = format!("{sentence} (registry: {reasons})");
         }
-        if let Some(reason) = finding.accepted() {
+        if let Some(acceptance) = finding.accepted() {
+            let reason = match acceptance.file {
+                Some(_) => acceptance.describe(),
+                None => acceptance.reason.clone(),
+            };
             sentence = format!("{sentence} ({reason})");
         }
         sentence
@@ -281,11 +282,11 @@ impl<'a> Entry<'a> {
         lines
     }
 
-    /// Returns a position that must be given in words, because the annotation of a code host does
-    /// not point at it.
+    /// Returns a position to include in the text because the code host's annotation does not show
+    /// it.
     ///
-    /// For a finding, that is its position in the existing version. For an error, it is the error's
-    /// own position, if the code host cannot show that line.
+    /// For a finding, this is its position in the existing version. For an error, it is the error's
+    /// own position, if that line cannot be annotated.
     fn unannotated_position(&self) -> Option<Detail> {
         match self.source {
             EntrySource::Finding(_, finding) => {
@@ -300,7 +301,6 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Returns the findings of one result.
 pub fn findings(result: ResultView<'_>) -> impl Iterator<Item = Entry<'_>> {
     result
         .subject()
@@ -315,7 +315,7 @@ pub fn run_findings(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
     findings.map(|finding| Entry::from_finding(None, finding))
 }
 
-/// Returns the findings of each result, including duplicates, and then the run-level findings.
+/// Returns the findings of all results, including duplicates, followed by the run-level findings.
 pub fn all_findings(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
     report
         .results()
@@ -323,23 +323,21 @@ pub fn all_findings(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
         .chain(run_findings(report))
 }
 
-/// Returns the input errors of a run, each once. Those that belong to no result come first.
+/// Returns the deduplicated input errors, run-level errors first.
 pub fn errors(report: ReportView<'_>) -> impl Iterator<Item = Entry<'_>> {
     report.all_errors().map(Entry::from_error)
 }
 
-/// Returns whether a run has any input error.
 pub fn has_errors(report: ReportView<'_>) -> bool {
     errors(report).next().is_some()
 }
 
-/// Returns an entry for each note.
 pub fn notes(notes: &[String]) -> impl Iterator<Item = Entry<'_>> {
     notes.iter().map(|note| Entry::from_note(note))
 }
 
-/// Returns whether a file is in the work tree or staged, so that an editor or a code host shows the
-/// same lines under its path. A file in an old commit, for example, is not.
+/// Whether a file is in the working tree or index, so that its line numbers are valid in an editor
+/// or on a code host.
 pub fn is_checked_out(file: &Origin) -> bool {
     matches!(file, Origin::Path(_) | Origin::Staged(_))
 }

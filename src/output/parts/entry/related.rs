@@ -9,7 +9,7 @@ use crate::output::parts::view::ResultView;
 use crate::output::parts::words::Detail;
 use crate::wording;
 
-/// A reason to show a finding together with another one.
+/// A reason to group two findings.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Relation<'a> {
     SameDeclaration(&'a str, Option<&'a Origin>),
@@ -17,7 +17,7 @@ enum Relation<'a> {
     InRemovedPackage(&'a str),
 }
 
-/// The most serious finding about an edit, and the others.
+/// The most severe finding for an edit, along with its related findings.
 pub struct EditGroup<'a> {
     main: Entry<'a>,
     related: Vec<Entry<'a>>,
@@ -64,7 +64,7 @@ fn is_about_reading(entry: &Entry<'_>) -> bool {
         .is_some_and(|finding| finding.rule.levels.is_about_reading())
 }
 
-/// Returns the relations by which other findings can join an entry.
+/// Returns the keys under which other findings can join this entry's group.
 fn relations<'a>(entry: &Entry<'a>) -> Vec<Relation<'a>> {
     let (
         Severity::Error | Severity::Warning,
@@ -96,8 +96,8 @@ fn relations<'a>(entry: &Entry<'a>) -> Vec<Relation<'a>> {
     relations
 }
 
-/// Returns the relations by which an entry can join another one. Each removed method and service
-/// keeps its own entry.
+/// Returns the keys under which this entry can join another group. Removed methods and services
+/// keep their own entries.
 fn followed<'a>(entry: &Entry<'a>) -> impl Iterator<Item = Relation<'a>> {
     let stands_alone = is_about_reading(entry);
     relations(entry)

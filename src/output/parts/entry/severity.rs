@@ -1,9 +1,9 @@
-//! How serious an entry is, and which word, level and color say so.
+//! Entry severities and their labels, levels and colors.
 
 use crate::model::{Finding, Level, Status};
 use crate::output::parts::printer::{Color, Verbosity};
 
-/// How serious an entry is. The most serious one sorts first.
+/// The severity of an entry, ordered from most to least severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
     /// An input that cannot be checked.
@@ -14,7 +14,7 @@ pub enum Severity {
     Undecided,
     /// A finding that is shown, but does not fail the check.
     Warning,
-    /// A finding that the settings accept, whatever its level.
+    /// An accepted finding of any level.
     Accepted,
     /// A compatible change.
     Info,
@@ -23,7 +23,6 @@ pub enum Severity {
 }
 
 impl Severity {
-    /// Derives the severity of a finding from its status and its level.
     pub fn from_finding(finding: &Finding) -> Self {
         match (&finding.status, finding.level) {
             (Status::Accepted(_), _) => Self::Accepted,
@@ -34,8 +33,8 @@ impl Severity {
         }
     }
 
-    /// Returns the level in formats that have only errors, warnings and infos. The check fails
-    /// exactly if there is an error.
+    /// Returns the level for formats that support only error, warning and info. The check fails if
+    /// and only if there is an error.
     pub fn level(self) -> Level {
         match self {
             Self::Invalid | Self::Error | Self::Undecided => Level::Error,
@@ -44,7 +43,7 @@ impl Severity {
         }
     }
 
-    /// Returns whether text with this verbosity shows such an entry.
+    /// Whether entries of this severity are shown at `verbosity`.
     pub fn is_shown(self, verbosity: Verbosity) -> bool {
         match verbosity {
             Verbosity::Quiet => self.level() == Level::Error,
@@ -53,7 +52,7 @@ impl Severity {
         }
     }
 
-    /// Returns the word that starts an entry in text.
+    /// Returns the label used in text output.
     pub fn word(self) -> &'static str {
         match self {
             Self::Invalid | Self::Error => "error",
@@ -65,7 +64,6 @@ impl Severity {
         }
     }
 
-    /// Returns the color of [`Self::word`].
     pub fn color(self) -> Color {
         match self {
             Self::Invalid | Self::Error => Color::Red,

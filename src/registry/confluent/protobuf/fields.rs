@@ -1,30 +1,29 @@
-//! Fields with their types and labels, as the registry sees them.
+//! The registry's view of field types and labels.
 
 use crate::lang::protobuf::descriptor::Kind;
 use crate::lang::protobuf::descriptor::features::PROTO3;
 use crate::lang::protobuf::schema::{Field, Message, MessageId, Pool, Target};
 use crate::wording::simple_name;
 
-/// The enums that the registry has built in. Our copy of a schema may lack the files that declare
-/// them, and any other type from a missing import is taken for a message.
+/// Enums built into the registry. Their files may be unavailable to us, and any other type from a
+/// missing import is assumed to be a message.
 const BUILT_IN_ENUMS: [&str; 3] = [
     "google.type.CalendarPeriod",
     "google.type.DayOfWeek",
     "google.type.Month",
 ];
 
-/// What the registry knows about the type of a field.
+/// A field type as the registry sees it.
 #[derive(Clone, Copy)]
 pub(super) enum RegistryType {
     /// A scalar or an enum.
     Scalar(ScalarFamily),
-    /// A message.
     Message(MessageId),
-    /// A map, with the message for its entries.
+    /// A map, with its entry message.
     Map(MessageId),
 }
 
-/// The scalar types that may replace each other, even if that loses values.
+/// A group of scalar types that the registry treats as interchangeable, even if values are lost.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ScalarFamily {
     /// `int32`, `int64`, `uint32`, `uint64`, `bool` and all enums.
@@ -61,16 +60,16 @@ impl RegistryType {
         })
     }
 
-    /// Whether it is a number, a bool or an enum.
+    /// Whether this is a number, bool or enum.
     pub(super) fn is_numeric(self) -> bool {
         matches!(self, Self::Scalar(family) if family != ScalarFamily::Bytes)
     }
 }
 
-/// Returns the name of a message with those around it, but without its package.
+/// Returns a message's name relative to its package.
 pub(super) fn name_in_package(pool: &Pool, id: MessageId) -> &str {
     let message = &pool[id];
-    // Nothing shows where the package of a type from a missing import ends.
+    // For a type from a missing import, there is no way to tell where the package ends.
     if pool.is_unknown(id) {
         return simple_name(&message.name);
     }
@@ -80,7 +79,7 @@ pub(super) fn name_in_package(pool: &Pool, id: MessageId) -> &str {
     rest.trim_start_matches('.')
 }
 
-/// Returns the label that a field of this message has in the source, if it has one.
+/// Returns the field's label as written in the source, if any.
 pub(super) fn written_label(pool: &Pool, message: &Message, field: &Field) -> Option<&'static str> {
     if field.is_map || message.map_entry {
         return None;
@@ -99,7 +98,7 @@ pub(super) fn written_label(pool: &Pool, message: &Message, field: &Field) -> Op
     if is_optional { Some("optional") } else { None }
 }
 
-/// Returns the field with a number, unless it is a group.
+/// Looks up a field by number, ignoring groups.
 pub(super) fn visible_field(message: &Message, number: i32) -> Option<&Field> {
     let field = message.field(number);
     field.filter(|field| field.kind != Kind::Group)

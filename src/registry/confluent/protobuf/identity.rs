@@ -1,4 +1,5 @@
-//! Whether the registry takes two files for the same schema. It does not check one that it has.
+//! Decides whether the registry considers two files the same schema. Already registered schemas are
+//! not checked.
 
 use std::sync::Arc;
 
@@ -10,14 +11,14 @@ use crate::lang::protobuf::schema::{FileId, Pool};
 use crate::lang::protobuf::{Diff, FileSet, Matching, PackageHistory, syntax};
 use crate::model::OldNew;
 
-/// Stands for the tokens of a source and of all that it imports.
+/// A hash of the tokens of a source file and its transitive imports.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct SourceDigest([u8; 32]);
 
-/// Returns the digest of each own file that is a source. Two files have the same one if they and
-/// their imports only differ in layout and comments.
+/// Returns the digest of each source file in the input. Files have the same digest if they and
+/// their imports differ only in formatting and comments.
 ///
-/// This is for the versions that a team has written itself. It is cheap for thousands of files.
+/// This is meant for user-written versions, and is cheap even for thousands of files.
 pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
     let pool = files.pool();
     let mut by_name: HashMap<&Arc<str>, SourceDigest> = HashMap::default();
@@ -29,7 +30,8 @@ pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
             continue;
         };
         let mut hasher = Sha256::new();
-        // In a directory, each name is another subject. A single file may have any name.
+        // In a directory, each file is a separate subject. The name of a single-file input is
+        // irrelevant.
         if files.is_tree {
             hasher.update(pool[id].name.as_bytes());
         }
@@ -52,10 +54,10 @@ pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
     own_digests
 }
 
-/// Whether a file equals what a live registry has.
+/// Whether a file equals the version stored in a live registry.
 ///
-/// The registry prints a schema in its own way, so the tokens may differ although the declarations
-/// do not. It keeps the order of messages and of fields, but moves the oneofs.
+/// The registry reformats schemas, so equal declarations can have different tokens. It preserves
+/// the order of messages and fields, but moves oneofs.
 pub fn are_same(files: OldNew<&FileSet>) -> bool {
     if !files.old.broken().is_empty() || !files.new.broken().is_empty() {
         return false;
@@ -73,15 +75,14 @@ pub fn are_same(files: OldNew<&FileSet>) -> bool {
         .all(|ids| declaration_order(pools.old, ids.old) == declaration_order(pools.new, ids.new))
 }
 
-/// The order of the fields of a message.
 #[derive(PartialEq)]
 struct FieldOrder<'p> {
     message: &'p str,
-    /// The numbers of the fields outside of oneofs, as they follow each other.
+    /// The numbers of the fields outside oneofs, in declaration order.
     numbers: Vec<i32>,
 }
 
-/// Returns the messages in a file, as they follow each other.
+/// Returns a file's messages and their fields in declaration order.
 fn declaration_order(pool: &Pool, file: FileId) -> Vec<FieldOrder<'_>> {
     let mut order = Vec::new();
     for message in pool.messages_of(file).map(|id| &pool[id]) {

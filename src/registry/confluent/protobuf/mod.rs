@@ -1,9 +1,9 @@
-//! What the registry rejects in Protobuf.
+//! The registry's Protobuf rules.
 //!
-//! A subject is one file. Start at `walk`, which compares two versions of it. `scopes` and `fields`
-//! show declarations as the registry sees them, and `reason` has the names and the words for what
-//! it finds. `path` finds the declarations that a live registry names, and `identity` tells whether
-//! it has a file already.
+//! Each subject is a single file. Start at `walk`, which compares two versions of a subject.
+//! `scopes` and `fields` model the registry's view of declarations, and `reason` defines the
+//! rejection reasons and their messages. `path` resolves paths reported by a live registry, and
+//! `identity` detects files that are already registered.
 
 mod reason;
 mod scopes;
@@ -24,7 +24,7 @@ use crate::lang::protobuf::{FileSet, ProtobufViolation};
 use crate::model::{Change, Direction, FileViolation, OldNew, Property, WriterReader};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Returns what the registry rejects in each direction, if each pair of files is two versions of
+/// Returns the registry's rejections in both directions. Each pair in `subjects` is two versions of
 /// one subject.
 pub fn rejections(pools: OldNew<&Pool>, subjects: &[OldNew<FileId>]) -> Vec<ProtobufViolation> {
     let scopes = pools.map(MessageScopes::new);
@@ -40,8 +40,8 @@ pub fn rejections(pools: OldNew<&Pool>, subjects: &[OldNew<FileId>]) -> Vec<Prot
     violations
 }
 
-/// Returns a violation for each of the `uploaded` files that the registry cannot parse, because it
-/// is written in Editions.
+/// Returns a violation for each `uploaded` file that uses Editions, which the registry cannot
+/// parse.
 pub fn invalid_files(
     proposed: &FileSet,
     uploaded: impl Iterator<Item = FileId>,
@@ -51,7 +51,7 @@ pub fn invalid_files(
     let mut violations = Vec::new();
     for id in uploaded.filter(|&id| pool[id].edition >= EDITION_2023) {
         let description = describe_invalid(
-            "it does not know Editions",
+            "it does not support Editions",
             "write the file in proto3 or proto2",
         );
         let mut violation =

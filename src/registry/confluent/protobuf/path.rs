@@ -1,4 +1,4 @@
-//! Finds the declaration that a live registry names with a path such as `#/Order/pay/4`.
+//! Resolves paths from a live registry, such as `#/Order/pay/4`, to declarations.
 
 use super::scopes::MessageScopes;
 use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
@@ -8,8 +8,8 @@ use crate::registry::confluent::answer::LiveReason;
 use crate::registry::confluent::words::describe_live;
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Makes a violation about the declaration that a reason names, in two versions of the subject.
-/// Returns `None` if it has no path, or neither version has that declaration.
+/// Creates a violation for the declaration at `reason.path`. Returns `None` if there is no path, or
+/// it does not resolve in either version.
 pub fn violation_at_path(
     reason: &LiveReason,
     pools: OldNew<&Pool>,
@@ -26,7 +26,7 @@ pub fn violation_at_path(
         return None;
     }
 
-    // Which property the registry objects to is not known, so its name for the reason stands in.
+    // We don't know which property was rejected, so use the reason's name instead.
     let property = Property::option(reason.name.as_deref().unwrap_or("refusal"));
     let sides = pools.zip(node.declarations);
     let values = sides.map(|(pool, declaration)| Some(summary(pool, declaration?)));
@@ -38,17 +38,17 @@ pub fn violation_at_path(
         pools,
         node,
         changes,
-        move |context| describe_live(&format!("the edit of `{}`", context.element), &why),
+        move |context| describe_live(&format!("the change to `{}`", context.element), &why),
     );
     Some(violation.rejected_as(reason.name.as_deref()))
 }
 
-/// How far a path leads in one version.
+/// The result of resolving a path in one version.
 #[derive(Clone, Copy)]
 struct PathEnd {
-    /// The declaration at its end, if the version has that.
+    /// The declaration, if the whole path resolved.
     declaration: Option<ElementId>,
-    /// If not, the last one on the way there.
+    /// Otherwise, the deepest declaration that did resolve.
     container: Option<ElementId>,
 }
 
@@ -74,7 +74,7 @@ fn follow_path(path: &str, pool: &Pool, file: FileId) -> PathEnd {
     }
 }
 
-/// Finds a field by its number, or a oneof by its name, in a message or a oneof.
+/// Looks up a field by number or a oneof by name, within a message or oneof.
 fn member(pool: &Pool, owner: ElementId, step: &str) -> Option<ElementId> {
     let id = pool.owner(owner).message()?;
     if let Ok(number) = step.parse() {
@@ -88,8 +88,7 @@ fn member(pool: &Pool, owner: ElementId, step: &str) -> Option<ElementId> {
     Some(ElementId::Oneof(id, to_u32(index)))
 }
 
-/// Returns what a declaration is like, so that accepting one rejection does not accept another
-/// edit.
+/// Summarizes a declaration, so that accepting one rejection does not also accept a different edit.
 fn summary(pool: &Pool, declaration: ElementId) -> String {
     if let ElementId::Oneof(id, index) = declaration {
         let oneof = &pool[id].oneofs[index as usize];

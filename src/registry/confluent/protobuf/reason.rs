@@ -1,38 +1,37 @@
-//! The edits of a `.proto` file that the registry rejects: its names for them, and our words.
+//! The registry's reasons for rejecting a `.proto` edit, and our messages for them.
 
 use crate::model::{Change, Description, Direction, OldNew};
 use crate::registry::confluent::words::describe_edit;
 
-/// Why the registry rejects an edit. Each variant is named as the registry does it.
+/// Why the registry rejects an edit. Variants use the registry's names.
 ///
-/// The names fit the direction BACKWARD. For FORWARD, the registry exchanges the versions, so that
-/// a new message counts as a removed one.
+/// The names assume BACKWARD. For FORWARD, the registry swaps the versions, so an added message is
+/// reported as removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub(super) enum ConfluentReason {
-    /// The file has another package.
     PackageChanged,
-    /// The file lacks a message, whether that was used or not.
+    /// Applies even if the message was unused.
     MessageRemoved,
-    /// A field changes between scalar, message and map.
+    /// A field changed between scalar, message and map.
     FieldKindChanged,
-    /// A scalar leaves its family.
+    /// A scalar changed to a type in a different family.
     FieldScalarKindChanged,
-    /// The message type of a field has another name.
+    /// A field's message type has a different name.
     FieldNamedTypeChanged,
-    /// A number, a bool or an enum has another written label.
+    /// The explicit label of a number, bool or enum field changed.
     FieldNumericLabelChanged,
     RequiredFieldAdded,
     RequiredFieldRemoved,
-    /// A oneof that keeps its name loses a number.
+    /// A field number was removed from a oneof that kept its name.
     OneofFieldRemoved,
     MultipleFieldsMovedToOneof,
-    /// A field joins one that was in a oneof before.
+    /// A field moved into a oneof alongside a field that was already in a oneof.
     FieldMovedToExistingOneof,
 }
 
 impl ConfluentReason {
-    /// Puts the rejection of a `change` to an `element` into words.
+    /// Describes the rejection of `change` to `element`.
     pub(super) fn describe(
         self,
         element: &str,
@@ -46,16 +45,18 @@ impl ConfluentReason {
         match (self, direction) {
             (Self::PackageChanged, _) => describe_edit(
                 &format!("the package changed from `{old}` to `{new}`"),
-                "keep the package, or use a new subject",
-            ),
+                "keep the package",
+            )
+            .or("use a new subject"),
             (Self::MessageRemoved, Backward) => describe_edit(
-                &format!("message `{element}` is gone from its file"),
-                "keep the message where it is and under its name, even if nothing uses it",
+                &format!("message `{element}` was removed from its file"),
+                "keep the message's name and location, even if it is unused",
             ),
             (Self::MessageRemoved, Forward) => describe_edit(
-                &format!("the strategy includes FORWARD, and message `{element}` is new"),
-                "declare the message in a new file that this one imports, or use BACKWARD",
-            ),
+                &format!("message `{element}` was added under a strategy that includes FORWARD"),
+                "declare the message in a new file and import it",
+            )
+            .or("use BACKWARD"),
             (
                 Self::FieldKindChanged
                 | Self::FieldScalarKindChanged
@@ -69,24 +70,25 @@ impl ConfluentReason {
             .label_values(values),
             (Self::RequiredFieldAdded, Backward) | (Self::RequiredFieldRemoved, Forward) => {
                 describe_edit(
-                    &format!("`{element}` is a required field now"),
+                    &format!("`{element}` is now a required field"),
                     "do not make it required",
                 )
             }
             (Self::RequiredFieldRemoved, Backward) | (Self::RequiredFieldAdded, Forward) => {
                 describe_edit(
-                    &format!("the required field `{element}` is gone"),
+                    &format!("required field `{element}` was removed"),
                     "keep the field as it was",
                 )
             }
             (Self::OneofFieldRemoved, Backward) => describe_edit(
-                &format!("a oneof loses the number of `{element}`"),
-                "keep the field in the oneof and with its number; reserving that does not help",
+                &format!("the field number of `{element}` was removed from its oneof"),
+                "keep the field and its number in the oneof; reserving the number does not help",
             ),
             (Self::OneofFieldRemoved, Forward) => describe_edit(
-                &format!("the strategy includes FORWARD, and a oneof gains `{element}`"),
-                "keep the oneof as it was, or use BACKWARD",
-            ),
+                &format!("`{element}` joined a oneof under a strategy that includes FORWARD"),
+                "keep the oneof as it was",
+            )
+            .or("use BACKWARD"),
             (Self::MultipleFieldsMovedToOneof | Self::FieldMovedToExistingOneof, Backward) => {
                 describe_edit(
                     &format!("existing fields moved into oneof `{element}`"),

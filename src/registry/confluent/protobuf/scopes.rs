@@ -1,4 +1,4 @@
-//! The messages that the registry sees, by where they are declared.
+//! The messages visible to the registry, indexed by scope.
 
 use foldhash::{HashMap, HashSet};
 
@@ -6,7 +6,7 @@ use crate::lang::protobuf::descriptor::Kind;
 use crate::lang::protobuf::schema::{ElementId, MessageId, Pool};
 use crate::wording::simple_name;
 
-/// The messages in each file or message. Groups and the entries of maps do not count as messages.
+/// The messages declared in each file or message, excluding groups and map entries.
 pub(super) struct MessageScopes<'p> {
     pool: &'p Pool,
     by_scope: HashMap<ElementId, Vec<MessageId>>,
@@ -14,7 +14,7 @@ pub(super) struct MessageScopes<'p> {
 }
 
 impl<'p> MessageScopes<'p> {
-    /// Lists each message of a pool under the file or message that declares it.
+    /// Indexes the messages in `pool` by their enclosing file or message.
     pub(super) fn new(pool: &'p Pool) -> Self {
         let fields = pool.messages.iter().flat_map(|message| &message.fields);
         let groups: HashSet<MessageId> = fields
@@ -43,7 +43,7 @@ impl<'p> MessageScopes<'p> {
         scopes
     }
 
-    /// Returns the messages that are declared directly in a file or a message, with their names.
+    /// Returns the name and id of each message declared directly in `scope`.
     pub(super) fn messages_in(
         &self,
         scope: ElementId,
@@ -52,7 +52,7 @@ impl<'p> MessageScopes<'p> {
         ids.map(|&id| (simple_name(&self.pool[id].name), id))
     }
 
-    /// Finds one of these by its name.
+    /// Looks up a message declared directly in `scope`.
     pub(super) fn message_named(&self, scope: ElementId, name: &str) -> Option<MessageId> {
         self.by_name.get(&(scope, name)).copied()
     }

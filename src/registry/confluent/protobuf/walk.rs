@@ -1,7 +1,7 @@
-//! Compares two versions of a file as the registry does.
+//! Compares two versions of a file the way the registry does.
 //!
-//! It pairs messages by their names and nesting, fields by their numbers, and oneofs by their
-//! names. It does not look at enums, groups, extensions, options, services or what is reserved.
+//! Messages are paired by name and nesting, fields by number, and oneofs by name. Enums, groups,
+//! extensions, options, services and reservations are ignored.
 
 use foldhash::{HashMap, HashSet};
 
@@ -17,17 +17,17 @@ use crate::lang::protobuf::{NodePair, ProtobufViolation, oneof_membership, type_
 use crate::model::{Change, Direction, OldNew, Property, WriterReader, to_u32};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Limits the memory. One rejection is enough for the verdict, and a report lists fewer than these.
+/// Bounds memory usage. A single rejection decides the verdict, and reports never list this many.
 const MAX_REJECTIONS: usize = 50_000;
 
-/// Finds what is rejected in one direction.
+/// Finds the rejections in one direction.
 pub(super) struct RegistryWalk<'a> {
     pools: WriterReader<&'a Pool>,
     scopes: WriterReader<&'a MessageScopes<'a>>,
     direction: Direction,
-    /// The messages that are yet to be compared.
+    /// Message pairs waiting to be compared.
     pending: Vec<WriterReader<MessageId>>,
-    /// Those that are or were pending. Many files may use the same imported message.
+    /// Every pair queued so far. Many files can use the same imported message.
     seen: HashSet<WriterReader<MessageId>>,
     violations: Vec<ProtobufViolation>,
 }
@@ -48,10 +48,10 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares two versions of a subject, with the imported messages that their fields use.
+    /// Compares two versions of a subject, including the imported messages it uses.
     pub(super) fn compare_files(&mut self, ids: WriterReader<FileId>) {
         let files = self.pools.get(ids);
-        // Too little is known about a file with errors. These are reported instead.
+        // A file with errors can't be compared reliably. Its errors are reported instead.
         if files.writer.is_broken || files.reader.is_broken {
             return;
         }
@@ -82,14 +82,14 @@ impl<'a> RegistryWalk<'a> {
         let node = NodePair::of(ids.map(ElementId::File).versions(self.direction));
         let change = Change::new(Property::Package, packages);
         let mut violation = self.violation(ConfluentReason::PackageChanged, node, change);
-        // `PACKAGE_RENAMED` is about the new package, too, and not about each of its files.
+        // Like `PACKAGE_RENAMED`, report the new package rather than each of its files.
         if !packages.new.is_empty() {
             violation = violation.named(packages.new.to_owned());
         }
         self.violations.push(violation);
     }
 
-    /// Pairs the messages that are declared in two files or messages.
+    /// Pairs the messages declared in two versions of a file or message.
     fn compare_scopes(&mut self, scopes: WriterReader<ElementId>) {
         for (name, writer) in self.scopes.writer.messages_in(scopes.writer) {
             if let Some(reader) = self.scopes.reader.message_named(scopes.reader, name) {
@@ -117,8 +117,8 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the fields that are in no oneof. The type of one that enters or leaves a oneof is
-    /// not compared.
+    /// Compares the fields outside oneofs. Types are not compared for fields that enter or leave a
+    /// oneof.
     fn compare_plain_fields(&mut self, ids: WriterReader<MessageId>) {
         let messages = self.pools.get(ids);
 
@@ -141,7 +141,7 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the oneofs of the reader. One that only the writer has is never looked at.
+    /// Compares the reader's oneofs. Oneofs that exist only in the writer are ignored.
     fn compare_oneofs(&mut self, ids: WriterReader<MessageId>) {
         let messages = self.pools.get(ids);
         let written: HashMap<&str, &Oneof> = messages
@@ -166,7 +166,7 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Looks for the fields of a `written` oneof in the reader's oneof with this index.
+    /// Checks that each field of the writer's oneof is still in the reader's oneof at `index`.
     fn compare_oneof_members(&mut self, ids: WriterReader<MessageId>, written: &Oneof, index: u32) {
         let messages = self.pools.get(ids);
         for number in messages.writer.numbers_in(written) {
@@ -179,8 +179,8 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Rejects the field with a number, which both messages have, if it has another type. If not,
-    /// it is rejected if it is numeric and has another label.
+    /// Rejects field `number` if its type changed or, failing that, if it is numeric and its label
+    /// changed.
     fn compare_fields(&mut self, ids: WriterReader<MessageId>, number: i32) {
         let messages = self.pools.get(ids);
         let Some(fields) = messages.map(|message| message.field(number)).both() else {
@@ -203,7 +203,7 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Returns the change if two numeric fields are both written with a label, but not the same.
+    /// Returns a change if two numeric fields have different explicit labels.
     fn numeric_label_change(
         &self,
         messages: WriterReader<&Message>,
@@ -224,8 +224,8 @@ impl<'a> RegistryWalk<'a> {
         ))
     }
 
-    /// Returns why one type cannot replace the other. Messages with the same name are queued, to be
-    /// compared later.
+    /// Returns the reason two field types are incompatible, if any. Messages with the same name are
+    /// queued for comparison.
     fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<ConfluentReason> {
         let types = self
             .pools
@@ -248,8 +248,8 @@ impl<'a> RegistryWalk<'a> {
         }
     }
 
-    /// Compares the names of two messages that a field uses. If these are the same, the messages
-    /// are compared later, so that a rejection points at the edit inside them.
+    /// Compares the names of a field's message types. If they match, the messages are queued, so
+    /// that any rejection points at the edit inside them.
     fn compare_named_types(&mut self, ids: WriterReader<MessageId>) -> Option<ConfluentReason> {
         let WriterReader { writer, reader } = self.pools;
         if name_in_package(writer, ids.writer) != name_in_package(reader, ids.reader) {
@@ -264,13 +264,13 @@ impl<'a> RegistryWalk<'a> {
         None
     }
 
-    /// Compares the keys and the values of two maps. If both are rejected, the values count.
+    /// Compares the key and value types of two maps. If both are rejected, the value's reason wins.
     fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<ConfluentReason> {
         let entries = self.pools.get(ids);
 
         let mut last_reason = None;
         for (writer, reader) in entries.writer.fields.iter().zip(&entries.reader.fields) {
-            // Entries that are written by hand may contain themselves.
+            // Handwritten entries can contain themselves.
             if writer.is_map || reader.is_map {
                 continue;
             }
@@ -281,8 +281,8 @@ impl<'a> RegistryWalk<'a> {
         last_reason
     }
 
-    /// Rejects the field with a number. If both messages have it, the change is that of its oneof.
-    /// Otherwise, it is that the field was added or removed.
+    /// Rejects field `number`. This records a oneof change if the field exists in both messages,
+    /// and an addition or removal otherwise.
     fn reject_number(
         &mut self,
         reason: ConfluentReason,
@@ -307,7 +307,7 @@ impl<'a> RegistryWalk<'a> {
         self.reject(reason, node, change);
     }
 
-    /// Rejects that fields moved into the reader's oneof with this index.
+    /// Rejects moving fields into the reader's oneof at `index`.
     fn reject_move(
         &mut self,
         reason: ConfluentReason,
@@ -351,7 +351,7 @@ impl<'a> RegistryWalk<'a> {
         .in_direction(direction)
     }
 
-    /// Returns the node of a declaration that one of two files or messages may lack.
+    /// Creates a node for a declaration that can be absent from one of `owners`.
     fn node(
         &self,
         owners: WriterReader<ElementId>,
@@ -363,7 +363,7 @@ impl<'a> RegistryWalk<'a> {
         )
     }
 
-    /// Returns the field with a number, in each message that has one.
+    /// Looks up field `number` in both messages.
     fn field_ids(
         &self,
         ids: WriterReader<MessageId>,
@@ -376,7 +376,7 @@ impl<'a> RegistryWalk<'a> {
     }
 }
 
-/// Returns why the fields that moved into a oneof of the reader may not be there, if that is so.
+/// Returns the reason for rejecting the fields that moved into the reader's `oneof`, if any.
 fn rejected_move(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<ConfluentReason> {
     let mut plain_before = 0;
     let mut in_oneof_before = 0;

@@ -1,5 +1,5 @@
-//! The work of a comparison (contract, section 5). The broker rejects one that costs too much, so
-//! the numbers are part of its verdict.
+//! Work accounting (contract, section 5). The broker rejects comparisons that are too expensive, so
+//! the exact counts affect its verdict.
 
 use crate::model::Work;
 
@@ -10,23 +10,22 @@ pub(super) const BROKER_LIMIT: u64 = 100_000;
 /// is exceeded, or if there is none.
 pub(super) const HOSTILE_LIMIT: u64 = 20_000_000;
 
-/// A comparison may cost so many times as much as its scans.
+/// A comparison's work limit, as a multiple of the cost of its scans.
 const WORK_PER_SCANNED_UNIT: u64 = 16;
 
-/// Returns the broker's limit for a comparison whose scans cost `graph` together.
+/// Returns the broker's work limit, given the combined cost of both scans.
 pub(super) fn limit_for(graph: u64) -> u64 {
     BROKER_LIMIT.min(graph.saturating_mul(WORK_PER_SCANNED_UNIT))
 }
 
-/// Counts work.
 #[derive(Debug)]
 pub(super) struct WorkBudget {
     pub(super) work: Work,
-    /// Whether the first limit was exceeded, so that the broker would have stopped.
+    /// Whether the initial limit was exceeded, at which point the broker would have stopped.
     pub(super) is_exceeded: bool,
 }
 
-/// The work at the moment at which it exceeded its limit.
+/// The work total and limit at the point where the limit was exceeded.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Excess {
     pub(super) work: u64,
@@ -45,7 +44,7 @@ impl WorkBudget {
         }
     }
 
-    /// Ends the scans. Their work counts, and limits the rest.
+    /// Ends the scan phase. The work so far carries over and determines the limit for the walk.
     pub(super) fn start_walk(&mut self) {
         self.work.graph = self.work.total;
         if !self.is_exceeded {
@@ -53,8 +52,8 @@ impl WorkBudget {
         }
     }
 
-    /// Adds work. Reaching the limit is allowed. Exceeding it is returned once, and the comparison
-    /// then continues up to [`HOSTILE_LIMIT`].
+    /// Charges `amount` units of work. Returns `Some` the first time the total exceeds the limit;
+    /// reaching it exactly is allowed. The comparison then continues up to [`HOSTILE_LIMIT`].
     pub(super) fn charge(&mut self, amount: usize) -> Option<Excess> {
         self.work.total = self.work.total.saturating_add(amount as u64);
         let Work { total, limit, .. } = self.work;
@@ -67,7 +66,7 @@ impl WorkBudget {
         Some(Excess { work: total, limit })
     }
 
-    /// Whether the comparison has to end now.
+    /// Whether the hard limit has been exceeded.
     pub(super) fn is_stopped(&self) -> bool {
         self.work.total > HOSTILE_LIMIT
     }

@@ -1,4 +1,4 @@
-//! The values in the line that the broker logs for a rule, in its words (contract, section 3).
+//! The values the broker logs for each rule, in its own wording (contract, section 3).
 
 use std::fmt::Display;
 
@@ -11,24 +11,24 @@ use crate::lang::protobuf::{ProtobufViolation, UnreadableValue};
 use crate::model::{BrokerFacts, Rule, WriterReader};
 use crate::wording::cut_utf16;
 
-/// How much of a path the broker prints, in UTF-16 units.
+/// The maximum length of a logged path, in UTF-16 code units.
 const MAX_PATH: usize = 768;
 
-/// How much of a value it prints.
+/// The maximum length of a logged value.
 const MAX_VALUE: usize = 256;
 
-/// How much of a default it prints.
+/// The maximum length of a logged default.
 const MAX_DEFAULT: usize = 64;
 
 impl ProtobufViolation {
-    /// Says that the broker rejects the violation, and what it logs.
+    /// Marks the violation as rejected by the broker, which logs `facts`.
     pub(super) fn rejected(mut self, facts: BrokerFacts) -> Self {
         self.broker_rejection = Some(Box::new(facts));
         self
     }
 }
 
-/// Returns the facts with only a path, and perhaps the number of a field.
+/// Creates facts with only a path and an optional field number.
 pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
     BrokerFacts {
         path: Some(cut_utf16(path, MAX_PATH)),
@@ -37,7 +37,7 @@ pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
     }
 }
 
-/// Returns the facts about something that the writer and the reader have different values for.
+/// Creates facts for a value that differs between writer and reader.
 pub(super) fn of_values(
     path: &str,
     field: Option<i32>,
@@ -63,7 +63,7 @@ pub(super) fn cut_value(value: &impl Display) -> String {
     cut_utf16(&value.to_string(), MAX_VALUE)
 }
 
-/// Returns what two fields with the same number have, for the rule that objects to them.
+/// Returns the writer and reader values logged when two fields violate `rule`.
 pub(super) fn field_values(rule: &Rule, fields: WriterReader<&Field>) -> WriterReader<String> {
     fields.map(|field| {
         if *rule == map_changed::RULE {
@@ -86,7 +86,7 @@ pub(super) fn field_values(rule: &Rule, fields: WriterReader<&Field>) -> WriterR
     })
 }
 
-/// Returns what two enums have for a value that the reader does not get.
+/// Returns the writer and reader values logged for an unreadable enum value.
 pub(super) fn enum_values(
     enums: WriterReader<&Enum>,
     value: UnreadableValue,

@@ -1,4 +1,4 @@
-//! The broker's view of whole files: what it would say if any message were the root of a topic.
+//! Applies the broker's checker to whole files, as if any message could be the root of a topic.
 
 use foldhash::HashSet;
 
@@ -14,8 +14,8 @@ use crate::lang::protobuf::{
 };
 use crate::model::{Levels, OldNew, Side};
 
-/// Compares all declarations of a matching, and marks the violations that the broker would reject.
-/// Unsupported constructs are only reported in messages that changed.
+/// Compares all matched declarations and marks the violations the broker would reject. Unsupported
+/// constructs are only reported in changed messages.
 pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
     let matching = diff.matching;
     let mut violations = Collector::new(request);
@@ -44,20 +44,21 @@ pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
     Compared::with_reading_violations(diff, violations)
 }
 
-/// Whether the broker has the rule of a violation, and would get to its declaration.
+/// Whether the broker implements the violation's rule and would reach its declaration.
 fn is_rejected(pools: OldNew<&Pool>, violation: &ProtobufViolation) -> bool {
     if violation.levels != Levels::Break {
         return false;
     }
 
-    // The broker only gets to an enum through a field. A violation has evidence if there is one.
+    // The broker only reaches enums through fields. The violation has evidence only if such a field
+    // exists.
     let location = violation.node.location;
     let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
     if *violation.rule == enum_value_not_readable::RULE && !is_about_method {
         return violation.node.evidence.is_some();
     }
 
-    // The broker never compares an extension: it rejects a message with extensions as a whole.
+    // The broker never compares extensions. It rejects extensible messages outright.
     !is_extension(pools, location.declarations)
 }
 
@@ -66,8 +67,8 @@ fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -
     fields.new.or(fields.old).is_some_and(Field::is_extension)
 }
 
-/// Returns the messages that differ themselves, in an enum that they use, or in what their file
-/// has that the broker does not cover.
+/// Returns the messages that changed, use a changed enum, or are in a file whose unsupported
+/// constructs changed.
 fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
     let edited = types_with_other_descriptors(diff);
     let enum_users: HashSet<&OldNew<MessageId>> = diff.enum_users.iter().collect();
@@ -88,8 +89,8 @@ fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
     changed
 }
 
-/// Returns the types that differ in more than an extension that comes or goes, which leaves the
-/// descriptor of its message as it is.
+/// Returns the types whose descriptors changed. Adding or removing an extension does not affect the
+/// extended message's descriptor.
 fn types_with_other_descriptors(diff: &Diff<'_>) -> HashSet<OldNew<Target>> {
     let changes_descriptor =
         |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.node.declarations);
@@ -101,15 +102,15 @@ fn types_with_other_descriptors(diff: &Diff<'_>) -> HashSet<OldNew<Target>> {
         .collect()
 }
 
-/// Whether two files differ in what they have that the broker does not cover.
+/// Whether two files differ in their unsupported syntax or features.
 fn support_differs(files: OldNew<&File>) -> bool {
     let OldNew { old, new } = files;
     old.unsupported_syntax != new.unsupported_syntax
         || old.unsupported_feature != new.unsupported_feature
 }
 
-/// Returns the violations about unsupported constructs in both versions of some messages. If that
-/// is too much work, a violation says so, and the remaining messages are skipped.
+/// Reports unsupported constructs in both versions of `messages`. If the work limit is exceeded,
+/// reports that and skips the remaining messages.
 fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufViolation> {
     let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
     let mut violations = Vec::new();
@@ -125,8 +126,7 @@ fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<
     violations
 }
 
-/// Scans the one of two `versions` of a message that the writer or the reader has, and returns a
-/// violation for each objection.
+/// Scans the writer's or reader's version of a message, returning a violation for each objection.
 fn unsupported_on_side(
     reading: &Reading<'_>,
     versions: OldNew<MessageId>,
@@ -141,7 +141,7 @@ fn unsupported_on_side(
     let new_name = &reading.matching.pools.new[versions.new].name;
     let mut violations = Vec::new();
     for mut objection in scanner.objections {
-        // Both versions of a moved message are one finding, under the new name.
+        // Report both versions of a moved message as one finding, under the new name.
         if let Objection::Unsupported(unsupported) = &mut objection {
             unsupported.path = renamed(&unsupported.path, &pool[id].name, new_name);
         }

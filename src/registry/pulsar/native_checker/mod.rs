@@ -1,13 +1,13 @@
 //! The broker's checker for native Protobuf schemas (PIP-246; contract, sections 2 to 5).
 //!
-//! It applies the same rules as `protobuf::read`, but in its own way. It walks from the root
-//! message in a fixed order, reports the first problem, rejects constructs that it does not cover,
-//! and gives up after some work. All of that decides its verdict and its log, so it is reproduced
-//! here, and the conformance vectors pin it. Unlike the broker, our walk goes on after a problem,
-//! so that accepting one change hides no other.
+//! The broker applies the same rules as `protobuf::read`, but with a different algorithm. It walks
+//! from the root message in a fixed order, reports the first problem, rejects unsupported
+//! constructs and enforces a work limit. These details determine its verdict and log output, so
+//! they are reproduced here and pinned by the conformance vectors. Unlike the broker, we continue
+//! after the first problem, so that accepting one change cannot hide another.
 //!
-//! `scan` looks for unsupported constructs, `walk` compares, `budget` counts the work, and `facts`
-//! has the values for the broker's line. `files` applies its view to whole files.
+//! `scan` finds unsupported constructs, `walk` compares messages, `budget` tracks work, and `facts`
+//! provides the logged values. `files` applies the checker to whole files.
 
 mod budget;
 mod facts;
@@ -26,7 +26,7 @@ use crate::lang::protobuf::{
 };
 use crate::model::Direction;
 
-/// Compares the root messages of a matching as the broker does, and adds what it does not look for.
+/// Compares root messages the way the broker does, then adds the violations it does not check for.
 pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
     let mut violations = Collector::new(request);
     let mut work = Vec::new();
@@ -39,8 +39,8 @@ pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
         }
     }
 
-    // The broker knows nothing about JSON, and only gets to a type through a field that both
-    // versions have. So our own rules look at all types, and add what it has overlooked.
+    // The broker ignores JSON and only reaches types through fields present in both versions. Run
+    // our own rules on all types to catch anything it missed.
 
     let mut overlooked = protobuf::read::violations(diff, &request, Renames::Ignored);
     overlooked.retain(|violation| is_overlooked(violation, &violations));
@@ -54,8 +54,8 @@ pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
     }
 }
 
-/// Runs the broker's comparison in the directions of the request. If it rejects any, the other
-/// direction follows, which shows whether an order of upgrades helps.
+/// Runs the broker's comparison in the requested directions. After a rejection, the opposite
+/// direction is also checked, to find out whether upgrade order would help.
 fn read_as_broker(
     matching: &Matching<'_>,
     request: ComparisonRequest<'_>,
@@ -72,7 +72,7 @@ fn read_as_broker(
     readings
 }
 
-/// Whether one of our own violations says something that the broker's `violations` do not.
+/// Whether one of our violations reports something not covered by the broker's `violations`.
 fn is_overlooked(violation: &ProtobufViolation, violations: &Collector<'_>) -> bool {
     if violation.is_about_json() {
         return true;

@@ -1,5 +1,4 @@
-//! The support scan: does a schema use anything that the contract does not cover? (contract,
-//! sections 2.2 and 4)
+//! The support scan, which finds constructs not covered by the contract (sections 2.2 and 4).
 
 use foldhash::HashSet;
 
@@ -12,19 +11,19 @@ use crate::lang::protobuf::schema::{
 use crate::lang::protobuf::{NodePair, ProtobufViolation, Reading};
 use crate::model::{BrokerFacts, Direction, OldNew, Role, Side};
 
-/// What the scan finds in one schema.
+/// The result of scanning one schema.
 #[derive(Clone, Debug)]
 pub struct Scan {
-    /// What the contract does not cover.
+    /// Constructs not covered by the contract.
     pub unsupported: Vec<UnsupportedUse>,
-    /// The messages that the roots reach, in the order of the scan.
+    /// The messages reachable from the roots, in scan order.
     pub messages: Vec<MessageId>,
-    /// The work of the scan, which determines the limit of a comparison (contract, section 5).
+    /// The cost of the scan, which determines a comparison's work limit (contract, section 5).
     pub graph: u64,
 }
 
 impl Scan {
-    /// Scans everything that some messages reach, without the broker's limit.
+    /// Scans everything reachable from `roots`, ignoring the broker's work limit.
     pub fn of(pool: &Pool, roots: &[MessageId]) -> Self {
         let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
         let mut scanner = Scanner::new(pool, &mut budget);
@@ -43,22 +42,21 @@ impl Scan {
         }
     }
 
-    /// Returns the work limit of a comparison of the schema with itself.
+    /// Returns the work limit for comparing the schema with itself.
     pub fn limit(&self) -> u64 {
         limit_for(self.graph.saturating_mul(2))
     }
 }
 
-/// A place where a schema uses something that the contract does not cover.
+/// A use of a construct not covered by the contract.
 #[derive(Clone, Debug)]
 pub struct UnsupportedUse {
-    /// What it uses.
     pub construct: Unsupported,
-    /// The full name of the message, perhaps followed by that of a field or oneof.
+    /// The message's full name, optionally followed by a field or oneof name.
     pub path: String,
-    /// The number of that field, if the broker prints it.
+    /// The field number, if the broker logs it.
     pub field: Option<i32>,
-    /// The declaration to look at.
+    /// The declaration to report.
     pub declaration: ElementId,
 }
 
@@ -69,7 +67,7 @@ pub(super) enum Objection {
 }
 
 impl Objection {
-    /// Makes the violation for an objection to the schema of one `side`.
+    /// Converts an objection to the schema on `side` into a violation.
     pub(super) fn into_violation(self, reading: &Reading<'_>, side: Side) -> ProtobufViolation {
         match self {
             Self::Unsupported(unsupported) => unsupported.into_violation(reading, side),
@@ -78,7 +76,7 @@ impl Objection {
     }
 }
 
-/// Reports that the work exceeded its limit at a path.
+/// Reports that the work limit was exceeded at `path`.
 pub(super) fn limit_violation(
     reading: &Reading<'_>,
     path: String,
@@ -119,21 +117,21 @@ impl UnsupportedUse {
     }
 }
 
-/// Scans one schema. The order and the work of each step are part of the contract.
+/// Scans one schema. The order and cost of each step are part of the contract.
 pub(super) struct Scanner<'s> {
-    /// What was found, in the order of the scan.
+    /// In scan order.
     pub(super) objections: Vec<Objection>,
     pool: &'s Pool,
     budget: &'s mut WorkBudget,
     /// The full name of the current message.
     message_name: &'s str,
-    /// The name of the current field or oneof in it.
+    /// The name of the current field or oneof.
     member_name: Option<&'s str>,
     scanned_files: HashSet<FileId>,
     scanned_enums: HashSet<EnumId>,
     /// The messages whose own features were examined.
     scanned_scopes: HashSet<MessageId>,
-    /// The messages that were reached. This is also the queue.
+    /// The messages reached so far. Doubles as the work queue.
     messages: Vec<MessageId>,
     reached: HashSet<MessageId>,
 }
@@ -154,7 +152,7 @@ impl<'s> Scanner<'s> {
         }
     }
 
-    /// Scans some messages and everything that they reach, breadth first.
+    /// Scans `roots` and everything reachable from them, breadth first.
     pub(super) fn scan_from(&mut self, roots: &[MessageId]) {
         for &root in roots {
             self.queue(root);
@@ -228,7 +226,8 @@ impl<'s> Scanner<'s> {
                 self.scan_enum(id, field_type);
 
                 if field.legacy_closed_enum && !self.pool[id].closed {
-                    // This is the only such construct for which the broker prints the number.
+                    // This is the only unsupported construct for which the broker logs a field
+                    // number.
                     self.objections.push(Objection::Unsupported(UnsupportedUse {
                         construct: Unsupported::LegacyClosedEnum,
                         path: self.path(),
@@ -240,7 +239,7 @@ impl<'s> Scanner<'s> {
         }
     }
 
-    /// Scans an enum the first time that a field uses it.
+    /// Scans an enum on first use.
     fn scan_enum(&mut self, id: EnumId, user: ElementId) {
         if !self.scanned_enums.insert(id) {
             return;
@@ -262,7 +261,7 @@ impl<'s> Scanner<'s> {
         }
     }
 
-    /// Scans a file the first time that a message or field leads to it.
+    /// Scans a file the first time it is reached.
     fn scan_file(&mut self, id: FileId, user: ElementId) {
         if !self.scanned_files.insert(id) {
             return;
@@ -273,8 +272,8 @@ impl<'s> Scanner<'s> {
         self.object(file.unsupported_feature.as_deref(), user);
     }
 
-    /// Scans the features of a message and then of those around it, up to the first one that is
-    /// already done.
+    /// Scans the features of a message and its ancestors, stopping at the first one already
+    /// scanned.
     fn scan_scopes(&mut self, innermost: Option<MessageId>) {
         let mut scope = innermost;
         while let Some(id) = scope
@@ -302,7 +301,7 @@ impl<'s> Scanner<'s> {
         }
     }
 
-    /// Objects to a construct at the current path, if there is one.
+    /// Records an objection at the current path if `construct` is `Some`.
     fn object(&mut self, construct: Option<&Unsupported>, declaration: ElementId) {
         if let Some(construct) = construct {
             self.objections.push(Objection::Unsupported(UnsupportedUse {

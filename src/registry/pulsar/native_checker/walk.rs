@@ -1,5 +1,5 @@
-//! The broker's walk over pairs of messages, breadth first (contract, section 2.3). Each pair is
-//! compared once. The order and the work of each step are part of the contract.
+//! The broker's breadth-first walk over pairs of messages (contract, section 2.3). Each pair is
+//! compared once. The order and cost of each step are part of the contract.
 
 use std::fmt::Display;
 
@@ -20,14 +20,14 @@ use crate::lang::protobuf::{
 };
 use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
 
-/// Paths are cut after 768 characters, so deeper steps cannot change them.
+/// Paths are truncated to 768 characters, so deeper steps cannot affect them.
 const MAX_DEPTH: u32 = 400;
 
-/// What the broker charges for each field of the reader's message (contract, section 5).
+/// The cost of each field in the reader's message (contract, section 5).
 const WORK_PER_READER_FIELD: usize = 3;
 
-/// What a pair of messages costs once the broker's limit is exceeded. Cycles of messages can lead
-/// to very many pairs, and each takes memory.
+/// The cost of a message pair once the broker's limit is exceeded. Cyclic messages can produce a
+/// huge number of pairs, each of which uses memory.
 const WORK_PER_PAIR_PAST_LIMIT: usize = 100;
 
 /// The index of the step that compares the root messages.
@@ -36,18 +36,18 @@ const ROOT_STEP: usize = 0;
 /// The result of the broker's comparison in one direction.
 #[derive(Default)]
 pub struct BrokerReading {
-    /// What it objects to. The first violation is what it reports.
+    /// The broker itself reports only the first of these.
     pub violations: Vec<ProtobufViolation>,
-    /// `None` if it would not have finished.
+    /// `None` if the broker would not have finished.
     pub work: Option<Work>,
 }
 
-/// Compares the root messages of a matching and everything that they reach, as the broker does.
+/// Compares the root messages and everything reachable from them, the way the broker does.
 pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading {
     let Some(roots) = matching.roots else {
         return BrokerReading::default();
     };
-    // The broker reports only the first problem, so its impact includes everything inside.
+    // The broker reports only the first problem, so its impact must include all nested changes.
     let reading = Reading::new(
         matching,
         direction,
@@ -61,8 +61,7 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     walk.scan(Side::Writer, roots.writer);
     walk.scan(Side::Reader, roots.reader);
 
-    // The broker stops at a violation from those checks. We go on, but our work is then not the
-    // same.
+    // The broker stops if any check above fails. We continue, so our work total no longer matches.
     let broker_starts_walk = walk.violations.is_empty();
     walk.compare_reachable_pairs();
 
@@ -82,7 +81,7 @@ struct Walk<'a> {
     reading: Reading<'a>,
     budget: WorkBudget,
     violations: Vec<ProtobufViolation>,
-    /// The pairs in the order in which they are compared. Methods refer to them by their indices.
+    /// Message pairs in comparison order. `step` parameters index into this list.
     steps: Vec<WalkStep<'a>>,
     queued: HashSet<WriterReader<MessageId>>,
     compared_enums: HashSet<WriterReader<EnumId>>,
@@ -95,11 +94,11 @@ struct WalkStep<'a> {
     /// `None` for the roots.
     origin: Option<StepOrigin<'a>>,
     depth: u32,
-    /// If the messages are not versions of each other: the fields whose type was replaced.
+    /// The fields whose type was replaced, if the two messages are unrelated.
     user: Option<FieldPair<'a>>,
 }
 
-/// The step that led to another one, and the field of the reader that did.
+/// The parent step and reader field through which a step was reached.
 #[derive(Clone, Copy)]
 struct StepOrigin<'a> {
     step: usize,
@@ -117,20 +116,19 @@ impl WalkStep<'_> {
     }
 }
 
-/// A member of the reader's message of a step.
+/// A member of the reader's message at a given step.
 #[derive(Clone, Copy)]
 struct WalkPosition<'a> {
     step: usize,
     name: &'a str,
-    /// The number of the field that the broker prints.
+    /// The field number that the broker logs.
     number: i32,
-    /// The fields that a violation belongs to, if it is about the inside of a type that was
-    /// replaced.
+    /// Inside a replaced type, the fields to attribute violations to.
     user: Option<FieldPair<'a>>,
 }
 
 impl<'a> Walk<'a> {
-    /// Starts a walk in which only the root messages are queued.
+    /// Starts a walk with only the root messages queued.
     fn new(reading: Reading<'a>, roots: WriterReader<MessageId>) -> Self {
         Self {
             reading,
@@ -150,7 +148,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Looks for constructs that the broker does not support in all that one side's root reaches.
+    /// Scans everything reachable from one side's root for unsupported constructs.
     fn scan(&mut self, side: Side, root: MessageId) {
         let mut scanner = Scanner::new(self.reading.pools.of(side), &mut self.budget);
         scanner.scan_from(&[root]);
@@ -160,7 +158,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Compares the roots, and then each pair of messages that this queues.
+    /// Compares the roots, then every message pair queued along the way.
     fn compare_reachable_pairs(&mut self) {
         self.budget.start_walk();
         self.charge(1, ROOT_STEP, None);
@@ -172,13 +170,13 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Compares the pair of messages of a step in four passes, in the broker's order: the numbers
-    /// of fields, required fields, oneofs, and the types of fields.
+    /// Compares a step's messages in four passes, in the broker's order: field numbers, required
+    /// fields, oneofs and field types.
     fn compare_messages(&mut self, step: usize) {
         let WalkStep { ids, user, .. } = self.steps[step];
         // Only sources can have a type from a missing import, and the broker never sees those.
         if self.reading.pools.has_incomplete(ids) {
-            // If one of the messages replaces the other, the field is reported as not compared.
+            // If one message replaces the other, report the field as not compared.
             if let Some(user) = user {
                 let violation = not_compared::messages_violation(&self.reading, ids);
                 let violation = self.for_user(violation, &user);
@@ -211,7 +209,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Rejects the reader's field at `index` if the writer has its name under another number.
+    /// Rejects the reader's field at `index` if the writer uses its name with a different number.
     fn compare_number(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let position = self.field_position(step, pair, index);
         if let Some(moved) = field_number_changed::moved(pair, index) {
@@ -220,7 +218,7 @@ impl<'a> Walk<'a> {
             return;
         }
 
-        // The broker looks names up among the extensions that the message declares, too.
+        // The broker's name lookup also finds extensions declared inside the message.
         let extensions = &pair.messages.writer.extensions;
         let Ok(found) =
             extensions.binary_search_by_key(&position.name, |extension| &extension.name)
@@ -237,7 +235,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Reports that a field of the reader has another number than an extension with its name.
+    /// Reports a reader field whose number differs from an extension with the same name.
     fn other_number_violation(
         &self,
         pair: &MessagePair<'a>,
@@ -255,7 +253,7 @@ impl<'a> Walk<'a> {
         )
     }
 
-    /// Rejects the reader's field at `index` if it is required, and the writer may leave it out.
+    /// Rejects the reader's field at `index` if it is required but the writer can omit it.
     fn compare_requirement(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let Some(violation) = required_field_not_guaranteed::check(&self.reading, pair, index)
         else {
@@ -324,15 +322,15 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns the fields that violations about the inside of two types belong to: none if the
-    /// types are versions of each other, and otherwise the outermost ones whose type was replaced.
+    /// Returns the fields to attribute violations inside `types` to: the outermost fields whose
+    /// type was replaced, or `None` if `types` are versions of the same type.
     fn user_inside(
         &self,
         position: WalkPosition<'a>,
         fields: &FieldPair<'a>,
         types: WriterReader<Target>,
     ) -> Option<FieldPair<'a>> {
-        // The entries of maps are part of their fields.
+        // Map entries are treated as part of their field.
         if fields.fields.writer.is_map && fields.fields.reader.is_map {
             return position.user;
         }
@@ -343,8 +341,8 @@ impl<'a> Walk<'a> {
         position.user.or(Some(*fields))
     }
 
-    /// Rejects each value of the writer's enum that the reader cannot read. A pair of enums is only
-    /// compared for the first `fields` that use it.
+    /// Rejects each of the writer's enum values that the reader cannot read. Each pair of enums is
+    /// only compared on first use.
     fn compare_enums(
         &mut self,
         position: WalkPosition<'a>,
@@ -373,7 +371,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Adds a step for the messages that the field at `position` uses, unless they have one.
+    /// Queues the messages used by the field at `position`, unless they are already queued.
     fn queue_messages(&mut self, position: WalkPosition<'a>, ids: WriterReader<MessageId>) {
         if !self.queued.insert(ids) {
             return;
@@ -386,7 +384,7 @@ impl<'a> Walk<'a> {
         };
         self.charge(work, position.step, Some(position.name));
 
-        // Beyond `MAX_DEPTH`, a step keeps the origin of the previous one, and so its path.
+        // Beyond `MAX_DEPTH`, a step inherits its parent's origin, and therefore its path.
         let from = self.steps[position.step];
         let mut step = WalkStep {
             ids,
@@ -413,7 +411,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Adds a violation that the broker rejects. `values` are what it prints for writer and reader.
+    /// Records a violation that the broker rejects. `values` are the logged writer and reader
+    /// values.
     fn reject(
         &mut self,
         violation: ProtobufViolation,
@@ -434,7 +433,7 @@ impl<'a> Walk<'a> {
         self.violations.push(violation.rejected(facts));
     }
 
-    /// Turns a violation about the inside of a replaced type into one about the fields that use it.
+    /// Attributes a violation inside a replaced type to the fields that use the type.
     fn for_user(
         &mut self,
         violation: ProtobufViolation,
@@ -453,8 +452,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns the path that the broker prints: the reader's root, the names of its fields that
-    /// lead to a step, and that of a member of the message there.
+    /// Returns the path that the broker logs: the reader's root, the field names leading to `step`,
+    /// and then `member`.
     fn path(&self, step: usize, member: Option<&str>) -> String {
         let mut names = Vec::from_iter(member);
         let mut current = &self.steps[step];

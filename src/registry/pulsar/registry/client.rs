@@ -1,28 +1,29 @@
-//! The clients of an existing topic that the broker may reject once it applies PIP-246.
+//! Existing clients that the broker may reject once it enforces PIP-246.
 //!
-//! Older brokers only compare the names of root messages, so a topic may have versions that the
-//! strict checker would never have accepted. That shows when a client connects with one of them.
+//! Older brokers only compare root message names, so a topic can contain versions that the strict
+//! checker would never have accepted. The problem surfaces when a client connects with such a
+//! version.
 
 use std::ops::Range;
 
 use crate::model::{Broker, Checker, Operation, Strategy};
 use crate::registry::request::compared_version_count;
 
-/// A client that connects with a schema that is already registered.
+/// A client that connects with an already registered schema.
 ///
-/// A producer that sends the registered bytes is not among them. Its version is reused, so it is
-/// never rejected.
+/// This excludes producers that send the exact registered bytes. Their version is reused, so they
+/// are never rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReturningClient {
     /// A consumer, which is checked even though its schema is registered.
     Consumer,
-    /// A producer that encodes the schema in other bytes, as one in another language may. The
-    /// registry takes that for a new version.
+    /// A producer that serializes the schema differently, as a client in another language might.
+    /// The registry treats this as a new version.
     ProducerWithOtherBytes,
 }
 
 impl ReturningClient {
-    /// Returns what a broker with this `checker` is asked when the client connects.
+    /// Returns the broker request made when this client connects.
     pub fn request(self, checker: Checker) -> Broker {
         let operation = match self {
             Self::Consumer => Operation::Consume,
@@ -35,7 +36,7 @@ impl ReturningClient {
         }
     }
 
-    /// Returns the indices of the versions that the broker looks at, on a topic with `count`.
+    /// Returns the indices of the versions the broker examines on a topic with `count` versions.
     pub fn relevant_versions(self, strategy: Strategy, count: usize) -> Range<usize> {
         match self {
             Self::Consumer => {

@@ -1,11 +1,10 @@
-//! What Pulsar's registry does with a proposed schema (contract, sections 1 and 8).
+//! Models how Pulsar's registry handles a proposed schema (contract, sections 1 and 8).
 //!
-//! Comparing two schemas is only a part of it. The registry also decides which versions are
-//! compared and in which order, and it accepts or rejects some schemas without any comparison.
+//! Besides comparing schemas, the registry decides which versions to compare and in which order,
+//! and accepts or rejects some schemas without any comparison.
 //!
-//! Start with [`SchemaProposal::plan`]. Its result, a [`RegistryPlan`], lists the comparisons and
-//! each `SchemaRejection`. `client` knows what is proposed when an existing client connects
-//! again.
+//! Start with [`SchemaProposal::plan`], which returns a [`RegistryPlan`] listing each comparison
+//! and `SchemaRejection`. `client` models existing clients that reconnect.
 
 mod rejection;
 mod plan;

@@ -1,34 +1,32 @@
-//! The list of comparisons and rejections that a proposed schema leads to.
+//! The comparisons and rejections for a proposed schema.
 //!
-//! Deciding what to compare is separate from comparing it: `proposal` makes a plan, and `topic`
-//! carries it out.
+//! Planning is separate from execution: `proposal` builds a plan, and `topic` runs it.
 
 use super::rejection::SchemaRejection;
 use crate::model::{Component, Strategy};
 
-/// What is to be done with a proposed schema.
+/// The steps the registry takes for a proposed schema.
 ///
-/// The broker stops at the first step that fails, but `protoward` goes on if it can.
+/// The broker stops at the first failure, but `protoward` continues where possible.
 #[derive(Debug, Default)]
 pub struct RegistryPlan {
     /// The steps, in the broker's order.
     pub steps: Vec<PlannedStep>,
-    /// The index in the history of the version that is reused instead of adding one.
+    /// The index of the existing version to reuse instead of adding a new version.
     pub reused: Option<usize>,
 }
 
 /// One comparison or rejection.
 #[derive(Debug)]
 pub struct PlannedStep {
-    /// The index in the history of the existing version that it is about, if any.
+    /// The index of the existing version involved, if any.
     pub existing: Option<usize>,
-    /// The part of a `KEY_VALUE` schema that it is about, if any.
+    /// The `KEY_VALUE` component involved, if any.
     pub component: Option<Component>,
-    /// What happens.
     pub action: Action,
 }
 
-/// What happens in a [`PlannedStep`].
+/// The action performed by a [`PlannedStep`].
 #[derive(Debug)]
 pub enum Action {
     /// The checker is called with this strategy.
@@ -40,7 +38,6 @@ pub enum Action {
 }
 
 impl RegistryPlan {
-    /// Adds a step about an `existing` version and a `component`, each of which is optional.
     pub fn add(&mut self, existing: Option<usize>, component: Option<Component>, action: Action) {
         self.steps.push(PlannedStep {
             existing,
@@ -49,12 +46,12 @@ impl RegistryPlan {
         });
     }
 
-    /// Rejects the whole proposed schema, for a reason that no existing version is to blame for.
+    /// Rejects the whole proposed schema, independently of any existing version.
     pub fn reject(&mut self, rejection: impl Into<SchemaRejection>) {
         self.reject_component(None, rejection);
     }
 
-    /// Does the same as [`Self::reject`] for the key or the value, if a `component` is given.
+    /// Like [`Self::reject`], but applies only to `component` if one is given.
     pub(super) fn reject_component(
         &mut self,
         component: Option<Component>,
@@ -63,7 +60,7 @@ impl RegistryPlan {
         self.add(None, component, Action::Reject(rejection.into()));
     }
 
-    /// Rejects the whole proposed schema because of the existing version with this index.
+    /// Rejects the whole proposed schema because of the version at index `existing`.
     pub(super) fn reject_because_of(
         &mut self,
         existing: usize,

@@ -1,4 +1,4 @@
-//! Plans the registry's answer to a proposed schema, step by step.
+//! Plans the registry's response to a proposed schema.
 //!
 //! The order of the steps matters, because the broker only reports the first failure.
 
@@ -12,41 +12,39 @@ use crate::registry::pulsar::rules::registry_rejects::RejectionReason;
 use crate::registry::pulsar::stored::{KeyValue, SchemaPart, SchemaType, StoredSchema, Unreadable};
 use crate::registry::request::compared_version_count;
 
-/// A schema that is proposed for a topic, with everything that the registry's answer depends on.
+/// A schema proposed for a topic, and everything else that affects the registry's response.
 #[derive(Clone, Copy, Debug)]
 pub struct SchemaProposal<'a> {
     /// The topic's strategy.
     pub strategy: Strategy,
-    /// What the broker is asked.
+    /// The requested operation and the broker's configuration.
     pub broker: Broker,
-    /// The profile. Only `pulsar` limits schemas to what the broker's runtime can build.
+    /// Only the `pulsar` profile requires that the broker's runtime can build the schema.
     pub profile: Profile,
-    /// The existing versions that could be read, oldest first.
+    /// The readable existing versions, oldest first.
     pub registered: &'a [ExistingVersion<'a>],
-    /// The latest of the `registered` versions, as many as [`compared_version_count`] asks for.
+    /// The most recent `registered` versions, limited by [`compared_version_count`].
     pub compared: &'a [ExistingVersion<'a>],
     /// Whether the topic has no versions at all.
     pub is_first: bool,
-    /// The proposed schema.
     pub proposed: &'a StoredSchema,
-    /// Whether to assume that a client sends the schema in other bytes than any registered version
-    /// has, as a client in another language may. The registry then recognizes no version as the
-    /// proposed one, so it reuses none and skips no comparison.
+    /// Whether to assume that the client's bytes differ from every registered version, as they
+    /// might for a client in another language. If so, no version is reused and no comparison is
+    /// skipped.
     pub has_other_bytes: bool,
 }
 
 /// A version in the history of a topic.
 #[derive(Clone, Copy, Debug)]
 pub struct ExistingVersion<'a> {
-    /// Its index in the history, in which the oldest version comes first.
+    /// The index in the history, oldest first.
     pub index: usize,
-    /// Its schema.
     pub schema: &'a StoredSchema,
 }
 
-/// What the registry decides before it compares anything.
+/// Decisions made before any comparison.
 impl SchemaProposal<'_> {
-    /// Finds out what the registry does with the proposed schema.
+    /// Plans the registry's response to the proposed schema.
     pub fn plan(&self) -> RegistryPlan {
         let mut plan = RegistryPlan::default();
         match self.broker.operation {
@@ -56,11 +54,10 @@ impl SchemaProposal<'_> {
         plan
     }
 
-    /// Plans what the registry does when a schema is tested or registered, or when a consumer
-    /// connects with it (contract, section 8).
+    /// Plans a test, a registration or a consumer connection (contract, section 8).
     ///
-    /// The checks are in the broker's order, and the first one that decides ends the plan. If it
-    /// ends without a step, the schema is accepted.
+    /// The checks run in the broker's order, and the first conclusive check ends the plan. An empty
+    /// plan means the schema is accepted.
     fn plan_operation(&self, operation: Operation, plan: &mut RegistryPlan) {
         let is_consumer = operation == Operation::Consume;
 
@@ -90,7 +87,8 @@ impl SchemaProposal<'_> {
         if self.strategy == Strategy::AlwaysCompatible {
             return;
         }
-        // Any schema can be the first of a topic, but a consumer needs one to be checked against.
+        // A topic's first schema is always accepted, but a consumer needs an existing schema to
+        // check against.
         if self.is_first {
             if is_consumer {
                 plan.reject(RejectionReason::NoSchema);
@@ -102,22 +100,22 @@ impl SchemaProposal<'_> {
         if compares_all_versions {
             self.plan_comparisons(self.strategy, plan);
         } else if is_consumer {
-            // A consumer only asks whether it can read existing data.
+            // A consumer only needs to read existing data.
             self.plan_comparison_with_latest(Strategy::Backward, plan);
         } else {
             self.plan_comparison_with_latest(self.strategy, plan);
         }
     }
 
-    /// Plans what the broker's checker does without the registry around it (contract, section 1).
+    /// Plans a direct call to the broker's checker, bypassing the registry (contract, section 1).
     fn plan_checker_alone(&self, plan: &mut RegistryPlan) {
         if self.strategy == Strategy::Undefined {
             plan.reject(SchemaRejection::UnknownStrategy);
             return;
         }
 
-        // The checker has nothing to compare a first version with, and accepts even an invalid one.
-        // But no registry would store that, so we report it.
+        // With nothing to compare against, the checker accepts even an invalid first version. No
+        // registry would store it, though, so we report it.
         let compares_versions = !self.strategy.directions().is_empty();
         let is_unchecked_first_version = self.is_first && compares_versions;
         if is_unchecked_first_version || self.proposed.schema_type().is_avro() {
@@ -132,7 +130,7 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Rejects the proposed schema, or its key or its value, if that is invalid in itself.
+    /// Rejects each part of the proposed schema that is invalid on its own.
     fn reject_invalid_parts(&self, plan: &mut RegistryPlan) {
         for part in self.proposed.parts() {
             if let Err(rejection) = self.validate(part.schema) {
@@ -141,7 +139,7 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Checks that the registry would store a schema of this type, whatever it has stored before.
+    /// Checks that a schema is valid for its type, regardless of existing versions.
     fn validate(&self, schema: &StoredSchema) -> Result<(), SchemaRejection> {
         let schema_type = schema.schema_type();
         let invalid = |unreadable| SchemaRejection::Invalid(schema_type.clone(), unreadable);
@@ -162,16 +160,16 @@ impl SchemaProposal<'_> {
         Ok(())
     }
 
-    /// Whether it is known that Pulsar stores a schema as AVRO, and not as JSON or PROTOBUF.
+    /// Whether Pulsar is known to store `schema` as AVRO rather than JSON or PROTOBUF.
     fn is_stored_with_type_avro(&self, schema: &StoredSchema) -> bool {
         let typed_schema = self.schema_deciding_type(schema);
         !typed_schema.is_from_files() && *typed_schema.schema_type() == SchemaType::AVRO
     }
 
-    /// Returns the schema whose type the registry would give to `schema`.
+    /// Returns the schema that determines the stored type of `schema`.
     ///
-    /// That is usually `schema` itself. But an `.avsc` file could be stored as AVRO, JSON or
-    /// PROTOBUF. If the topic's latest version has one of these types, it is that version.
+    /// This is usually `schema` itself. An `.avsc` file, however, can be stored as AVRO, JSON or
+    /// PROTOBUF, so it defers to the topic's latest version if that has one of these types.
     fn schema_deciding_type<'s>(&'s self, schema: &'s StoredSchema) -> &'s StoredSchema {
         if schema.is_from_files()
             && let Some(latest) = self.registered.last()
@@ -182,8 +180,8 @@ impl SchemaProposal<'_> {
         schema
     }
 
-    /// Sets `plan.reused` to the oldest registered version that the registry takes for the proposed
-    /// schema, if there is one. Looking for an Avro schema can also add a rejection to the plan.
+    /// Sets `plan.reused` to the oldest registered version that matches the proposed schema, if
+    /// any. For Avro, the search can also add a rejection.
     fn plan_reuse(&self, plan: &mut RegistryPlan) {
         if self.registered.is_empty() {
             return;
@@ -200,12 +198,12 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Sets `plan.reused` to the oldest registered Avro schema that is equal to the proposed one.
+    /// Sets `plan.reused` to the oldest registered Avro schema equal to the proposed schema.
     ///
-    /// The registry parses the schemas strictly for this. At the first one with an invalid default,
-    /// it stops looking and rejects the proposed schema.
+    /// The registry parses strictly during this search, and rejects the proposed schema as soon as
+    /// it encounters an invalid default.
     fn plan_avro_reuse(&self, plan: &mut RegistryPlan) {
-        // An `.avsc` file does not say its type, and takes that of the latest version.
+        // An `.avsc` file has no schema type, so it inherits the latest version's.
         let typed_schema = self.schema_deciding_type(self.proposed);
         let proposed = match self.proposed.parse_avro_strictly() {
             Ok(proposed) => proposed,
@@ -236,18 +234,17 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Returns the rejection of an Avro schema that cannot be parsed, with the type that the
-    /// registry would give to it.
+    /// Returns the rejection for an unparsable Avro schema, using the type it would be stored as.
     fn invalid_avro(&self, schema: &StoredSchema, unreadable: Unreadable) -> SchemaRejection {
         let schema_type = self.schema_deciding_type(schema).schema_type();
         SchemaRejection::Invalid(schema_type.clone(), unreadable)
     }
 }
 
-/// Which versions are compared, and in which order.
+/// Selection and ordering of comparisons.
 impl SchemaProposal<'_> {
-    /// Plans the comparison with only the latest version. If that is identical to the proposed
-    /// schema, the registry accepts it without calling the checker.
+    /// Plans a comparison with the latest version only. If the schemas are identical, the registry
+    /// accepts without calling the checker.
     fn plan_comparison_with_latest(&self, strategy: Strategy, plan: &mut RegistryPlan) {
         if let Some(latest) = self.compared.last()
             && self.appear_identical(latest.schema, self.proposed)
@@ -260,17 +257,17 @@ impl SchemaProposal<'_> {
         self.plan_comparisons(strategy, plan);
     }
 
-    /// Whether the broker sees no difference between the bytes of two schemas.
+    /// Whether the broker would see two schemas as byte-identical.
     fn appear_identical(&self, existing: &StoredSchema, proposed: &StoredSchema) -> bool {
         !self.has_other_bytes && existing.is_identical(proposed)
     }
 
-    /// Plans the comparisons with the selected versions that have the type of the proposed schema.
+    /// Plans comparisons with the selected versions that have the same schema type.
     ///
-    /// If there are versions of another type, the oldest of them causes a rejection. The broker
-    /// stops there, but we still compare the other versions, if there are any.
+    /// The oldest version with a different type causes a rejection. The broker stops there, but we
+    /// still compare the remaining versions.
     fn plan_comparisons(&self, strategy: Strategy, plan: &mut RegistryPlan) {
-        // An `.avsc` file does not say its type, and takes that of the latest version.
+        // An `.avsc` file has no schema type, so it inherits the latest version's.
         let typed_schema = self.schema_deciding_type(self.proposed);
         let (comparable, of_other_type): (Vec<ExistingVersion<'_>>, Vec<_>) = self
             .compared
@@ -299,10 +296,10 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Plans the comparisons of `KEY_VALUE` schemas: first of all keys, then of all values.
+    /// Plans comparisons for `KEY_VALUE` schemas: all keys first, then all values.
     ///
-    /// Unlike for other types, the registry starts with the newest version. If there are versions
-    /// whose key or value has another type, the newest of them causes a rejection.
+    /// For this type, the registry starts with the newest version. The newest version with a
+    /// different key or value type causes a rejection.
     fn plan_key_value_comparisons(
         &self,
         existing: &[ExistingVersion<'_>],
@@ -338,10 +335,10 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Plans the comparisons of a schema, a key or a value with existing ones of the same type.
+    /// Plans comparisons of a schema, key or value against existing versions of the same type.
     ///
-    /// Only native and Avro schemas have a checker. Other types fail only if the strategy rejects
-    /// everything, and `EXTERNAL` not even then.
+    /// Only native and Avro schemas have a checker. Other types fail only under
+    /// `ALWAYS_INCOMPATIBLE`, and `EXTERNAL` never fails.
     fn plan_part_comparisons(
         &self,
         existing: &[ExistingVersion<'_>],
@@ -371,11 +368,11 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Plans the comparisons of a native Protobuf schema with each existing one.
+    /// Plans comparisons of a native Protobuf schema against each existing version.
     ///
-    /// A schema that cannot be built causes a rejection instead of a comparison. The broker builds
-    /// the proposed schema only when a version differs from it. So if none does, it is accepted
-    /// even if it is invalid (contract, section 1).
+    /// A schema that cannot be built is rejected instead of compared. The broker builds the
+    /// proposed schema lazily, so even an invalid schema is accepted if it is identical to every
+    /// compared version (contract, section 1).
     fn plan_native_comparisons(
         &self,
         existing: &[ExistingVersion<'_>],
@@ -395,8 +392,8 @@ impl SchemaProposal<'_> {
                 continue;
             }
 
-            // An invalid proposed schema is rejected once. The loop goes on, because each invalid
-            // existing version gets a rejection of its own.
+            // Reject an invalid proposed schema only once, but keep going, because each invalid
+            // existing version gets its own rejection.
             if !has_rejected_proposed && let Err(unreadable) = &*built_proposed {
                 plan.reject_component(component, invalid_native(unreadable.clone()));
                 has_rejected_proposed = true;
@@ -413,8 +410,8 @@ impl SchemaProposal<'_> {
                 continue;
             };
 
-            // This checker looks at nothing but the name of the root message. Our own rules still
-            // need the comparison.
+            // This checker only compares root message names. Our own rules still need the full
+            // comparison.
             if checker == Checker::RootName
                 && let Err(rejection) = check_root_names(&old, new)
             {
@@ -425,7 +422,7 @@ impl SchemaProposal<'_> {
     }
 }
 
-/// Returns the rejection of a native schema that cannot be built.
+/// Returns the rejection for a native schema that cannot be built.
 fn invalid_native(unreadable: Unreadable) -> SchemaRejection {
     SchemaRejection::Invalid(SchemaType::PROTOBUF_NATIVE, unreadable)
 }
@@ -442,10 +439,10 @@ fn check_root_names(old: &Schema, new: &Schema) -> Result<(), SchemaRejection> {
     Err(RejectionReason::OtherRoot(names).into())
 }
 
-/// Plans the comparisons of an Avro schema with each existing one.
+/// Plans comparisons of an Avro schema against each existing version, in reverse order.
 ///
-/// The broker parses all schemas before it compares any, so the first one that is invalid causes a
-/// rejection, and nothing is compared. Otherwise, it starts with the last of the existing ones.
+/// The broker parses all schemas up front, so the first invalid schema causes a rejection and
+/// nothing is compared.
 fn plan_avro_comparisons(
     existing: &[ExistingVersion<'_>],
     proposed: SchemaPart<'_>,
@@ -470,7 +467,6 @@ fn plan_avro_comparisons(
     }
 }
 
-/// Checks that an Avro schema can be parsed.
 fn validate_avro(schema: &StoredSchema) -> Result<(), SchemaRejection> {
     match schema.avro() {
         Ok(_) => Ok(()),
@@ -481,7 +477,7 @@ fn validate_avro(schema: &StoredSchema) -> Result<(), SchemaRejection> {
     }
 }
 
-/// Whether a schema has a key and a value, and both have the types of the proposed ones.
+/// Whether `schema` is a `KEY_VALUE` schema with the same key and value types as `proposed`.
 fn has_component_types_of(schema: &StoredSchema, proposed: &KeyValue<StoredSchema>) -> bool {
     let Some(existing) = schema.components() else {
         return false;
@@ -497,7 +493,7 @@ fn component_types(components: &KeyValue<StoredSchema>) -> KeyValue<SchemaType> 
 }
 
 impl ExistingVersion<'_> {
-    /// Returns the same version with only its key or its value. `None` if it has neither.
+    /// Narrows the version to its key or value. Returns `None` if it has no components.
     fn narrow_to(self, component: Component) -> Option<Self> {
         let schema = self.schema.components()?.get(component);
         Some(Self { schema, ..self })

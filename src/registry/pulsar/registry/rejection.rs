@@ -12,8 +12,8 @@ use crate::registry::pulsar::line::{self, RuleLine};
 use crate::registry::pulsar::rules::registry_rejects::{self, RejectionReason};
 use crate::registry::pulsar::stored::{SchemaType, Unreadable};
 
-/// What the broker says about a schema that it cannot build, if that has an unsupported construct
-/// anywhere (contract, section 3).
+/// The detail the broker logs when it cannot build a schema that contains an unsupported construct
+/// (contract, section 3).
 const UNSUPPORTED_DETAIL: &str = "unsupported Protobuf language or feature";
 
 /// Why a schema is rejected as a whole.
@@ -21,22 +21,22 @@ const UNSUPPORTED_DETAIL: &str = "unsupported Protobuf language or feature";
 pub enum SchemaRejection {
     /// The strategy rejects every schema.
     AlwaysIncompatible,
-    /// The checker does not know the strategy.
+    /// The checker does not recognize the strategy.
     UnknownStrategy,
     /// A schema of this type cannot be built.
     Invalid(SchemaType, Unreadable),
     /// The schema of an AVRO topic is a union.
     Union,
-    /// There is a reason that has no rule of its own.
+    /// A reason without a dedicated rule.
     Other(RejectionReason),
 }
 
 impl SchemaRejection {
-    /// Turns the rejection into a violation. In the profile `pulsar`, it has the broker's words,
-    /// too.
+    /// Converts the rejection into a violation. With the `pulsar` profile, this includes the
+    /// broker's log line.
     ///
-    /// `existing` is the version that caused the rejection, such as one that cannot be read. It is
-    /// `None` if the `proposed` version is rejected whatever exists.
+    /// `existing` is the version that caused the rejection, for example by being unreadable. It is
+    /// `None` if `proposed` is rejected on its own.
     pub fn violation(
         &self,
         existing: Option<&Version>,
@@ -53,8 +53,8 @@ impl SchemaRejection {
 
         let mut violation = FileViolation::file_level(self.rule(), element, self.describe(culprit));
         violation.blames_existing = self.is_about_validity() && existing.is_some();
-        // Comparing the two schemas finds a changed root message, too. With the same deduplication
-        // key, the user gets only one finding.
+        // The comparison also detects a changed root message. Share its deduplication key so that
+        // the user sees only one finding.
         if matches!(self, Self::Other(RejectionReason::OtherRoot(_))) {
             violation.dedup_key = DedupKey::Root;
         }
@@ -64,7 +64,6 @@ impl SchemaRejection {
         violation
     }
 
-    /// Returns the rule that reports the rejection.
     fn rule(&self) -> &'static Rule {
         match self {
             Self::AlwaysIncompatible => &always_incompatible::RULE,
@@ -80,7 +79,8 @@ impl SchemaRejection {
         matches!(self, Self::Invalid(..) | Self::Union)
     }
 
-    /// Returns what the broker logs. `existing` is the version that caused the rejection, if any.
+    /// Returns the details the broker logs. `existing` is the version that caused the rejection, if
+    /// any.
     fn facts(&self, existing: Option<&Version>) -> BrokerFacts {
         let mut facts = BrokerFacts::default();
         if self.is_about_validity() {
@@ -98,9 +98,9 @@ impl SchemaRejection {
         facts
     }
 
-    /// Returns the line in the broker's log (contract, section 3).
+    /// Returns the broker's log line (contract, section 3).
     ///
-    /// `existing_version` is the number of the version that the rejection is about, if any.
+    /// `existing_version` is the number of the version that caused the rejection, if any.
     fn broker_line(&self, facts: &BrokerFacts, existing_version: Option<u64>) -> String {
         let mut line = RuleLine::new(self.rule());
         match self {
@@ -123,9 +123,7 @@ impl SchemaRejection {
         line.finish()
     }
 
-    /// Puts the rejection into words.
-    ///
-    /// `version` is the existing version that it is about, or else the proposed one.
+    /// Describes the rejection. `version` is the existing or proposed version that caused it.
     fn describe(&self, version: &Version) -> Description {
         match self {
             Self::AlwaysIncompatible => always_incompatible::describe(),

@@ -1,11 +1,11 @@
-//! The rules for schemas that are rejected without a comparison: one file and one page each.
+//! Rules for schemas rejected without a comparison. Each rule has one source file and one
+//! documentation page.
 
 pub mod registry_rejects;
 
 use crate::model::Rule;
 use crate::model::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
 
-/// All rules.
 pub static RULES: &[&Rule] = &[
     &registry_rejects::RULE,
     &always_incompatible::RULE,

@@ -1,66 +1,67 @@
-//! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains
-//! it to users.
+//! Catch-all for registry rejections not covered by another rule. See `REGISTRY_REJECTS.md` for the
+//! user documentation.
 //!
-//! The rule is not only Pulsar's: `confluent` reports the rejections of its registry with it, too.
-//! The reasons in this file are those of Pulsar.
+//! This file defines Pulsar's reasons. `confluent` reports its rejections under the same rule.
 
 use crate::model::rules::always_incompatible;
 use crate::model::{Description, OldNew, Rejection, Rule, Strategy, rule};
 use crate::registry::pulsar::stored::{KeyValue, SchemaType};
 
-/// The rule.
 pub static RULE: Rule = rule!(
     REGISTRY_REJECTS,
     Break,
-    "a registry rejects the schema for a reason that is no other rule"
+    "the registry rejects the schema for another reason"
 );
 
 /// Why Pulsar's registry rejects a schema (contract, section 8).
 #[derive(Clone, Debug)]
 pub enum RejectionReason {
-    /// An existing version has another type.
+    /// An existing version has a different schema type.
     OtherType(OldNew<SchemaType>),
-    /// The key or the value of an existing version has another type. `None` stands for stored data
-    /// without a key and a value.
+    /// An existing version has a different key or value type. `None` means the stored data has no
+    /// key and value.
     OtherComponents(OldNew<Option<KeyValue<SchemaType>>>),
-    /// The root-name checker finds that the root message has another name.
+    /// The root-name checker found a different root message name.
     OtherRoot(OldNew<String>),
-    /// A type that needs no schema has one.
+    /// A primitive type has a schema definition.
     PrimitiveWithData(SchemaType),
-    /// The strategy rejects everything, and the type has no checker that would say so.
+    /// The strategy rejects everything, and the type has no checker of its own to report it.
     AlwaysIncompatible,
     /// A consumer connects to a topic without a schema.
     NoSchema,
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
-    /// The user chose another profile or strategy, but a live topic applies its own.
+    /// A live topic rejects the schema under its own settings, which differ from the user's profile
+    /// or strategy.
     TopicSettings(Strategy, Box<Rejection>),
 }
 
 impl RejectionReason {
-    /// Puts the reason into our own words, and says what to do about it.
+    /// Returns our own message and help text for the reason.
     pub fn describe(&self) -> Description {
         match self {
             Self::OtherType(OldNew { old, new }) => Description::new(
-                format!("the type of the schema changed from {old} to {new}"),
-                "keep the schema type, or use a new topic",
-            ),
+                format!("the schema type changed from {old} to {new}"),
+                "keep the schema type",
+            )
+            .or("use a new topic"),
             Self::OtherComponents(types) => {
                 let old = type_names(types.old.as_ref());
                 let new = type_names(types.new.as_ref());
                 Description::new(
                     format!(
-                        "the types of key and value changed from {} / {} to {} / {}",
+                        "the key and value types changed from {} / {} to {} / {}",
                         old.key, old.value, new.key, new.value
                     ),
-                    "keep the types in `key.schema.type` and `value.schema.type`, or use a new \
-                     topic",
+                    "keep the types in `key.schema.type` and `value.schema.type`",
                 )
+                .or("use a new topic")
             }
             Self::OtherRoot(OldNew { old, new }) => Description::new(
                 format!("the root message changed from `{old}` to `{new}`"),
-                "keep the full name of the root message, or use a new topic for the new message",
-            ),
+                "keep the full name of the root message",
+            )
+            .or("use a new topic for the new message"),
             Self::PrimitiveWithData(schema_type) => Description::new(
                 format!("a {schema_type} schema cannot have a definition"),
                 "leave the definition empty",
@@ -68,9 +69,9 @@ impl RejectionReason {
             Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::NoSchema => Description::new(
                 "the topic has no schema to check the consumer against",
-                "upload a schema first; on an unused topic, the broker registers this one: check \
-                 that with `--as register`",
-            ),
+                "upload a schema first",
+            )
+            .or("check with `--as register` if the topic is unused"),
             Self::NoAutoUpdate => Description::new(
                 "the schema is not registered, and auto-update is off",
                 "check it with `--as test`, and have an admin upload it before producers use it",
@@ -86,7 +87,7 @@ impl RejectionReason {
         }
     }
 
-    /// Returns the reason in the broker's words, including their mistakes.
+    /// Returns the broker's message verbatim, including its grammatical errors.
     pub fn broker_line(&self) -> String {
         match self {
             Self::OtherType(OldNew { old, new }) => {
@@ -118,7 +119,7 @@ impl RejectionReason {
     }
 }
 
-/// Returns the names of the types of a key and a value, or `nothing` twice if there are none.
+/// Returns the key and value type names, or `nothing` for both if absent.
 fn type_names(types: Option<&KeyValue<SchemaType>>) -> KeyValue<&str> {
     match types {
         Some(types) => KeyValue {

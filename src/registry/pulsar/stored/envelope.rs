@@ -1,8 +1,8 @@
-//! Reads the envelope of native schema data: a JSON object that contains a descriptor set, and
-//! names its root message (contract, section 7).
+//! Parses the envelope of native schema data: a JSON object holding a descriptor set and the name
+//! of its root message (contract, section 7).
 //!
-//! This code accepts the same unusual JSON as the broker, and rejects the same errors. That is
-//! why it looks at the raw text of each value, and does not derive `Deserialize`.
+//! This parser must accept and reject exactly the same JSON as the broker, so it inspects raw
+//! values instead of deriving `Deserialize`.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -20,11 +20,11 @@ const ROOT_FILE_KEY: &str = "rootFileDescriptorName";
 /// The keys of the JSON object.
 pub const KEYS: [&str; 3] = [DESCRIPTOR_SET_KEY, ROOT_MESSAGE_KEY, ROOT_FILE_KEY];
 
-/// How deep arrays and objects may nest, including the envelope.
+/// The maximum nesting depth of arrays and objects, including the envelope.
 const MAX_DEPTH: usize = 1_000;
 
-/// Stands for a JSON string with half a surrogate pair, which Rust's strings cannot hold. It
-/// matches no name.
+/// A placeholder for JSON strings with a lone surrogate, which Rust strings cannot represent. It
+/// never matches a name.
 const INVALID_STRING: &str = "\u{10ffff}";
 
 /// The contents of the JSON object.
@@ -32,7 +32,7 @@ const INVALID_STRING: &str = "\u{10ffff}";
 pub(super) struct Envelope {
     /// An encoded `FileDescriptorSet`.
     pub(super) descriptor_set: Vec<u8>,
-    /// The name of the root message. It is never empty.
+    /// The name of the root message. Never empty.
     pub(super) root_message: String,
     /// The import path of the file that declares the root message.
     pub(super) root_file: String,
@@ -59,7 +59,7 @@ pub(super) fn read(data: &[u8]) -> Result<Envelope, String> {
         }
     });
 
-    // A syntax error anywhere is reported rather than an invalid value before it.
+    // Syntax errors take precedence over invalid values, regardless of position.
     if let Err(error) = syntax_check {
         return Err(format!("not a valid JSON object: {error}"));
     }
@@ -69,7 +69,7 @@ pub(super) fn read(data: &[u8]) -> Result<Envelope, String> {
     envelope.finish()
 }
 
-/// The values of an [`Envelope`] that were read so far. `None` means missing or null.
+/// A partially parsed [`Envelope`]. `None` means missing or null.
 #[derive(Default)]
 struct PartialEnvelope {
     descriptor_set: Option<Vec<u8>>,
@@ -95,7 +95,7 @@ impl PartialEnvelope {
         Ok(())
     }
 
-    /// Checks that all values are there, and that the name of the root message is not empty.
+    /// Checks that all values are present and the root message name is not empty.
     fn finish(self) -> Result<Envelope, String> {
         let root_message = require(self.root_message, ROOT_MESSAGE_KEY)?;
         if root_message.is_empty() {
@@ -114,9 +114,9 @@ fn require<T>(value: Option<T>, key: &str) -> Result<T, String> {
     value.ok_or_else(|| format!("`{key}` is missing or null"))
 }
 
-/// Returns where a value starts in the text that it was parsed from.
+/// Returns the position of `value` within the `text` it was parsed from.
 fn position_of_value(text: &[u8], value: &RawValue) -> Position {
-    // The value borrows from the text, so their addresses tell its offset.
+    // `value` borrows from `text`, so the offset is the difference between their addresses.
     let value_address = value.get().as_ptr().addr();
     let offset = value_address.saturating_sub(text.as_ptr().addr());
     position(text, to_u32(offset))
@@ -124,7 +124,7 @@ fn position_of_value(text: &[u8], value: &RawValue) -> Position {
 
 /// Reads a name from a valid JSON value. Returns `None` for null.
 ///
-/// Like the broker, this takes a number or a boolean as the text that it is written with.
+/// Like the broker, this coerces numbers and booleans to their source text.
 fn read_name(json: &str) -> Result<Option<String>, String> {
     match json.as_bytes().first() {
         Some(b'"') => Ok(Some(unquote(json).into_owned())),
@@ -158,7 +158,7 @@ fn read_byte_array(json: &str) -> Result<Vec<u8>, String> {
     for number in numbers {
         // Java writes the bytes from 128 to 255 as negative numbers.
         if !(-128..=255).contains(&number) {
-            return Err("a number in the array is not from -128 to 255".to_owned());
+            return Err("a number in the array is outside the range -128 to 255".to_owned());
         }
         let [low_byte, _] = number.to_le_bytes();
         bytes.push(low_byte);
@@ -166,7 +166,7 @@ fn read_byte_array(json: &str) -> Result<Vec<u8>, String> {
     Ok(bytes)
 }
 
-/// Returns the text of a JSON string, or [`INVALID_STRING`] if it has half a surrogate pair.
+/// Decodes a JSON string, returning [`INVALID_STRING`] if it contains a lone surrogate.
 fn unquote(json: &str) -> Cow<'_, str> {
     if let Some(rest) = json.strip_prefix('"')
         && let Some(text) = rest.strip_suffix('"')
@@ -181,7 +181,7 @@ fn unquote(json: &str) -> Cow<'_, str> {
     }
 }
 
-/// Returns how deep the arrays and objects of a valid JSON value nest: 0 for `1`, 2 for `[[1]]`.
+/// Returns the nesting depth of a valid JSON value: 0 for `1`, 2 for `[[1]]`.
 fn nesting_depth(json: &str) -> usize {
     let mut depth: usize = 0;
     let mut max_depth = 0;
@@ -206,9 +206,9 @@ fn nesting_depth(json: &str) -> usize {
     max_depth
 }
 
-/// Calls `visit` with the key and the raw value of each member of a JSON object.
+/// Calls `visit` with the key and raw value of each member of a JSON object.
 ///
-/// A key that occurs several times is visited each time. Text after the object is ignored.
+/// Duplicate keys are visited every time. Trailing text is ignored.
 pub fn for_each_member<'a>(
     text: &'a [u8],
     visit: impl FnMut(&str, &'a RawValue),
@@ -229,7 +229,7 @@ impl<'de, F: FnMut(&str, &'de RawValue)> Visitor<'de> for RawMemberVisitor<F> {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<(), A::Error> {
-        // Raw values accept half a surrogate pair in a string, as the broker does.
+        // Like the broker, raw values accept lone surrogates.
         while let Some((key, value)) = map.next_entry::<&RawValue, &RawValue>()? {
             (self.visit)(&unquote(key.get()), value);
         }
@@ -242,8 +242,8 @@ impl<'de, F: FnMut(&str, &'de RawValue)> Visitor<'de> for RawMemberVisitor<F> {
 /// Brokers also read UTF-32 and UTF-16 (contract, section 7). Windows PowerShell writes the latter
 /// when output is redirected to a file.
 pub fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
-    // Each encoding is recognized by its byte order mark, or else by the zeros around the first
-    // character, which is ASCII in JSON: `{` is `7b 00` in little-endian UTF-16.
+    // Detect the encoding from the byte order mark or, failing that, from the zero bytes around the
+    // first character, which is always ASCII in JSON: `{` is `7b 00` in little-endian UTF-16.
     let text = match bytes {
         [0xef, 0xbb, 0xbf, rest @ ..] => return Cow::Borrowed(rest),
         [0xff, 0xfe, 0, 0, ..] | [_, 0, 0, 0, ..] => decode_utf32(bytes, u32::from_le_bytes),
@@ -257,7 +257,7 @@ pub fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
     Cow::Owned(without_mark.as_bytes().to_vec())
 }
 
-/// Decodes UTF-16. Invalid units become U+FFFD, and an incomplete one at the end is dropped.
+/// Decodes UTF-16, replacing invalid code units with U+FFFD and dropping any trailing partial unit.
 fn decode_utf16(bytes: &[u8], read_unit: fn([u8; 2]) -> u16) -> String {
     let (chunks, _) = bytes.as_chunks();
     let units = chunks.iter().copied().map(read_unit);
@@ -266,7 +266,7 @@ fn decode_utf16(bytes: &[u8], read_unit: fn([u8; 2]) -> u16) -> String {
         .collect()
 }
 
-/// Decodes UTF-32. Invalid units become U+FFFD, and an incomplete one at the end is dropped.
+/// Decodes UTF-32, replacing invalid code units with U+FFFD and dropping any trailing partial unit.
 fn decode_utf32(bytes: &[u8], read_unit: fn([u8; 4]) -> u32) -> String {
     let (chunks, _) = bytes.as_chunks();
     let units = chunks.iter().copied().map(read_unit);
@@ -296,7 +296,7 @@ mod tests {
         with_set(r#""AQID""#)
     }
 
-    /// Returns the usual text with more members at its start.
+    /// Returns the usual text with `members` prepended.
     fn with_members(members: &str) -> String {
         usual_text().replacen('{', &format!("{{{members},"), 1)
     }
@@ -413,8 +413,8 @@ mod tests {
             ("{}", "expected base64, found `{}`"),
             ("true", "expected base64, found `true`"),
             ("null", "`fileDescriptorSet` is missing or null"),
-            ("[1,256]", "not from -128 to 255"),
-            ("[1,-129]", "not from -128 to 255"),
+            ("[1,256]", "outside the range -128 to 255"),
+            ("[1,-129]", "outside the range -128 to 255"),
             ("[1,1.0]", "not an array of bytes"),
             ("[[1]]", "not an array of bytes"),
             (r#"["a,b"]"#, "not an array of bytes"),

@@ -1,8 +1,9 @@
-//! What Pulsar's registry stores, read as the broker reads it (contract, section 7).
+//! Schemas stored in Pulsar's registry, parsed the way the broker parses them (contract, section
+//! 7).
 //!
 //! Start with [`StoredSchema`], which is one version of a topic's schema, of any [`SchemaType`].
-//! For a Protobuf schema, `native` gets the declarations back from the stored data: a JSON
-//! `envelope` with a descriptor set in `base_64`.
+//! For Protobuf, `native` reconstructs declarations from the stored data: a JSON `envelope`
+//! containing a base64-encoded descriptor set.
 
 pub mod envelope;
 mod schema_type;

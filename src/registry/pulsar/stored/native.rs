@@ -10,8 +10,8 @@ use crate::lang::protobuf::link::{Declarations, link};
 use crate::lang::protobuf::schema::{MessageId, Pool, Schema};
 use crate::wording;
 
-/// Builds the schema that native data describes: reads the JSON envelope, decodes and links the
-/// descriptors in it, and looks up the root message.
+/// Reconstructs a schema from native data: parses the JSON envelope, decodes and links its
+/// descriptors, and looks up the root message.
 pub(super) fn reconstruct(data: &[u8]) -> Result<Schema, Unreadable> {
     let envelope = envelope::read(data).map_err(Unreadable::invalid)?;
     let descriptors = decode_set(&envelope.descriptor_set).map_err(|error| {
@@ -36,9 +36,9 @@ pub(super) fn reconstruct(data: &[u8]) -> Result<Schema, Unreadable> {
     }
 }
 
-/// Finds the message that the envelope names as its root.
+/// Finds the envelope's root message.
 ///
-/// Fails if its file is missing, could not be linked, or does not declare it.
+/// Fails if the root file is missing, could not be linked or does not declare the message.
 fn find_root(pool: &Pool, envelope: &Envelope) -> Result<MessageId, String> {
     let file_name = &envelope.root_file;
     let Some(file) = pool.file_named(file_name) else {

@@ -1,4 +1,4 @@
-//! The types of schemas in a registry. The type decides which rules the broker applies.
+//! Pulsar schema types, which determine the rules the broker applies.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -6,7 +6,7 @@ use std::fmt;
 use crate::lang::avro::AvroEncoding;
 use crate::wording;
 
-/// The names of all types that the broker knows.
+/// All schema types known to the broker.
 const KNOWN_TYPES: &[&str] = &[
     "NONE",
     "STRING",
@@ -52,12 +52,12 @@ impl SchemaType {
     /// Bytes without a schema.
     pub const BYTES: Self = Self(Cow::Borrowed("BYTES"));
 
-    /// Returns the type with this name, whether the broker knows it or not.
+    /// Creates a type without checking that the broker recognizes it.
     pub fn named(name: &str) -> Self {
         Self(Cow::Owned(name.to_owned()))
     }
 
-    /// Returns the type with this name if the broker knows it. The error lists the known types.
+    /// Parses a type known to the broker. The error lists the valid types.
     pub fn known(name: &str) -> Result<Self, String> {
         if KNOWN_TYPES.contains(&name) {
             return Ok(Self::named(name));
@@ -66,11 +66,10 @@ impl SchemaType {
         let name = wording::cut(name);
         let types = KNOWN_TYPES.join(", ");
         Err(format!(
-            "unknown schema type `{name}`; the types are {types}"
+            "unknown schema type `{name}`; expected one of {types}"
         ))
     }
 
-    /// Returns the name in the registry.
     pub fn name(&self) -> &str {
         &self.0
     }
@@ -80,7 +79,7 @@ impl SchemaType {
         *self == Self::PROTOBUF_NATIVE
     }
 
-    /// Returns how values are encoded, or `None` if schemas of this type are no Avro schemas.
+    /// Returns the value encoding, or `None` if this type does not use Avro schemas.
     pub fn avro_encoding(&self) -> Option<AvroEncoding> {
         match self.name() {
             "AVRO" | "PROTOBUF" => Some(AvroEncoding::Binary),
@@ -94,12 +93,12 @@ impl SchemaType {
         self.name() == "PROTOBUF"
     }
 
-    /// Whether schemas of this type are Avro schemas, however the values are encoded.
+    /// Whether this type uses Avro schemas, regardless of the value encoding.
     pub fn is_avro(&self) -> bool {
         self.avro_encoding().is_some()
     }
 
-    /// Whether the type needs no schema, so that there is nothing to evolve.
+    /// Whether the type has no schema definition, and therefore nothing to evolve.
     pub fn is_primitive(&self) -> bool {
         let may_have_data = matches!(
             self.name(),
@@ -108,9 +107,9 @@ impl SchemaType {
         !self.is_avro() && !may_have_data
     }
 
-    /// Whether the broker takes this data for no definition, as a primitive type must have.
+    /// Whether the broker treats `data` as an empty definition, as required for primitive types.
     pub fn is_empty_definition(&self, data: &[u8]) -> bool {
-        // The Python client sends its missing definition as JSON.
+        // The Python client sends a missing definition as JSON `null`.
         data.is_empty() || (self.name() == "STRING" && data == b"null")
     }
 }

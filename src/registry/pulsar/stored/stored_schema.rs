@@ -1,8 +1,8 @@
 //! One version of a topic's schema.
 //!
-//! The versions of a topic come in different forms. A registry stores bytes, while the user
-//! proposes a root message of `.proto` files, or an `.avsc` file. [`StoredSchema`] hides that
-//! difference, so that any version can be compared with any other.
+//! Versions come in different forms. A registry stores bytes, while users propose either a root
+//! message in `.proto` files or an `.avsc` file. [`StoredSchema`] abstracts over these forms so
+//! that any two versions can be compared.
 
 use std::sync::{Arc, OnceLock};
 
@@ -18,81 +18,79 @@ use crate::lang::protobuf::{FileSet, SourceInfo};
 use crate::model::{Component, Fingerprint, InputError, Location, Profile, Version, to_u32};
 use crate::wording;
 
-/// One version of a topic's schema. It is cheap to clone, and parsed only when that is needed.
+/// One version of a topic's schema. Cheap to clone and parsed lazily.
 #[derive(Clone, Debug)]
 pub struct StoredSchema {
-    /// Where it was read, and its number in the registry.
+    /// The schema's origin and registry version number.
     pub version: Arc<Version>,
     inner: Arc<StoredSchemaInner>,
 }
 
-/// What the clones of a [`StoredSchema`] share.
+/// State shared between clones of a [`StoredSchema`].
 #[derive(Debug)]
 struct StoredSchemaInner {
     schema_type: SchemaType,
     definition: SchemaDefinition,
-    /// The result of [`StoredSchema::reconstruct`].
+    /// The cached result of [`StoredSchema::reconstruct`].
     protobuf: OnceLock<Result<Schema, Unreadable>>,
-    /// The result of [`StoredSchema::avro`] for data from a registry.
+    /// The cached result of [`StoredSchema::avro`], for registry data.
     avro: OnceLock<Result<Arc<AvroSchema>, Unreadable>>,
     /// The positions of the declarations in native data.
     source_info: OnceLock<SourceInfo>,
-    /// Each finding shows it, and the data may be large.
+    /// Cached because every finding shows it and the data can be large.
     fingerprint: OnceLock<Fingerprint>,
 }
 
-/// The form in which a schema was given to us.
+/// The form in which a schema was provided.
 #[derive(Debug)]
 enum SchemaDefinition {
-    /// What a registry stores for any type except `KEY_VALUE`.
+    /// Registry data for any type except `KEY_VALUE`.
     Data(Vec<u8>),
-    /// A root message of sources or descriptors, which are not stored in a registry.
+    /// A root message in sources or descriptors from outside a registry.
     ProtobufFiles(Arc<FileSet>, MessageId),
     /// An Avro schema that is not stored in Pulsar's registry, such as an `.avsc` file.
     AvroFiles(Arc<AvroDocument>),
     /// A `KEY_VALUE` schema.
     KeyValue {
-        /// What a registry stores. It is `None` if the key or the value comes from files.
+        /// The stored bytes. `None` if the key or value comes from files.
         data: Option<Vec<u8>>,
         components: Box<KeyValue<StoredSchema>>,
     },
 }
 
-/// A schema that is checked as a unit: the key or the value of a `KEY_VALUE` schema, or all of any
-/// other schema.
+/// A unit of checking: the key or value of a `KEY_VALUE` schema, or any other schema as a whole.
 #[derive(Clone, Copy, Debug)]
 pub struct SchemaPart<'a> {
-    /// Whether it is the key or the value. `None` if it is the whole schema.
+    /// `None` for a whole schema.
     pub component: Option<Component>,
-    /// The schema of this part.
     pub schema: &'a StoredSchema,
 }
 
-/// Making a schema.
+/// Constructors.
 impl StoredSchema {
-    /// Wraps what a registry stores for any type except `KEY_VALUE`, valid or not.
+    /// Wraps registry data for any type except `KEY_VALUE`, without validating it.
     pub fn from_data(version: Arc<Version>, schema_type: SchemaType, data: Vec<u8>) -> Self {
         Self::new(version, schema_type, SchemaDefinition::Data(data))
     }
 
-    /// Wraps native schema data, valid or not.
+    /// Wraps native schema data without validating it.
     pub fn from_native_data(version: Arc<Version>, data: Vec<u8>) -> Self {
         Self::from_data(version, SchemaType::PROTOBUF_NATIVE, data)
     }
 
-    /// Makes a schema of a root message in files that are not stored in a registry.
+    /// Creates a schema from a root message in files from outside a registry.
     pub fn from_files(version: Arc<Version>, files: &Arc<FileSet>, root: MessageId) -> Self {
         let definition = SchemaDefinition::ProtobufFiles(Arc::clone(files), root);
         Self::new(version, SchemaType::PROTOBUF_NATIVE, definition)
     }
 
-    /// Wraps an Avro schema, valid or not, as that of an AVRO, JSON or PROTOBUF topic.
+    /// Wraps an Avro schema for an AVRO, JSON or PROTOBUF topic, without validating it.
     pub fn from_avro(version: Arc<Version>, document: &Arc<AvroDocument>) -> Self {
         let definition = SchemaDefinition::AvroFiles(Arc::clone(document));
         Self::new(version, SchemaType::AVRO, definition)
     }
 
-    /// Makes a `KEY_VALUE` schema of two others.
+    /// Combines two schemas into a `KEY_VALUE` schema.
     pub fn key_value(version: Arc<Version>, key: Self, value: Self) -> Self {
         let data = match (key.data(), value.data()) {
             (Some(key), Some(value)) => Some(encode_key_value(key, value)),
@@ -103,10 +101,10 @@ impl StoredSchema {
         Self::new(version, SchemaType::KEY_VALUE, definition)
     }
 
-    /// Returns what a topic with this `latest` version would store for this schema.
+    /// Adapts this schema to a topic whose latest version is `latest`.
     ///
-    /// A file that is proposed for a `KEY_VALUE` topic becomes the value, and the key stays. All
-    /// other schemas stay as they are.
+    /// A file proposed for a `KEY_VALUE` topic replaces the value and keeps the existing key. All
+    /// other schemas are returned unchanged.
     pub fn on_topic(self, latest: &Self) -> Self {
         if self.is_from_files()
             && let Some(KeyValue { key, .. }) = latest.components()
@@ -129,17 +127,16 @@ impl StoredSchema {
     }
 }
 
-/// What a schema of any type consists of.
+/// Accessors for all schema types.
 impl StoredSchema {
-    /// Returns the type of the schema.
     pub fn schema_type(&self) -> &SchemaType {
         &self.inner.schema_type
     }
 
     /// Returns the stored bytes.
     ///
-    /// `None` if the schema is not stored in a registry: only the client that sends it would know
-    /// the bytes.
+    /// Returns `None` for a schema from outside a registry, since its bytes depend on the client
+    /// that sends it.
     pub fn data(&self) -> Option<&[u8]> {
         match &self.inner.definition {
             SchemaDefinition::Data(data) => Some(data),
@@ -161,7 +158,7 @@ impl StoredSchema {
         Some(*self.inner.fingerprint.get_or_init(digest))
     }
 
-    /// Returns the key and the value of a `KEY_VALUE` schema, which have the same version as it.
+    /// Returns the key and value of a `KEY_VALUE` schema. Both share this schema's version.
     pub fn components(&self) -> Option<&KeyValue<Self>> {
         match &self.inner.definition {
             SchemaDefinition::KeyValue { components, .. } => Some(components),
@@ -169,7 +166,7 @@ impl StoredSchema {
         }
     }
 
-    /// Returns the value of a `KEY_VALUE` schema, or any other schema itself.
+    /// Returns the value of a `KEY_VALUE` schema, or `self` for any other type.
     pub fn value(&self) -> &Self {
         match self.components() {
             Some(components) => &components.value,
@@ -177,7 +174,8 @@ impl StoredSchema {
         }
     }
 
-    /// Returns the key and then the value of a `KEY_VALUE` schema, or any other schema itself.
+    /// Returns the key and value of a `KEY_VALUE` schema, in that order, or just `self` for any
+    /// other type.
     pub fn parts(&self) -> Vec<SchemaPart<'_>> {
         let Some(KeyValue { key, value }) = self.components() else {
             return vec![SchemaPart {
@@ -197,7 +195,7 @@ impl StoredSchema {
         ]
     }
 
-    /// Whether it is a primitive type, or its key and its value both are.
+    /// Whether every part of the schema has a primitive type.
     pub fn is_primitive(&self) -> bool {
         let parts = self.parts();
         parts
@@ -205,9 +203,8 @@ impl StoredSchema {
             .all(|part| part.schema.schema_type().is_primitive())
     }
 
-    /// Returns the full name of the root message, or the name of the Avro schema.
-    ///
-    /// `None` if the schema cannot be built, or has no such name.
+    /// Returns the full name of the root message or Avro schema, or `None` if the schema is invalid
+    /// or unnamed.
     pub fn root_name(&self) -> Option<String> {
         if let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition {
             return Some(files.pool()[*root].name.to_string());
@@ -220,9 +217,10 @@ impl StoredSchema {
         Some(schema.root_name().to_owned())
     }
 
-    /// Returns what a report calls the schema, which is usually its [`Self::root_name`].
+    /// Returns the name shown in reports, which is usually [`Self::root_name`].
     ///
-    /// A key and a value are both named, by their type if they have no root: `STRING / shop.Order`.
+    /// A `KEY_VALUE` schema shows both components, falling back to their types: `STRING /
+    /// shop.Order`.
     pub fn title(&self) -> Option<String> {
         let Some(KeyValue { key, value }) = self.components() else {
             return self.root_name();
@@ -236,7 +234,7 @@ impl StoredSchema {
     }
 }
 
-/// The ways in which two schemas can be the same.
+/// Equality tests.
 impl StoredSchema {
     /// Whether both schemas come from a registry, and have the same type and the same bytes.
     pub fn has_same_data(&self, other: &Self) -> bool {
@@ -245,10 +243,10 @@ impl StoredSchema {
             && self.data() == other.data()
     }
 
-    /// Whether this schema comes from files that have the same declarations as a `stored` schema.
+    /// Whether this schema comes from files with the same declarations as `stored`.
     ///
-    /// Files have no bytes to compare: each client encodes them in its own way. So this is how we
-    /// tell that files are registered already. It is `false` if either schema is invalid.
+    /// This detects files that are already registered. Bytes cannot be compared, because each
+    /// client serializes files differently. Returns `false` if either schema is invalid.
     pub fn declares_same_as(&self, stored: &Self) -> bool {
         if !self.is_from_files() {
             return false;
@@ -278,8 +276,7 @@ impl StoredSchema {
         }
     }
 
-    /// Whether two schemas cannot differ, so that they need no comparison: both come from equal
-    /// files, or both have the same stored bytes.
+    /// Whether two schemas have equal files or equal stored bytes, making a comparison unnecessary.
     pub fn is_identical(&self, other: &Self) -> bool {
         match (&self.inner.definition, &other.inner.definition) {
             (
@@ -302,14 +299,14 @@ impl StoredSchema {
         }
     }
 
-    /// Whether both have the same type, or would have it if they were stored.
+    /// Whether both schemas have the same type, or would once stored.
     pub fn has_type_of(&self, other: &Self) -> bool {
         self.schema_type() == other.schema_type()
             || self.can_take_type(other.schema_type())
             || other.can_take_type(self.schema_type())
     }
 
-    /// Whether this is an `.avsc` file, and the type is one that it could be stored as.
+    /// Whether this is an `.avsc` file that could be stored as `schema_type`.
     fn can_take_type(&self, schema_type: &SchemaType) -> bool {
         matches!(self.inner.definition, SchemaDefinition::AvroFiles(_)) && schema_type.is_avro()
     }
@@ -317,10 +314,10 @@ impl StoredSchema {
 
 /// Protobuf schemas.
 impl StoredSchema {
-    /// Returns the root message, and what it reaches.
+    /// Returns the root message and its dependencies.
     ///
-    /// Fails if the schema is not valid. With the profile `pulsar`, it also fails for files that
-    /// the broker's runtime cannot build.
+    /// Fails if the schema is invalid. With the `pulsar` profile, also fails if the broker's
+    /// runtime cannot build it.
     pub fn protobuf(&self, profile: Profile) -> Result<Schema, Unreadable> {
         if profile != Profile::Pulsar
             && let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition
@@ -331,7 +328,7 @@ impl StoredSchema {
         self.reconstruct()
     }
 
-    /// Returns the Protobuf files that this wraps. `None` for data from a registry.
+    /// Returns the underlying Protobuf files, or `None` for registry data.
     pub fn files(&self) -> Option<&FileSet> {
         match &self.inner.definition {
             SchemaDefinition::ProtobufFiles(files, _) => Some(files),
@@ -339,9 +336,9 @@ impl StoredSchema {
         }
     }
 
-    /// Builds the schema as the broker's runtime does. The result is kept for the next call.
+    /// Builds the schema the way the broker's runtime does, and caches the result.
     ///
-    /// Fails if that runtime cannot build it, or if schemas of its type have no root message.
+    /// Fails if the runtime cannot build it, or if its type has no root message.
     pub fn reconstruct(&self) -> Result<Schema, Unreadable> {
         let build = || match &self.inner.definition {
             SchemaDefinition::Data(data) if self.schema_type().is_native() => {
@@ -371,7 +368,7 @@ impl StoredSchema {
     }
 }
 
-/// What parsing an Avro schema does with the default values of its fields.
+/// Whether to validate field defaults when parsing an Avro schema.
 #[derive(Clone, Copy)]
 enum DefaultValues {
     Ignore,
@@ -380,8 +377,7 @@ enum DefaultValues {
 
 /// Avro schemas.
 impl StoredSchema {
-    /// Parses the Avro schema, without checking the default values of its fields. The result is
-    /// kept for the next call.
+    /// Parses the Avro schema without validating field defaults, and caches the result.
     pub fn avro(&self) -> Result<Arc<AvroSchema>, Unreadable> {
         if let Some(document) = self.avro_document() {
             let unreadable = |error| Unreadable::invalid(document.explain(error));
@@ -391,9 +387,9 @@ impl StoredSchema {
         self.inner.avro.get_or_init(parse).clone()
     }
 
-    /// Parses the Avro schema and checks the default values of its fields, as registration does.
+    /// Parses the Avro schema and validates field defaults, as registration does.
     pub fn parse_avro_strictly(&self) -> Result<AvroSchema, Unreadable> {
-        // The schema of a document may be only one of the types in its texts.
+        // A document's source can define other types besides this schema.
         if let Some(document) = self.avro_document() {
             let schema = self.avro()?;
             let unreadable = |error| Unreadable::invalid(document.explain(&error));
@@ -403,7 +399,7 @@ impl StoredSchema {
         self.parse_avro(DefaultValues::Check)
     }
 
-    /// Parses the Avro schema in the data of a registry. The error has a line and a column.
+    /// Parses an Avro schema from registry data. Errors include a line and column.
     fn parse_avro(&self, defaults: DefaultValues) -> Result<AvroSchema, Unreadable> {
         let texts = self.avro_texts();
         let Some(main_text) = texts.first() else {
@@ -416,24 +412,24 @@ impl StoredSchema {
         };
         let schema = parsed.map_err(|error| self.unreadable_avro(&error, main_text))?;
 
-        // Other registries allow hyphens in names, but what Pulsar stores cannot have any.
+        // Other registries allow hyphens in names, but Pulsar does not.
         if let Some(error) = &schema.hyphen_error {
             return Err(self.unreadable_avro(error, main_text));
         }
         Ok(schema)
     }
 
-    /// Adds the line and the column to an error.
+    /// Adds a line and column to an error.
     ///
-    /// A schema from a registry has no files, so its lines are counted in `main_text`.
+    /// A registry schema has no files, so positions are relative to `main_text`.
     fn unreadable_avro(&self, error: &ParseError, main_text: &[u8]) -> Unreadable {
         let position = error.offset..error.offset;
         let location = Location::in_text(&self.version.origin, main_text, position);
         Unreadable::invalid(error.with_position(&location))
     }
 
-    /// Returns an error if this is an `.avsc` file with names that other registries allow, but
-    /// Pulsar's does not.
+    /// Returns an error if this `.avsc` file uses names that Pulsar rejects but other registries
+    /// allow.
     pub fn invalid_in_pulsar(&self) -> Option<InputError> {
         let document = self.avro_document()?;
         let hyphen_error = document.schema().ok()?.hyphen_error.as_ref()?;
@@ -441,7 +437,7 @@ impl StoredSchema {
         Some(error.help("Pulsar does not allow hyphens in names; the other profiles do"))
     }
 
-    /// Returns the text of an Avro schema, followed by the texts that define the types it uses.
+    /// Returns the source of an Avro schema, followed by the sources of the types it references.
     fn avro_texts(&self) -> Vec<&[u8]> {
         match &self.inner.definition {
             SchemaDefinition::Data(data) if !self.schema_type().is_native() => vec![data],
@@ -450,7 +446,7 @@ impl StoredSchema {
         }
     }
 
-    /// Returns the Avro schema that this wraps. `None` for data from a registry.
+    /// Returns the underlying Avro document, or `None` for registry data.
     pub fn avro_document(&self) -> Option<&Arc<AvroDocument>> {
         match &self.inner.definition {
             SchemaDefinition::AvroFiles(document) => Some(document),
@@ -459,8 +455,8 @@ impl StoredSchema {
     }
 }
 
-/// Returns what a registry stores for a `KEY_VALUE` schema: the length and the bytes of the key,
-/// and then those of the value (contract, section 8).
+/// Encodes a `KEY_VALUE` schema as the registry stores it: the length-prefixed key, then the
+/// length-prefixed value (contract, section 8).
 fn encode_key_value(key: &[u8], value: &[u8]) -> Vec<u8> {
     [&encode_length(key), key, &encode_length(value), value].concat()
 }
@@ -469,15 +465,15 @@ fn encode_length(data: &[u8]) -> [u8; 4] {
     to_u32(data.len()).to_be_bytes()
 }
 
-/// Makes a schema of a message in linked files. Fails if the broker's runtime cannot build the
-/// file that declares it.
+/// Creates a schema from a linked message. Fails if the broker's runtime cannot build the message's
+/// file.
 fn reconstruct_root(pool: &Arc<Pool>, root: MessageId) -> Result<Schema, Unreadable> {
     let root_file = &pool[pool[root].file];
     let Some(error) = &root_file.error else {
         return Ok(Schema::new(Arc::clone(pool), root));
     };
 
-    // An unsupported syntax or edition counts in any file, not only in that of the root.
+    // Check every file for an unsupported syntax or edition, not just the root file.
     let has_unsupported_language = pool
         .files
         .iter()
@@ -488,7 +484,7 @@ fn reconstruct_root(pool: &Arc<Pool>, root: MessageId) -> Result<Schema, Unreada
     })
 }
 
-/// Reads the positions of declarations from the descriptors in native data. They may have none.
+/// Reads source positions from the descriptors in native data, if present.
 fn read_positions(data: &[u8]) -> SourceInfo {
     let descriptor_set = envelope::read(data).map(|envelope| envelope.descriptor_set);
     SourceInfo::new(descriptor_set.unwrap_or_default())

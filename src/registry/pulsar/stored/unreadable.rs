@@ -1,19 +1,20 @@
-//! A registry may store data that is no schema. The broker only says that it cannot read it, so we
-//! keep the reason for the user (contract, section 7).
+//! Stored data that is not a valid schema. The broker only reports that it cannot read the data, so
+//! we keep the reason for the user (contract, section 7).
 
 use crate::wording;
 
-/// The reason why stored data is not a schema.
+/// The reason stored data is not a valid schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unreadable {
-    /// Whether the data uses a language or a feature outside the contract. If not, it is invalid.
+    /// Whether the data uses a language or feature outside the contract, as opposed to being
+    /// invalid.
     pub unsupported: bool,
-    /// What is wrong and where, which the broker does not say.
+    /// The error and its location, which the broker does not report.
     pub why: String,
 }
 
 impl Unreadable {
-    /// Says that the data is invalid, and why.
+    /// Creates an error for invalid data.
     pub fn invalid(why: String) -> Self {
         Self {
             unsupported: false,
@@ -21,7 +22,7 @@ impl Unreadable {
         }
     }
 
-    /// Says why the data cannot be read, and that it uses a `construct` outside the contract.
+    /// Creates an error for data that uses a `construct` outside the contract.
     pub(super) fn with_unsupported_construct(why: String, construct: String) -> Self {
         let why = wording::shorten(why);
         let construct = wording::shorten(construct);

@@ -1,8 +1,8 @@
-//! Asks a live registry whether it would take a proposed schema. That changes nothing in it.
+//! Runs a read-only compatibility check against a live registry.
 //!
-//! A question has the text of one file, and a reference for each import: the subject and the
-//! version under which that is registered. Files on disk have no references, so they are looked up.
-//! The answer would be about another schema if one of them had other content than our copy.
+//! A request contains the text of one file, plus a reference (subject and version) for each import.
+//! Files on disk carry no references, so we look them up. Each must match our local copy, or the
+//! verdict would apply to a different schema.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,17 +21,14 @@ use crate::source::http::{OptionalAnswer, RequestFailure, encode};
 use crate::source::request::is_name;
 use crate::wording;
 
-/// The HTTP status with which a registry answers a request that the credentials do not allow.
 const FORBIDDEN: u16 = 403;
 
-/// The HTTP status with which a registry answers if it cannot parse a schema.
+/// The HTTP status for a schema that the registry cannot parse.
 const UNPARSABLE_SCHEMA: u16 = 422;
 
-/// Why there is no verdict.
 pub(super) enum NoVerdict {
-    /// The registry cannot be asked about this schema, for this reason.
+    /// The check was skipped for the given reason.
     NotAsked(String),
-    /// A request has failed.
     Failed(InputError),
 }
 
@@ -41,7 +38,7 @@ impl From<InputError> for NoVerdict {
     }
 }
 
-/// What a client would upload to register a schema.
+/// The request body for registering a schema.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct SchemaUpload {
@@ -50,7 +47,7 @@ struct SchemaUpload {
     references: Vec<Reference>,
 }
 
-/// The registry's answer to the question whether it accepts a schema.
+/// The response to a compatibility request.
 #[derive(Deserialize)]
 #[serde(expecting = "an object with a verdict")]
 struct CompatibilityAnswer {
@@ -59,8 +56,8 @@ struct CompatibilityAnswer {
 }
 
 impl ConfluentSubject<'_> {
-    /// Returns what the registry would do with the `proposed` schema. `numbers` are those of all
-    /// versions of the subject, of which one is the `latest`.
+    /// Returns the registry's verdict on `proposed`. `numbers` lists every version of the subject,
+    /// including `latest`.
     pub(super) fn ask(
         &self,
         proposed: &Input,
@@ -72,7 +69,8 @@ impl ConfluentSubject<'_> {
         let reasons = match self.post_compatibility(&upload) {
             Ok(answer) if answer.is_compatible => return Ok(LiveResponse::Accepted),
             Ok(answer) => {
-                // It also says no to a schema that it has, although uploading that succeeds.
+                // The check can reject an already registered schema, even though uploading it would
+                // succeed.
                 if let Some(number) = self.find_version(proposed, numbers)? {
                     return Ok(LiveResponse::Registered(number));
                 }
@@ -83,9 +81,7 @@ impl ConfluentSubject<'_> {
                 vec![LiveReason::invalid_schema(failure.why)]
             }
             Err(failure) if failure.status == Some(FORBIDDEN) => {
-                return Err(NoVerdict::NotAsked(
-                    "the credentials do not allow that".to_owned(),
-                ));
+                return Err(NoVerdict::NotAsked("permission denied".to_owned()));
             }
             Err(failure) => return Err(failure.into_input_error(self.origin).into()),
         };
@@ -96,8 +92,7 @@ impl ConfluentSubject<'_> {
         }))
     }
 
-    /// Returns the one of the `numbers` whose version equals the `proposed` schema, if there is
-    /// one.
+    /// Searches `numbers` for a version equal to `proposed`.
     fn find_version(&self, proposed: &Input, numbers: &BTreeSet<u64>) -> Result<Option<u64>> {
         let versions = self.fetch_versions(self.name, numbers, proposed)?;
         let same = versions
@@ -106,16 +101,16 @@ impl ConfluentSubject<'_> {
         Ok(same.and_then(|same| same.version.number))
     }
 
-    /// Builds what a client would send to register the `proposed` schema after the `latest` one.
+    /// Builds the request a client would send to register `proposed` after `latest`.
     ///
-    /// A Protobuf source needs a reference to a registered version for each of its imports. If the
-    /// registry has none that equals our copy, it cannot be asked.
+    /// Each Protobuf import needs a reference to a registered version. The check is skipped if no
+    /// registered version matches our copy.
     fn prepare_upload(
         &self,
         proposed: &Input,
         latest: &Response,
     ) -> Result<SchemaUpload, NoVerdict> {
-        // An Avro schema can contain all types that it uses, so it needs no references.
+        // An Avro schema can inline all of its types, so it needs no references.
         if let Some(Ok(schema)) = proposed.avro_document().map(AvroDocument::schema) {
             return Ok(SchemaUpload {
                 schema_type: "AVRO",
@@ -126,7 +121,7 @@ impl ConfluentSubject<'_> {
 
         let Some((file, text)) = only_source(proposed) else {
             return Err(NoVerdict::NotAsked(
-                "it needs the source of one file".to_owned(),
+                "it requires a single source file".to_owned(),
             ));
         };
         let mut references = Vec::new();
@@ -135,7 +130,7 @@ impl ConfluentSubject<'_> {
                 .references
                 .iter()
                 .find(|reference| reference.name == *import.written);
-            // A built-in file needs no reference, but keeps the one that it had.
+            // Built-in files need no reference, but keep an existing reference.
             if is_built_in(&import.written) {
                 references.extend(earlier.cloned());
                 continue;
@@ -155,10 +150,10 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Finds the registered version that equals our copy of an import.
+    /// Finds the registered version that matches our copy of `import`.
     ///
-    /// That can be the one that the `earlier` reference names, or the latest one of that subject.
-    /// A new import is looked for under its path, which is where clients register it.
+    /// Tries the version in `earlier`, then that subject's latest version. For a new import, the
+    /// subject is the import path, which is where clients register it.
     fn find_reference(
         &self,
         proposed: &Input,
@@ -188,7 +183,7 @@ impl ConfluentSubject<'_> {
         Ok(is_latest.then_some(reference))
     }
 
-    /// Whether a reference names a version, and that equals our `copy` of the file.
+    /// Whether `reference` resolves to a version equal to `copy`.
     fn is_registered(
         &self,
         reference: &Reference,
@@ -207,8 +202,8 @@ impl ConfluentSubject<'_> {
         Ok(registered.is_some_and(|old| confluent::protobuf::are_same(OldNew { old, new: copy })))
     }
 
-    /// Fetches the number of the latest version of the subject that a reference names. `None` if
-    /// there is none, or the credentials do not allow to see it.
+    /// Fetches the latest version number of the referenced subject. Returns `None` if it doesn't
+    /// exist or access is denied.
     fn fetch_latest_number(&self, reference: &Reference) -> Result<Option<u64>> {
         let Some(subject) = reference.subject.as_deref().filter(|name| is_name(name)) else {
             return Ok(None);
@@ -222,7 +217,6 @@ impl ConfluentSubject<'_> {
         Ok(numbers.and_then(|numbers| numbers.last().copied()))
     }
 
-    /// Fetches and reads some versions of any subject.
     fn fetch_versions(
         &self,
         subject: &str,
@@ -235,7 +229,7 @@ impl ConfluentSubject<'_> {
         Ok(history.versions)
     }
 
-    /// Sends a compatibility request for this subject, which changes nothing in the registry.
+    /// Sends a read-only compatibility request for this subject.
     fn post_compatibility(
         &self,
         upload: &SchemaUpload,
@@ -249,13 +243,13 @@ impl ConfluentSubject<'_> {
             return Ok(answer);
         }
 
-        // The Apicurio registry lacks the path above, but has this one.
+        // Apicurio doesn't support the endpoint above, so fall back to `latest`.
         let path = format!("{versions}/latest?verbose=true");
         self.server.post(&path, request)
     }
 }
 
-/// Returns the one `.proto` file of an input that no other one imports, and its text.
+/// Returns the sole top-level (unimported) `.proto` file and its text.
 fn only_source(input: &Input) -> Option<(&File, String)> {
     let files = input.files()?;
     let [id] = files.top_files()[..] else {

@@ -1,6 +1,6 @@
-//! Asks registries with Confluent's interface for subjects, their versions and their strategies.
+//! Fetches subjects, versions and strategies from Confluent-compatible registries.
 //!
-//! `question` then asks the registry whether it would take a proposed schema.
+//! `compatibility` then checks whether the registry would accept a proposed schema.
 
 mod compatibility;
 
@@ -25,21 +25,20 @@ use crate::source::request::is_name;
 use crate::vfs::FileTree;
 use crate::{parallel, wording};
 
-/// How many versions and references one subject can have.
+/// The maximum number of versions and references per subject.
 const MAX_SCHEMAS: usize = 10_000;
 
-/// How many pages the list of subjects can have.
+/// The maximum number of pages in a subject listing.
 const MAX_PAGES: usize = 1_000;
 
-/// How many subjects are asked for in one page.
+/// The number of subjects requested per page.
 const PAGE_SIZE: usize = 1_000;
 
 /// The `error_code` for a subject that does not exist. Any other 404 means that the address is
 /// wrong.
 const SUBJECT_NOT_FOUND: u64 = 40_401;
 
-/// The registry has its own copy of the files in these directories. A schema can import them
-/// without listing them as references.
+/// Directories built into the registry. Schemas can import their files without a reference.
 const BUILT_IN_PREFIXES: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
 /// A subject in a live registry.
@@ -50,7 +49,6 @@ pub(super) struct ConfluentSubject<'a> {
     pub(super) origin: &'a Origin,
 }
 
-/// Names one version of a subject.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct SubjectVersion {
     subject: String,
@@ -58,7 +56,7 @@ struct SubjectVersion {
     number: Option<u64>,
 }
 
-/// The registry's answer with one version.
+/// The response for a single version.
 #[derive(Deserialize)]
 #[serde(expecting = "an object with a schema")]
 struct VersionAnswer {
@@ -67,12 +65,12 @@ struct VersionAnswer {
     #[serde(rename = "schemaType")]
     language: Option<String>,
     references: Option<Vec<Reference>>,
-    /// The size of the whole answer in bytes.
+    /// The response size in bytes.
     #[serde(skip)]
     size: usize,
 }
 
-/// The registry's answer with the settings of a subject, or with its global settings.
+/// The response for subject-level or global configuration.
 #[derive(Deserialize)]
 #[serde(
     rename_all = "camelCase",
@@ -82,21 +80,21 @@ struct ConfigAnswer {
     compatibility_level: Option<String>,
 }
 
-/// Some versions of a subject, and all that they reference.
+/// Selected versions of a subject and their transitive references.
 #[derive(Default)]
 struct FetchedVersions {
     /// The Protobuf and Avro schemas: first the requested versions, then their references.
     responses: Vec<Response>,
-    /// One finding for each schema in another language, which cannot be compared.
+    /// One violation per schema in an unsupported language.
     unsupported: Vec<FileViolation>,
 }
 
 impl ConfluentSubject<'_> {
-    /// Fetches the versions of the subject with their references. Also fetches its strategy, unless
-    /// the user has chosen one.
+    /// Fetches the subject's versions and their references, and its strategy unless
+    /// `chosen_strategy` is set.
     ///
-    /// If a schema is `proposed`, only the versions that the strategy compares it with are fetched,
-    /// and the history also tells what the registry itself says about that schema.
+    /// With a `proposed` schema, fetches only the versions required by the strategy and also
+    /// records the registry's own verdict.
     pub(super) fn fetch_history(
         &self,
         chosen_strategy: Option<Strategy>,
@@ -127,12 +125,12 @@ impl ConfluentSubject<'_> {
         let mut history = self.read_versions(&versions, &fetched.responses, input)?;
         history.live.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
-            // Schemas in other languages are left out, so the history may well be empty.
+            // Unsupported schemas are skipped, so the history may be empty.
             history.evidence_of_new = Some(NewSchema::NotRegistered);
             history.violations.extend(fetched.unsupported);
         }
 
-        // The registry is only asked about a schema that we can read ourselves.
+        // Only send schemas that we could parse ourselves.
         let (Some(proposed), Some(latest)) = (proposed, versions.last()) else {
             return Ok(history);
         };
@@ -143,22 +141,22 @@ impl ConfluentSubject<'_> {
         match self.ask(&to_register, latest, &all_numbers) {
             Ok(verdict) => history.live.verdict = Some(verdict),
             Err(NoVerdict::Failed(error)) => return Err(error),
-            Err(NoVerdict::NotAsked(why)) => history.diagnostics.note(format!(
-                "the registry was not asked whether it accepts the schema: {why}"
-            )),
+            Err(NoVerdict::NotAsked(why)) => history
+                .diagnostics
+                .note(format!("skipped the registry's compatibility check: {why}")),
         }
         Ok(history)
     }
 
-    /// Returns a history which reports that the subject does not exist, and suggests a similar one.
+    /// Returns a history that reports the subject as missing and suggests a similar name.
     fn history_of_unknown_subject(&self) -> History {
-        // The list only serves the suggestion, so it does not matter if it cannot be read.
+        // The list is only used for the suggestion, so ignore errors.
         let subjects = matching_subjects(self.server, "*").unwrap_or_default();
         let similar = wording::nearest(self.name, subjects.iter().map(String::as_str));
         history::of_unknown_name(self.origin, "subject", similar)
     }
 
-    /// Fetches the numbers of all versions. There are none if the subject does not exist.
+    /// Returns an empty set if the subject does not exist.
     fn fetch_version_numbers(&self) -> Result<BTreeSet<u64>, RequestFailure> {
         let path = format!("/subjects/{}/versions", encode(self.name));
         match self.server.get::<BTreeSet<u64>>(&path) {
@@ -175,11 +173,11 @@ impl ConfluentSubject<'_> {
         }
     }
 
-    /// Fetches the strategy of the subject, or else that of the registry.
+    /// Fetches the subject's strategy, falling back to the registry default.
     fn fetch_strategy(&self) -> Result<Strategy, RequestFailure> {
         let path = format!("/config/{}?defaultToGlobal=true", encode(self.name));
         let level = self.fetch_compatibility_level(&path).map_err(|failure| {
-            failure.with_help_if_denied("name the subject's strategy with `--strategy`")
+            failure.with_help_if_denied("set the subject's strategy with `--strategy`")
         })?;
 
         level.parse().map_err(|_| {
@@ -188,8 +186,8 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Fetches the compatibility level, which is Confluent's word for a strategy, from the settings
-    /// of the subject at `path`, or else from the global ones. It is empty if neither has a level.
+    /// Fetches the compatibility level (Confluent's term for a strategy) from `path`, falling back
+    /// to the global configuration. Empty if neither sets a level.
     fn fetch_compatibility_level(&self, path: &str) -> Result<String, RequestFailure> {
         let of_subject: Option<ConfigAnswer> = self.server.get(path).none_if_status(&[404])?;
         if let Some(level) = of_subject.and_then(|config| config.compatibility_level) {
@@ -199,11 +197,10 @@ impl ConfluentSubject<'_> {
         Ok(of_registry.compatibility_level.unwrap_or_default())
     }
 
-    /// Fetches the versions of a subject with these numbers, and then all that they reference,
-    /// directly or indirectly. Each is fetched once, so cycles end. References that do not exist
-    /// are left out.
+    /// Fetches the given versions and their transitive references. Each is fetched once, so cycles
+    /// terminate. Missing references are skipped.
     ///
-    /// Fails if the schemas are too many, or too large together.
+    /// Fails if the number or total size of the schemas exceeds the limit.
     fn fetch_with_references(
         &self,
         subject: &str,
@@ -253,8 +250,8 @@ impl ConfluentSubject<'_> {
         Ok(fetched)
     }
 
-    /// Converts the answer for a version to the form that saved responses have. Returns a finding
-    /// instead if its language is neither Protobuf nor Avro.
+    /// Converts a fetched version to the representation used for saved responses. Returns a
+    /// violation if it is neither Protobuf nor Avro.
     fn to_response(
         &self,
         version: SubjectVersion,
@@ -269,7 +266,11 @@ impl ConfluentSubject<'_> {
             Ok(schema) => schema,
             Err(why) => {
                 let message = self.server.quote(&why);
-                return Err(not_compared::change(&subject, message, "accept this"));
+                return Err(not_compared::change(
+                    &subject,
+                    message,
+                    "accept this change",
+                ));
             }
         };
 
@@ -285,8 +286,8 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Reads the schemas of `versions`, whose references are among the `responses`. The imports
-    /// that the registry has built in are taken from the `proposed` schema.
+    /// Parses `versions`, resolving references in `responses`. The registry's built-in imports are
+    /// taken from `proposed`.
     fn read_versions(
         &self,
         versions: &[&Response],
@@ -301,7 +302,6 @@ impl ConfluentSubject<'_> {
     }
 }
 
-/// Lists the subjects that match a pattern.
 pub(super) fn matching_subjects(
     server: &Server,
     pattern: &str,
@@ -313,18 +313,17 @@ pub(super) fn matching_subjects(
         let page: Vec<String> = server.get(&path)?;
         subjects.extend(page);
 
-        // Some registries have shorter pages, and some ignore the offset. So the list only ends
-        // with a page that adds nothing.
+        // Some registries return short pages or ignore the offset, so stop only when a page adds
+        // nothing new.
         if subjects.len() == offset {
             subjects.retain(|name| is_name(name) && wording::matches(pattern, name));
             return Ok(subjects);
         }
     }
-    Err(server.unexpected("/subjects", "the list does not end"))
+    Err(server.unexpected("/subjects", "too many pages"))
 }
 
-/// Returns the responses that belong to a subject and have one of the `numbers`. This leaves out
-/// the responses that were only fetched as references.
+/// Selects the given versions of `subject`, omitting responses fetched only as references.
 fn responses_with_numbers<'r>(
     responses: &'r [Response],
     subject: &str,
@@ -344,8 +343,7 @@ fn responses_with_numbers<'r>(
 
 /// Fetches one version of a subject.
 ///
-/// A missing version of the `checked_subject` is an error. Any other subject is only fetched as a
-/// reference, and a missing version of it is `None`.
+/// A missing version is an error for `checked_subject`, and `None` for a referenced subject.
 fn fetch_version(
     server: &Server,
     version: &SubjectVersion,
@@ -360,7 +358,7 @@ fn fetch_version(
     let json: Box<RawValue> = if version.subject == checked_subject {
         server.get(&path)?
     } else {
-        // Many subjects may have the same reference, so they share one request for it.
+        // Many subjects can share a reference, so cache the response.
         match server.get_shared(&path).none_if_status(&[404])? {
             Some(json) => json,
             None => return Ok(None),
@@ -372,8 +370,8 @@ fn fetch_version(
     Ok(Some(answer))
 }
 
-/// Adds the versions that a response references to the `queue` and to `seen`. Skips versions that
-/// were seen before, and subjects whose name cannot be part of a URL.
+/// Adds the references of `response` to `queue` and `seen`. Skips duplicates and subject names that
+/// cannot appear in a URL.
 fn queue_new_references(
     response: &Response,
     seen: &mut HashSet<SubjectVersion>,
@@ -393,7 +391,7 @@ fn queue_new_references(
     }
 }
 
-/// Adds the context of the `parent` subject to each reference that has none, as the registry does.
+/// Qualifies unqualified references with the context of `parent`, as the registry does.
 ///
 /// A context is a namespace for subjects, written as a prefix such as `:.shop:`. In the subject
 /// `:.shop:orders`, a reference to `money` means `:.shop:money`.
@@ -414,11 +412,11 @@ fn inherit_context(references: &mut [Reference], parent: &str) {
     }
 }
 
-/// Returns the files that the proposed schema imports and that the registry has built in, such as
+/// Returns the imports of `proposed` that are built into the registry, such as
 /// `google/type/date.proto`.
 ///
-/// The registry does not list such files as references, so they cannot be fetched. The registered
-/// versions are read with the proposed schema's copies instead.
+/// Built-in files aren't listed as references and cannot be fetched, so registered versions use the
+/// proposed schema's copies instead.
 fn built_in_files(proposed: &Input) -> Vec<BuiltInFile> {
     let Some(files) = proposed.files() else {
         return Vec::new();

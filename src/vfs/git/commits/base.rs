@@ -1,12 +1,11 @@
-//! Finds the commit to compare with if the user names none.
+//! Chooses the default baseline commit, or *base*.
 //!
-//! That commit is called the base. Usually, it is where the checked branch left its target branch,
-//! which is the target of a pull request or else the default branch. If CI builds a push to the
-//! target branch itself, the base is the commit before the push. The base of a tag is the previous
-//! release.
+//! The base is usually the point where the checked branch forked from its target: the pull
+//! request's target branch, or else the default branch. When CI builds a push to the target itself,
+//! the base is the commit before the push. The base of a tag is the previous release.
 //!
-//! Whatever the base is, the target branch and the default branch may have moved on since. They are
-//! found here, too.
+//! This module also finds the tips of the target and default branches, which may have advanced past
+//! the base.
 
 use itertools::Itertools;
 
@@ -19,19 +18,19 @@ use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
 
-/// Where the proposed schemas are.
+/// The revision containing the proposed schemas.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum CheckedRevision<'a> {
-    /// In the work tree or the index, on top of `HEAD`.
+    /// The working tree or index, on top of `HEAD`.
     WorkTree,
-    /// In a commit that the user named.
+    /// A commit specified by the user.
     Named(&'a str),
-    /// In the commit that is about to be pushed, according to pre-commit.
+    /// The commit being pushed, as reported by pre-commit.
     Pushed(&'a str),
 }
 
 impl<'a> CheckedRevision<'a> {
-    /// The name by which git knows the last commit that is checked.
+    /// Returns the git name of the latest checked commit.
     pub(super) fn name(self) -> &'a str {
         match self {
             Self::WorkTree => "HEAD",
@@ -41,7 +40,7 @@ impl<'a> CheckedRevision<'a> {
 }
 
 impl Repository {
-    /// Returns the last common ancestor of `other` and the `checked` revision, which is at `head`.
+    /// Returns the merge base of `other` and `head`, the tip of the `checked` revision.
     pub(super) fn merge_base(
         &self,
         other: &str,
@@ -61,22 +60,23 @@ impl Repository {
 }
 
 impl GitBaseline {
-    /// Finds what the checked revision should be compared with. If that is unclear, or the clone
-    /// lacks it, this fails with help on how to name or fetch it.
+    /// Finds the baseline for `checked`. If it is ambiguous or missing from the clone, the error
+    /// explains how to specify or fetch it.
     pub(crate) fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
-        // Git can list the files of the work tree while the base is chosen.
+        // List the working tree in the background while choosing the base.
         repository.prefetch_work_tree_files();
 
         if checked == CheckedRevision::WorkTree
             && repository.commit_id("HEAD")?.is_none()
             && repository.is_unborn()?
         {
-            return Ok(Self::nothing("the repository has no commit yet"));
+            return Ok(Self::nothing("the repository has no commits yet"));
         }
 
         let head = repository.require_commit(checked.name(), FetchDepth::OneCommit)?;
 
-        // Some workflows check out the target of a pull request. Its changes would then go unseen.
+        // Some workflows check out the target branch instead of the pull request, which would hide
+        // its changes.
         let build = CiBuild::new(&repository.environment);
         if build.is_target_instead_of_pull_request(&head) {
             let message = "this is the target branch, not the pull request";
@@ -99,8 +99,8 @@ impl GitBaseline {
         branch.base()
     }
 
-    /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
-    /// the base. Returns `None` unless the clone lacks the target branch or its history.
+    /// Marks `what` as incomplete after [`Self::find`] has failed for the working tree. Returns
+    /// `None` unless the target branch or its history is missing from the clone.
     pub(crate) fn incomplete(
         repository: &Repository,
         what: MissingData,
@@ -119,19 +119,18 @@ impl GitBaseline {
     }
 }
 
-/// The branches that a change is going to meet, and that have changed in the meantime.
+/// Diverged branches that the change will eventually be merged with.
 pub struct OtherBranches {
-    /// The id of the commit that the change is compared with.
+    /// The ID of the baseline commit.
     pub base: String,
-    /// The target branch and the default branch, if the clone has them and they have diverged.
+    /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
-    /// That the clone lacks the target branch, if it does.
+    /// Set if the target branch is missing from the clone.
     pub incomplete: Option<Incomplete>,
 }
 
 impl OtherBranches {
-    /// Finds the tips of the target branch and the default branch, for a `checked` revision that is
-    /// compared with the one called `base`.
+    /// Finds the tips of the target and default branches when comparing `checked` against `base`.
     pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
         let mut found = Self {
             base: repository.require_commit(base, FetchDepth::OneCommit)?,
@@ -139,7 +138,7 @@ impl OtherBranches {
             incomplete: None,
         };
 
-        // The proposed schemas may be from another repository.
+        // The proposed schemas may come from a different repository.
         let Some(head) = repository.commit_id(checked.name())? else {
             return Ok(found);
         };
@@ -161,7 +160,7 @@ impl OtherBranches {
         Ok(found)
     }
 
-    /// Adds a tip, unless it is known or has nothing new for the checked `branch`.
+    /// Adds `tip` if it has diverged from `branch` and is not already listed.
     fn add(&mut self, tip: BranchTip, branch: &CheckedBranch<'_>) -> Result<()> {
         let is_known = self.tips.iter().any(|known| known.id == tip.id);
         if !is_known && branch.has_diverged_from(&tip, &self.base)? {
@@ -171,13 +170,13 @@ impl OtherBranches {
     }
 }
 
-/// Finds the base of a tag, whose commit has the id `head`.
+/// Finds the base of `tag`, which points to `head`.
 ///
-/// A tag is usually a release, so its base is the previous release. The version numbers decide
-/// which one that is, because it may be on another branch.
+/// A tag is usually a release, so its base is the previous release. That release can be on a
+/// different branch, so it is chosen by version number.
 fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBaseline> {
-    // A commit without a parent is not always the first one: some projects publish each release as
-    // such a commit. The tags of their other releases give them away.
+    // A root commit isn't always the first commit: some projects publish each release as an orphan
+    // commit. Detect this by looking for unrelated tags.
     if repository.is_root_commit(head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
@@ -188,7 +187,7 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBase
     let Some(release) = Release::parse(tag) else {
         let message =
             format!("the tag `{tag}` has no version number, so the previous release is unknown");
-        let help = "name it: `--against git:TAG`";
+        let help = "specify it with `--against git:TAG`";
         return Err(repository.revision_error(message).help(help));
     };
 
@@ -198,15 +197,15 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBase
 
     let message = format!("cannot find the release before `{tag}`");
     let help = format!(
-        "{}, or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`",
+        "{}, or pass `--against git:TAG`; for the first release, use `--against git:HEAD`",
         repository.missing_tag_help()?
     );
     Err(repository.revision_error(message).help(help))
 }
 
-/// Returns the tag of the release before `release`, if the clone has one.
+/// Returns the tag of the release before `release`, if the clone has it.
 ///
-/// A clone in CI may lack the tag of `release` itself. Then `head` counts as its commit.
+/// A CI clone may be missing the tag for `release` itself, in which case `head` is used.
 fn previous_release(
     repository: &Repository,
     release: &Release<'_>,
@@ -218,7 +217,7 @@ fn previous_release(
     let commit = tagged_commit.as_deref().unwrap_or(head);
     let containing_tags = repository.output(&["tag", NAME_FORMAT, "--contains", commit])?;
 
-    // Some projects also tag v2.1.0 as `v2` and `v2.1`, which only look like earlier releases.
+    // Some projects also tag v2.1.0 as `v2` and `v2.1`. These aliases are not earlier releases.
     let mut aliases: Vec<&str> = containing_tags.lines().collect();
     aliases.retain(|tag| release.tag.starts_with(tag));
     let candidates = all_tags.lines().filter(|tag| !aliases.contains(tag));
@@ -247,7 +246,7 @@ fn may_have_used_remote(repository: &Repository) -> Result<bool> {
     Ok(!remote_branch.is_empty() || repository.is_shallow()?)
 }
 
-/// Returns the command line that fetches all branches, and records which is the default one.
+/// Returns a command that fetches all branches and records the default branch.
 fn find_default_branch_command(remote: &str) -> String {
     let fetch = fetch_branch_command(remote, "*");
     format!(
@@ -256,27 +255,25 @@ fn find_default_branch_command(remote: &str) -> String {
     )
 }
 
-/// The branch that is checked.
 struct CheckedBranch<'r> {
     repository: &'r Repository,
-    /// The remote that has the target branch. If this is `None`, the target is a local branch.
+    /// The target branch's remote, or `None` if the target is local.
     remote: Option<String>,
     build: CiBuild,
     revision: CheckedRevision<'r>,
-    /// The id of the last commit of the checked branch.
+    /// The commit ID of the branch tip.
     head: String,
 }
 
-/// The last commit of a branch, such as the one that the checked branch will be merged with.
+/// The latest commit on a branch.
 pub struct BranchTip {
-    /// What messages call it, such as `origin/main`.
+    /// The display name, such as `origin/main`.
     pub name: String,
     pub id: String,
 }
 
 impl CheckedBranch<'_> {
-    /// Finds the commit to compare this branch with. Usually, that is where it left the branch that
-    /// it will be merged into.
+    /// Finds this branch's baseline, usually its fork point from the target branch.
     fn base(&self) -> Result<GitBaseline> {
         let target_branch = self.target_branch()?;
         let tip = self.target_tip(target_branch.as_deref())?;
@@ -286,7 +283,7 @@ impl CheckedBranch<'_> {
             return Ok(base);
         }
         let Some(fork_point) = fork_point else {
-            let message = format!("cannot find where this branch left `{}`", tip.name);
+            let message = format!("cannot find where this branch forked from `{}`", tip.name);
             return Err(self.repository.missing_history_error(message)?);
         };
         if fork_point != self.head {
@@ -306,7 +303,7 @@ impl CheckedBranch<'_> {
         self.base_without_own_commits(&tip, target_branch.as_deref())
     }
 
-    /// Returns another base for a commit that a hook should not block because of its ancestry.
+    /// Overrides the base in a commit hook, so that a commit isn't blocked because of its ancestry.
     fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<GitBaseline>> {
         if !self.repository.environment.is_commit_hook()
             || self.revision != CheckedRevision::WorkTree
@@ -314,11 +311,11 @@ impl CheckedBranch<'_> {
             return Ok(None);
         }
         match (&self.repository.merged_commits()?[..], fork_point) {
-            // The merged branch may have breaks that the target branch lacks.
+            // The merged branch may contain breaks that aren't on the target branch.
             ([merged], _) if fork_point != Some(merged) => self
                 .base_at(merged, "the merged branch", "the merged commit")
                 .map(Some),
-            // An orphan branch never left the target branch.
+            // An orphan branch has no fork point.
             (_, None) => self
                 .base_at(&self.head, "HEAD", "the last commit")
                 .map(Some),
@@ -326,8 +323,8 @@ impl CheckedBranch<'_> {
         }
     }
 
-    /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
-    /// if there is none, or if a shallow clone cannot be sure of it.
+    /// Returns the merge base with `tip`, or `None` if there is none or a shallow clone makes it
+    /// uncertain.
     fn fork_point(&self, tip: &BranchTip) -> Result<Option<String>> {
         let repository = self.repository;
 
@@ -336,8 +333,8 @@ impl CheckedBranch<'_> {
             return Ok(None);
         };
 
-        // The branches may have a newer commit in common, which a shallow clone cannot see. That is
-        // only ruled out if git found the last commit of one of them.
+        // A shallow clone can hide a newer common ancestor, unless the merge base is one of the two
+        // tips.
         let is_last_of_a_branch = commit == self.head || commit == tip.id;
         if is_shallow && !is_last_of_a_branch {
             return Ok(None);
@@ -345,8 +342,8 @@ impl CheckedBranch<'_> {
         Ok(Some(commit))
     }
 
-    /// Whether a branch has commits that neither the checked one nor the commit `base` has, and
-    /// lacks the checked changes.
+    /// Whether `tip` has commits beyond both this branch and `base`, and doesn't contain the
+    /// checked changes.
     fn has_diverged_from(&self, tip: &BranchTip, base: &str) -> Result<bool> {
         if tip.id == base || tip.id == self.head {
             return Ok(false);
@@ -354,17 +351,17 @@ impl CheckedBranch<'_> {
 
         let args = ["merge-base", "--end-of-options", &tip.id, &self.head];
         let Some(common) = self.repository.query(&args)? else {
-            // A shallow clone lacks the commits that connect them.
+            // In a shallow clone, the common ancestor may just be missing.
             return self.repository.is_shallow();
         };
         if common == self.head {
-            // The branch contains the checked commit, but not what is yet to be committed.
+            // `tip` contains the checked commit, but not any uncommitted changes.
             return Ok(self.revision == CheckedRevision::WorkTree && base == self.head);
         }
         Ok(common != tip.id)
     }
 
-    /// Whether the checked commit is the one that a CI system has checked out.
+    /// Whether the checked commit is `HEAD` in a CI build.
     fn is_built_by_ci(&self) -> Result<bool> {
         if !self.repository.environment.is_ci() {
             return Ok(false);
@@ -388,16 +385,16 @@ impl CheckedBranch<'_> {
             return self.base_at(
                 &self.head,
                 &tip.name,
-                "because this branch has no commit of its own",
+                "because this branch has no commits of its own",
             );
         }
 
-        // CI builds a push to the target branch itself, so the pushed commits are what is new.
+        // CI is building a push to the target branch, so check the pushed commits.
         self.base_before_push(target_branch)
     }
 
-    /// Finds the commit that the target branch had before the push that CI builds. Fails if the CI
-    /// system does not name it, or if the clone lacks it.
+    /// Finds the target branch's tip before the current push. Fails if CI doesn't report it or it
+    /// is missing from the clone.
     fn base_before_push(&self, target_branch: Option<&str>) -> Result<GitBaseline> {
         let repository = self.repository;
 
@@ -406,14 +403,14 @@ impl CheckedBranch<'_> {
                 return Ok(GitBaseline::nothing("this is the first commit"));
             }
             let message = "cannot tell which commits are new in this build";
-            let help = "if each push is one commit, use `--against git:HEAD~1`; \
-                        for a release, name the previous tag";
+            let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, \
+                        pass the previous tag";
             return Err(repository.revision_error(message).help(help));
         };
 
         if repository.commit_id(before)?.is_none() {
             let id = short_id(before);
-            let message = format!("this clone lacks {id}, the commit before this push");
+            let message = format!("this clone is missing {id}, the commit before this push");
             let command = repository.fetch_command(&shell_quote(before), FetchDepth::OneCommit)?;
             let help = format!("fetch it with `{command}`");
             return Err(repository.revision_error(message).help(help));
@@ -423,14 +420,14 @@ impl CheckedBranch<'_> {
         self.base_at(before, branch, &format!("{branch} before this push"))
     }
 
-    /// Makes a commit the base, under its abbreviated id.
+    /// Creates a baseline named by the abbreviated ID of `commit`.
     fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<GitBaseline> {
         let abbreviated = self.repository.abbreviate(commit)?;
         Ok(GitBaseline::on_branch(abbreviated, branch, reason))
     }
 
-    /// Returns the branch that changes are merged into, without the name of the remote: the target
-    /// of a pull request, or else the default branch. Returns `None` if neither is known.
+    /// Returns the pull request's target branch, falling back to the default branch. The name has
+    /// no remote prefix.
     fn target_branch(&self) -> Result<Option<String>> {
         if let Some(branch) = &self.build.target_branch {
             return Ok(Some(branch.clone()));
@@ -438,13 +435,13 @@ impl CheckedBranch<'_> {
         self.default_branch()
     }
 
-    /// If the clone has not fetched the target branch, says that `what` cannot be seen without it.
+    /// Marks `what` as incomplete if the target branch has not been fetched.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
         let Some(remote) = &self.remote else {
             return Ok(None);
         };
 
-        // In a clone of a single branch, `--unshallow` alone does not get the target branch.
+        // In a single-branch clone, `--unshallow` alone does not fetch the target branch.
         let command = match self.target_branch()? {
             Some(target) if self.find_tip(&self.with_remote(&target))?.is_some() => {
                 return Ok(None);
@@ -460,7 +457,7 @@ impl CheckedBranch<'_> {
         Ok(Some(Incomplete { what, why }))
     }
 
-    /// Returns the default branch without the name of the remote, if it is known.
+    /// Returns the default branch, if known, without the remote prefix.
     fn default_branch(&self) -> Result<Option<String>> {
         if let Some(branch) = self.default_branch_of_remote()? {
             return Ok(Some(branch));
@@ -469,7 +466,7 @@ impl CheckedBranch<'_> {
             return Ok(Some(branch.clone()));
         }
 
-        // Nothing names the default branch, so try the usual names.
+        // No default branch is configured, so try the usual names.
         for branch in ["main", "master"] {
             let name = self.with_remote(branch);
             if self.repository.commit_id(&name)?.is_some() {
@@ -477,7 +474,7 @@ impl CheckedBranch<'_> {
             }
         }
 
-        // If there is no remote and only one branch, that is the default one, whatever its name is.
+        // Without a remote, a lone branch is the default regardless of its name.
         if self.remote.is_some() {
             return Ok(None);
         }
@@ -503,14 +500,14 @@ impl CheckedBranch<'_> {
         ])?;
 
         match full_name.unwrap_or_default().strip_prefix(&prefix) {
-            // A `HEAD` that points straight at a commit names no branch.
+            // A detached `HEAD` names no branch.
             Some("HEAD") | None => Ok(None),
             Some(branch) => Ok(Some(branch.to_owned())),
         }
     }
 
-    /// Finds the commit that this branch will be merged with: the last one of `target_branch`, or
-    /// `REF` during `pre-commit run --from-ref REF`. Fails if it is unknown, or not in this clone.
+    /// Returns the tip of `target_branch`, or `REF` during `pre-commit run --from-ref REF`. Fails
+    /// if it is unknown or missing from the clone.
     fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
             return self
@@ -538,17 +535,17 @@ impl CheckedBranch<'_> {
     fn start_of_pre_commit_range(&self) -> Option<&str> {
         let environment = &self.repository.environment;
 
-        // During `git push`, pre-commit sets a range that the user did not ask for. Only then does
-        // it also name the remote branch.
+        // Ignore the implicit range that pre-commit sets during `git push`, the only case where it
+        // also sets the remote branch.
         if environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some() {
             return None;
         }
         environment.get("PRE_COMMIT_FROM_REF")
     }
 
-    /// Looks up a commit by its name. Returns `None` if the clone lacks it.
+    /// Resolves `name` to a commit, or `None` if it is missing from the clone.
     fn find_tip(&self, name: &str) -> Result<Option<BranchTip>> {
-        // A tag may have the same name as a branch, so try the full name of the branch first.
+        // A tag can shadow a branch, so try the fully qualified branch name first.
         let as_branch = if self.remote.is_some() {
             format!("refs/remotes/{name}")
         } else {
@@ -574,14 +571,14 @@ impl CheckedBranch<'_> {
 
     fn missing_tip_error(&self, name: &str) -> InputError {
         let message = format!("this clone has no `{name}` to compare with");
-        let help = "fetch it, or name another commit with `--against git:REF`";
+        let help = "fetch it, or choose a different commit with `--against git:REF`";
         self.repository.revision_error(message).help(help)
     }
 
     fn no_default_branch_error(&self) -> InputError {
         let help = match &self.remote {
             Some(remote) => format!("find it with `{}`", find_default_branch_command(remote)),
-            None => "name the branch to compare with: `--against git:BRANCH...`".to_owned(),
+            None => "specify the branch to compare with: `--against git:BRANCH...`".to_owned(),
         };
         let message = "cannot find the default branch";
         self.repository.revision_error(message).help(help)

@@ -1,7 +1,7 @@
-//! Finds out what a CI system says about the current build.
+//! Reads build metadata from CI systems.
 //!
-//! Each system has its own environment variables for that. This file only collects the names of
-//! branches, tags and commits from them. Whether the clone has those is for git to say.
+//! Each system uses its own environment variables. This module only extracts branch, tag and commit
+//! names, without checking that they exist in the clone.
 
 use std::fs;
 
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::vfs::environment::Environment;
 
-/// The variables that name the target branch of a pull request.
+/// Variables holding a pull request's target branch.
 const TARGET_VARIABLES: [&str; 7] = [
     "GITHUB_BASE_REF",
     "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
@@ -20,15 +20,15 @@ const TARGET_VARIABLES: [&str; 7] = [
     "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
 ];
 
-/// The variables that name the default branch of the repository.
+/// Variables holding the repository's default branch.
 const DEFAULT_BRANCH_VARIABLES: [&str; 2] =
     ["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DEFAULT_BRANCH"];
 
-/// The variables that name the commit before a push, or the last one that was built successfully.
+/// Variables holding the commit before a push, or the last successfully built commit.
 const COMMIT_BEFORE_VARIABLES: [&str; 2] =
     ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
 
-/// The variables that name the tag that is built, each with the prefix before the tag's name.
+/// Variables holding the tag being built, each paired with the prefix to strip.
 const TAG_VARIABLES: [(&str, &str); 6] = [
     ("GITHUB_REF", "refs/tags/"),
     ("CI_COMMIT_TAG", ""),
@@ -38,7 +38,7 @@ const TAG_VARIABLES: [(&str, &str); 6] = [
     ("CIRCLE_TAG", ""),
 ];
 
-/// Returns the name of the tag that is built, if this is the build of a tag.
+/// Returns the tag being built, if any.
 pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
     for (variable, prefix) in TAG_VARIABLES {
         if let Some(value) = environment.get(variable)
@@ -48,7 +48,8 @@ pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
         }
     }
 
-    // Jenkins sets both of these to the tag. `TAG_NAME` is not enough, as other scripts use it too.
+    // Jenkins sets both variables to the tag. `TAG_NAME` alone is unreliable because other scripts
+    // also use it.
     let tag = environment.get("TAG_NAME")?;
     if environment.get("BRANCH_NAME") != Some(tag) {
         return None;
@@ -56,22 +57,20 @@ pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
     Some(tag)
 }
 
-/// What a CI system says about the build of a branch. Outside of CI, all fields are `None`.
+/// CI metadata for a branch build. Outside CI, all fields are `None`.
 pub(super) struct CiBuild {
     /// The branch that a pull request or a merge queue merges into.
     pub(super) target_branch: Option<String>,
     pub(super) default_branch: Option<String>,
     pub(super) pushed_branch: Option<String>,
-    /// The commit before a push, or the last one that was built successfully. A new branch has
-    /// none.
+    /// The commit before a push, or the last successfully built commit. `None` for a new branch.
     pub(super) commit_before: Option<String>,
-    /// The last commit of the target branch, if the CI system checks it out by default. GitHub does
-    /// that for the event `pull_request_target`.
+    /// The target branch's tip, if CI checks it out by default, as GitHub does for
+    /// `pull_request_target`.
     checked_out_target_commit: Option<String>,
 }
 
 impl CiBuild {
-    /// Collects what the environment says about the build.
     pub(super) fn new(environment: &Environment) -> Self {
         let context = CiContext::read(environment);
         Self {
@@ -83,17 +82,17 @@ impl CiBuild {
         }
     }
 
-    /// Whether `commit` is the target branch, which the CI system checks out in place of the pull
-    /// request unless the workflow says otherwise.
+    /// Whether `commit` is the target branch that CI checks out by default instead of the pull
+    /// request.
     pub(super) fn is_target_instead_of_pull_request(&self, commit: &str) -> bool {
         self.checked_out_target_commit.as_deref() == Some(commit)
     }
 }
 
-/// The places in which CI systems describe a build.
+/// The sources of CI build metadata.
 struct CiContext<'e> {
     environment: &'e Environment,
-    /// The event that started a workflow on GitHub, or else `null`.
+    /// The GitHub event payload, or `null`.
     github_event: Value,
 }
 
@@ -150,12 +149,12 @@ impl<'e> CiContext<'e> {
         self.environment.get("GITHUB_SHA")
     }
 
-    /// Returns the value of the first of these variables that is set.
+    /// Returns the value of the first variable in `names` that is set.
     fn first_variable(&self, names: &[&str]) -> Option<&str> {
         names.iter().find_map(|name| self.environment.get(name))
     }
 
-    /// Returns the string at a JSON pointer in GitHub's event.
+    /// Looks up a string in the GitHub event payload by JSON pointer.
     fn event_field(&self, pointer: &str) -> Option<&str> {
         self.github_event.pointer(pointer)?.as_str()
     }
@@ -165,8 +164,8 @@ impl<'e> CiContext<'e> {
     }
 }
 
-/// Reads the event that started a workflow on GitHub. It is no error if that fails: a container may
-/// have the path, but not the file.
+/// Reads the GitHub event payload. Errors are ignored because a container may inherit the variable
+/// without the file.
 fn read_github_event(environment: &Environment) -> Option<Value> {
     let path = environment.get("GITHUB_EVENT_PATH")?;
     let json = fs::read(path).ok()?;

@@ -1,4 +1,4 @@
-//! Finds where the checked branch left a commit that is not its ancestor.
+//! Finds the fork point between the checked revision and a diverged commit.
 
 use std::rc::Rc;
 
@@ -9,9 +9,9 @@ use crate::vfs::git::repository::Repository;
 use crate::vfs::git::snapshot::Snapshot;
 
 impl Repository {
-    /// Returns the commit at which the `checked` revision and the branch `other` separated.
+    /// Returns the commit where `checked` and `other` diverged.
     ///
-    /// Returns `None` unless `other` has work that a merge could still bring in.
+    /// Returns `None` unless `other` has commits left to merge.
     pub fn fork_from(
         self: &Rc<Self>,
         other: &str,
@@ -26,8 +26,8 @@ impl Repository {
             // The checked revision already contains all of the other branch.
             Some(ancestor) if ancestor == other_id => return Ok(None),
             Some(ancestor) => ancestor,
-            // The clone may hide the ancestor. The checked commit is the best substitute, because
-            // the branch certainly had what is in there.
+            // A shallow clone may be missing the ancestor. The checked commit is the best
+            // substitute, since its contents were definitely on this branch.
             None if self.is_shallow()? => checked_id,
             // The histories are unrelated.
             None => return Ok(None),
@@ -35,8 +35,7 @@ impl Repository {
         self.snapshot_named(&short_id(&fork_id), &fork_id).map(Some)
     }
 
-    /// Returns the id of the last commit that another one has in common with the `checked`
-    /// revision, if the clone has such a commit.
+    /// Returns the merge base of the two commits, if the clone has it.
     fn common_ancestor(
         &self,
         other_id: &str,

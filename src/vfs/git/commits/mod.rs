@@ -1,13 +1,13 @@
-//! Finds the commits that the user means. Start at `revision`.
+//! Resolves revisions and default baselines to commits. Start at `revision`.
 //!
-//! | file | job |
+//! | module | purpose |
 //! |---|---|
-//! | `release` | orders tags by their versions |
-//! | `ci` | what a CI system says about its build |
-//! | `tags` | the releases that a pattern matches |
-//! | `revision` | the commits that a revision names |
-//! | `base` | the commit to compare with if the user names none |
-//! | `fork` | where the checked branch left another one |
+//! | `release` | orders tags by version |
+//! | `ci` | reads CI build metadata |
+//! | `tags` | resolves tag patterns to releases |
+//! | `revision` | resolves revisions to commits |
+//! | `base` | chooses the default baseline |
+//! | `fork` | finds the fork point of two branches |
 
 mod release;
 mod ci;

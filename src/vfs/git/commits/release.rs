@@ -1,14 +1,15 @@
-//! Orders tags by version. Few projects follow semver exactly, so any tag with a number counts.
+//! Orders tags by version. Few projects follow semver exactly, so any tag containing a number is
+//! accepted.
 
-/// A version whose first number is at least this large is taken for a date, such as `v20250211`.
+/// Major versions this large are treated as dates, as in `v20250211`.
 const SMALLEST_DATE: u64 = 10_000_000;
 
 /// A tag that contains a version number.
 ///
-/// The order of the fields sorts releases like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
+/// Field order matters for the derived ordering: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Release<'t> {
-    /// The text before the version number: `go/v` in `go/v1.2`. It tells products apart.
+    /// The text before the version, such as `go/v` in `go/v1.2`. Identifies the product.
     prefix: &'t str,
     /// The rest of the tag: `1.`, `10-rc` and `2` in `v1.10-rc2`. It is never empty.
     parts: Vec<VersionPart<'t>>,
@@ -19,8 +20,8 @@ pub(super) struct Release<'t> {
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct VersionPart<'t> {
     number: u64,
-    /// Whether a final release can have this suffix: an empty one, `.`, or `+` with build metadata.
-    /// This field is compared before the suffix itself, so that `10-rc` comes before `10`.
+    /// Whether the suffix is valid in a final release: empty, `.`, or `+` and build metadata.
+    /// Compared before `suffix` so that `10-rc` sorts before `10`.
     is_final: bool,
     suffix: &'t str,
 }
@@ -49,8 +50,8 @@ impl<'t> Release<'t> {
             .max()
     }
 
-    /// Whether this is a pre-release such as `v2.0-rc1`. Build metadata, as in `v2.0+linux`, does
-    /// not make it one.
+    /// Whether this is a pre-release such as `v2.0-rc1`. Build metadata, as in `v2.0+linux`, is
+    /// ignored.
     pub(super) fn is_prerelease(&self) -> bool {
         self.parts
             .iter()
@@ -58,17 +59,17 @@ impl<'t> Release<'t> {
             .any(|part| !part.is_final)
     }
 
-    /// Whether this is the same release as `other`, or a later one of the same product.
+    /// Whether this is `other` or a later release of the same product.
     pub(super) fn is_at_least(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.parts >= other.parts
     }
 
-    /// Whether this starts the major version after that of `other`, as `v2.0` does after `v1.9`.
+    /// Whether this starts the next major version after `other`, such as `v2.0` after `v1.9`.
     pub(super) fn is_next_major_after(&self, other: &Self) -> bool {
         self.final_numbers() == [other.major().saturating_add(1)]
     }
 
-    /// Returns the numbers of the final release, without zeros at the end: `[2]` for `v2.0.0-rc1`.
+    /// Returns the final release's version without trailing zeros: `[2]` for `v2.0.0-rc1`.
     pub(super) fn final_numbers(&self) -> Vec<u64> {
         let mut numbers = Vec::new();
         for part in &self.parts {
@@ -109,10 +110,10 @@ impl<'t> VersionPart<'t> {
     }
 }
 
-/// Finds the byte offset at which the version number of a tag starts.
+/// Returns the byte offset of the version number in `tag`.
 ///
-/// That is the first digit that is not inside a word, apart from a leading `v`: the version in
-/// `k8s-v1` is 1, not 8. If all digits are inside words, it is the first of them.
+/// Skips digits inside words, except after a `v` prefix, so the version in `k8s-v1` is 1, not 8.
+/// Falls back to the first digit.
 fn version_start(tag: &str) -> Option<usize> {
     let is_digit = |c: char| c.is_ascii_digit();
     for (offset, _) in tag.match_indices(is_digit) {
@@ -124,7 +125,7 @@ fn version_start(tag: &str) -> Option<usize> {
     tag.find(is_digit)
 }
 
-/// Splits a text before the first character that matches, or else at its end.
+/// Splits `text` before the first matching character, or at the end.
 fn split_before(text: &str, is_match: impl Fn(char) -> bool) -> (&str, &str) {
     text.split_at(text.find(is_match).unwrap_or(text.len()))
 }

@@ -1,4 +1,4 @@
-//! Turns what the user wrote after `git:` into the commits that it names.
+//! Resolves the `REF` in `git:REF` to commits.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -13,26 +13,25 @@ use crate::vfs::git::repository::Repository;
 use crate::vfs::git::snapshot::Snapshot;
 use crate::vfs::revision::Revision;
 
-/// The maximum number of commits that a revision can name.
+/// The maximum number of commits per revision.
 const MAX_VERSIONS: usize = 10_000;
 
-/// The commits that a revision names.
+/// The commits that a revision resolves to.
 #[derive(Default)]
 pub struct NamedCommits {
-    /// Oldest first. There are none if the repository has no commit or release yet.
+    /// Oldest first. Empty if the repository has no commits or releases yet.
     pub snapshots: Vec<Snapshot>,
-    /// Why there are none, if that is so.
+    /// Explains why `snapshots` is empty.
     pub note: Option<String>,
-    /// Why there may be more.
+    /// Set if the clone may be missing matching commits.
     pub incomplete: Option<Incomplete>,
 }
 
 impl NamedCommits {
-    /// Returns the commits that a revision names. Of a range, only those that changed `path` are
-    /// included.
+    /// Resolves `revision`. A range only includes commits that changed `path`.
     ///
-    /// `checked_commit` is the commit that they will be compared with, if any. It only matters for
-    /// a pattern such as `v*`: if that commit is a release, only earlier releases are returned.
+    /// `checked_commit` only affects patterns such as `v*`: if it is a release, only earlier
+    /// releases are returned.
     pub fn find(
         repository: &Rc<Repository>,
         revision: &Revision,
@@ -42,7 +41,7 @@ impl NamedCommits {
         let commits = match revision {
             Revision::Index => Self::only(Snapshot::of_index(repository)?),
             Revision::Commit(name) if name == "HEAD" && repository.is_unborn()? => {
-                Self::none("the repository has no commit yet".to_owned())
+                Self::none("the repository has no commits yet".to_owned())
             }
             Revision::Commit(name) => Self::only(repository.snapshot(name)?),
             Revision::MergeBase(one, other) => {
@@ -66,7 +65,7 @@ impl NamedCommits {
                     Releases::Found(snapshots) => Self {
                         snapshots,
                         note: None,
-                        // Nothing tells whether a shallow clone has fetched all tags.
+                        // There is no way to tell whether a shallow clone has fetched all tags.
                         incomplete: repository.incomplete_if_shallow(MissingData::Tags)?,
                     },
                     Releases::NoneYet(reason) => {
@@ -77,7 +76,7 @@ impl NamedCommits {
         };
 
         if commits.snapshots.len() > MAX_VERSIONS {
-            // The error is about the revision as a whole, so it names no file.
+            // The error applies to the whole revision rather than a file.
             let no_path = String::new();
             let origin = revision.origin(no_path);
             let message = format!("matches more than {MAX_VERSIONS} versions");
@@ -93,7 +92,6 @@ impl NamedCommits {
         }
     }
 
-    /// Returns no commits, for a reason that users are told.
     fn none(note: String) -> Self {
         Self {
             note: Some(note),
@@ -102,12 +100,12 @@ impl NamedCommits {
     }
 }
 
-/// Fills in a name that was left out before or after the dots, as in `main...`.
+/// Defaults an omitted endpoint, as in `main...`, to `HEAD`.
 pub fn name_or_head(name: &str) -> &str {
     if name.is_empty() { "HEAD" } else { name }
 }
 
-/// Returns the id of the commit where two branches separated. Fails if there is none.
+/// Fails if the revisions have no common ancestor.
 fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String> {
     match repository.query(&["merge-base", "--end-of-options", one, other]) {
         Ok(Some(commit)) => Ok(commit),
@@ -116,7 +114,7 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
             Err(repository.missing_history_error(message)?)
         }
         Err(error) => {
-            // If a name is unknown, prefer the error that says how to fetch it.
+            // If a name is unknown, prefer the error with fetch instructions.
             repository.require_commit(one, FetchDepth::WholeHistory)?;
             repository.require_commit(other, FetchDepth::WholeHistory)?;
             Err(error)
@@ -145,12 +143,12 @@ fn snapshots_in_range(
         "rev-list",
         // Keep the commits of merged branches, and the merges that dropped their changes.
         "--full-history",
-        // Parents come before their children, whatever their dates are.
+        // List parents before children, regardless of commit dates.
         "--topo-order",
         "--reverse",
-        // Print the id of each commit's tree, so that git does not have to run again for it.
+        // Print tree IDs to avoid a git invocation per commit.
         "--format=%T",
-        // One more than the limit is enough for the caller to see that there are too many.
+        // Request one extra commit so that the caller can detect an exceeded limit.
         &format!("--max-count={}", MAX_VERSIONS + 1),
         "--end-of-options",
         &format!("{from_id}..{to_id}"),
@@ -159,7 +157,7 @@ fn snapshots_in_range(
         if path.is_empty() { "." } else { &path },
     ])?;
 
-    // Git prints two lines for each commit: `commit 71aa48a…`, and then the id of its tree.
+    // Git prints two lines per commit: `commit 71aa48a…`, then the tree ID.
     for (header, tree) in output.lines().tuples() {
         let commit = header.trim_start_matches("commit ");
         snapshots.push(Snapshot::of_tree(repository, &short_id(commit), tree));

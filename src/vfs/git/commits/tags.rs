@@ -1,8 +1,7 @@
-//! Finds the releases that a pattern for tags matches: `git:v*`, or `git:v1.4..v*` to start at
-//! `v1.4`.
+//! Resolves tag patterns to releases: `git:v*`, or `git:v1.4..v*` to start at `v1.4`.
 //!
-//! If the checked commit is a release itself, it is only compared with earlier releases. A release
-//! counts as later if it has a higher version, or if it contains the checked commit.
+//! If the checked commit is itself a release, it is only compared with earlier releases. A release
+//! is considered later if it has a higher version or contains the checked commit.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -18,20 +17,20 @@ use crate::wording;
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
 pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
-/// The releases that a pattern matches.
+/// The releases matching a pattern.
 pub(super) enum Releases {
-    /// At least one, in version order.
+    /// In version order. Never empty.
     Found(Vec<Snapshot>),
-    /// None, which is expected for this reason.
+    /// No releases are expected yet, for the given reason.
     NoneYet(String),
 }
 
-/// Returns the releases that match `pattern`, in version order, starting at the tag `first`.
+/// Returns the releases matching `pattern` in version order, starting at the tag `first`.
 ///
-/// `checked_commit` is the commit that the releases will be compared with. If it is a release
-/// itself, only earlier ones are returned. It is `None` in an audit, which checks no proposal.
+/// If `checked_commit` is itself a release, only earlier releases are returned. It is `None` in an
+/// audit.
 ///
-/// Fails if no release is found, unless that is expected, as for the first release of a project.
+/// Fails if nothing matches, except when that is expected, as for a project's first release.
 pub(super) fn releases(
     repository: &Rc<Repository>,
     first: Option<&str>,
@@ -60,22 +59,21 @@ pub(super) fn releases(
     Ok(Releases::Found(snapshots.collect::<Result<_>>()?))
 }
 
-/// The tag that is checked.
+/// The tag being checked.
 pub(super) struct CheckedTag<'r> {
-    /// The most precise name of the release. If `v1` is only another name for `v1.4.0`, this is the
-    /// latter.
+    /// The most precise name of the release, such as `v1.4.0` rather than its alias `v1`.
     pub(super) name: String,
-    /// The revision that has its files. A clone in CI may lack the tag itself.
+    /// The revision to read. A CI clone may not have the tag itself.
     revision: &'r str,
-    /// Whether CI builds it. Otherwise, the user named it.
+    /// Whether the tag came from CI rather than from the user.
     is_built_by_ci: bool,
 }
 
 impl<'r> CheckedTag<'r> {
-    /// Finds out whether checking `revision` means checking a tag. It does if `revision` is the
-    /// name of a tag, or if CI builds a tag and `revision` is the commit that CI has checked out.
+    /// Returns the tag being checked if `revision` is a tag name, or resolves to `HEAD` in a CI tag
+    /// build.
     pub(super) fn find(repository: &Repository, revision: &'r str) -> Result<Option<Self>> {
-        // Git knows the tag `v1` as `tags/v1` and `refs/tags/v1`, too.
+        // Git also accepts `tags/v1` and `refs/tags/v1` for the tag `v1`.
         let name = revision
             .trim_start_matches("refs/")
             .trim_start_matches("tags/");
@@ -101,10 +99,10 @@ impl<'r> CheckedTag<'r> {
     }
 }
 
-/// Expands a short tag such as `v1` to the release that it stands for, such as `v1.4.0`.
+/// Expands an alias such as `v1` to a full release such as `v1.4.0`.
 ///
-/// That is the highest final release at `revision` whose name starts with `tag` and a dot. If there
-/// is none, returns `tag` itself.
+/// Picks the highest final release at `revision` that starts with `tag` and a dot, falling back to
+/// `tag` itself.
 fn most_precise_name(repository: &Repository, tag: &str, revision: &str) -> Result<String> {
     let points_at = format!("--points-at={revision}^{{commit}}");
     let longer_names = list_tags(repository, &[&points_at, "--", &format!("{tag}.*")])?;
@@ -117,30 +115,30 @@ fn most_precise_name(repository: &Repository, tag: &str, revision: &str) -> Resu
     Ok(highest.map_or(tag, |release| release.tag).to_owned())
 }
 
-/// Lists the names of the tags that `filters` select, one on each line.
+/// Lists the tags matching `filters`, one per line.
 fn list_tags(repository: &Repository, filters: &[&str]) -> Result<Arc<str>> {
     let mut args = vec!["tag", "--list", NAME_FORMAT];
     args.extend(filters);
     repository.output(&args)
 }
 
-/// A search for releases, and the tags that git has listed for it.
+/// A release search and its candidate tags.
 struct ReleaseSearch<'a> {
     repository: &'a Repository,
     pattern: &'a str,
-    /// The release at which the history starts, if the user named one.
+    /// The first release to include, if specified.
     first: Option<Release<'a>>,
-    /// Whether there is a proposed schema. An audit has none.
+    /// False in an audit.
     has_proposed: bool,
     checked_tag: Option<CheckedTag<'a>>,
-    /// A line such as `4b825dc… v1.4.0` for each tag that matches, with the id of its tree. Tags
-    /// that contain the commit of the checked tag are left out.
+    /// One line per matching tag with its tree ID and name: `4b825dc… v1.4.0`. Omits tags that
+    /// contain the checked tag.
     listing: Arc<str>,
 }
 
 impl<'a> ReleaseSearch<'a> {
-    /// Asks git for the tags that match `pattern`. If `checked_commit` is a tag, the tags that
-    /// contain it are left out. Fails if `first`, the tag to start at, has no version number.
+    /// Lists the tags matching `pattern`. If `checked_commit` is a tag, omits tags that contain it.
+    /// Fails if `first` has no version number.
     fn run(
         repository: &'a Repository,
         first: Option<&'a str>,
@@ -159,8 +157,8 @@ impl<'a> ReleaseSearch<'a> {
             None => None,
         };
 
-        // Print the id of each tag's tree, so that git does not have to run again for it. Git fills
-        // in `%(tree)` for a lightweight tag, and `%(*tree)` for an annotated one.
+        // Print tree IDs to avoid a git invocation per tag. Git fills in `%(tree)` for lightweight
+        // tags and `%(*tree)` for annotated tags.
         let format = "--format=%(tree)%(*tree) %(refname:strip=2)";
         let mut args = vec!["tag", "--list", format];
         if let Some(tag) = &checked_tag {
@@ -190,7 +188,7 @@ impl<'a> ReleaseSearch<'a> {
         tags.sort();
         remove_floating_tags(&mut tags);
 
-        // The history runs from the first release to the one before the checked release.
+        // Keep releases from `first` up to, but not including, the checked release.
         if let Some(checked_tag) = &self.checked_tag
             && let Some(checked_release) = Release::parse(&checked_tag.name)
         {
@@ -200,18 +198,17 @@ impl<'a> ReleaseSearch<'a> {
             tags.retain(|tag| tag.is_at_least(first));
         }
 
-        // If there is a final release, skip the pre-releases, except one that the history starts
-        // at.
+        // If there is a final release, skip all pre-releases except `first`.
         if tags.iter().any(ListedTag::is_final_release) {
             tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
         }
         tags
     }
 
-    /// Says why it is normal that no tag was selected. Returns `None` if that may be an error, or
-    /// if the tags may not have been fetched.
+    /// Explains why an empty selection is expected. Returns `None` if it could indicate a user
+    /// error or unfetched tags.
     fn reason_to_expect_no_tag(&self) -> Result<Option<String>> {
-        // Nothing comes before the release at which the user has told the history to start.
+        // The release that starts the history has no predecessors.
         if let Some(first) = &self.first
             && let Some(checked_tag) = &self.checked_tag
         {
@@ -221,7 +218,7 @@ impl<'a> ReleaseSearch<'a> {
             return Ok(None);
         }
 
-        // An audit of nothing is an error, and a shallow clone may simply lack the tags.
+        // An empty audit is an error, and a shallow clone may just be missing the tags.
         if !self.has_proposed || self.repository.is_shallow()? {
             return Ok(None);
         }
@@ -231,11 +228,14 @@ impl<'a> ReleaseSearch<'a> {
         if let Some(first) = &self.first
             && self.is_next_major_version(first)
         {
-            let reason = format!("the history starts at `{}`, which is no tag yet", first.tag);
+            let reason = format!(
+                "the history starts at `{}`, which has not been tagged yet",
+                first.tag
+            );
             return Ok(Some(reason));
         }
 
-        // The user has named the oldest tag that matches the pattern.
+        // The user is checking the oldest matching tag.
         if let Some(checked_tag) = &self.checked_tag
             && !checked_tag.is_built_by_ci
             && wording::matches(self.pattern, &checked_tag.name)
@@ -246,7 +246,7 @@ impl<'a> ReleaseSearch<'a> {
         Ok(None)
     }
 
-    /// Whether the checked tag has the commit of `release`, or the same version number.
+    /// Whether `checked_tag` and `release` share a commit or version number.
     fn is_same_release(&self, release: &Release<'_>, checked_tag: &CheckedTag<'_>) -> Result<bool> {
         let repository = self.repository;
         let commit = repository.commit_id(&format!("refs/tags/{}", release.tag))?;
@@ -259,8 +259,8 @@ impl<'a> ReleaseSearch<'a> {
             .is_some_and(|checked| checked.final_numbers() == release.final_numbers()))
     }
 
-    /// Whether `release` starts a new major version right after the listed tags, as `v2.0` does if
-    /// the tag before it is `v1.9`.
+    /// Whether `release` is the next major version after the listed tags, such as `v2.0` after
+    /// `v1.9`.
     fn is_next_major_version(&self, release: &Release<'_>) -> bool {
         let names = self.listed_tags().map(|tag| tag.name);
         release
@@ -268,7 +268,6 @@ impl<'a> ReleaseSearch<'a> {
             .is_some_and(|previous| release.is_next_major_after(&previous))
     }
 
-    /// Builds the error for a search that has selected no tag.
     fn no_tag_error(&self) -> Result<InputError> {
         let pattern = wording::cut(self.pattern);
         let mut message = format!("no tag matches `{pattern}`");
@@ -287,18 +286,18 @@ impl<'a> ReleaseSearch<'a> {
     }
 }
 
-/// A tag that git has listed. The order of the fields sorts tags by version.
+/// A tag listed by git. Fields are ordered so that tags sort by version.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ListedTag<'t> {
     /// `None` if the name contains no number.
     release: Option<Release<'t>>,
     name: &'t str,
-    /// The id of its tree. For a tag of a tag, git prints none, and this is empty.
+    /// The tree ID. Empty for nested tags, where git doesn't print it.
     tree: &'t str,
 }
 
 impl<'t> ListedTag<'t> {
-    /// Decodes a line such as `4b825dc… v1.4.0`.
+    /// Parses a line such as `4b825dc… v1.4.0`.
     fn parse(line: &'t str) -> Option<Self> {
         let (tree, name) = line.split_once(' ')?;
         Some(Self {
@@ -323,7 +322,7 @@ impl<'t> ListedTag<'t> {
             .is_some_and(|release| release.is_at_least(other))
     }
 
-    /// Returns the files of this tag. Git only runs if it has not listed the tree.
+    /// Only runs git if the listing had no tree ID.
     fn snapshot(&self, repository: &Rc<Repository>) -> Result<Snapshot> {
         if self.tree.is_empty() {
             return repository.snapshot_named(self.name, &format!("refs/tags/{}", self.name));
@@ -332,11 +331,10 @@ impl<'t> ListedTag<'t> {
     }
 }
 
-/// Removes the tags that are only a shorter name for another release with the same files. Some
-/// projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+/// Removes tags that are shorter aliases of a release with the same tree. Some projects keep `v1`
+/// pointing at the latest `v1.x`.
 fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
-    // Collect the names that could stand for each release, together with the tree of that release.
-    // For `v1.4.0`, the names are `v1` and `v1.4`.
+    // Collect each release's possible aliases along with its tree: `v1` and `v1.4` for `v1.4.0`.
     let mut shorter_names = HashSet::new();
     for tag in tags.iter().filter(|tag| !tag.is_prerelease()) {
         for (dot, _) in tag.name.match_indices('.') {
@@ -344,7 +342,7 @@ fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
         }
     }
 
-    // A tag whose tree is unknown may have other files, so it stays.
+    // Keep tags with an unknown tree, since their contents may differ.
     tags.retain(|tag| tag.tree.is_empty() || !shorter_names.contains(&(tag.name, tag.tree)));
 }
 

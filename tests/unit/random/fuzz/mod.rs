@@ -1,4 +1,4 @@
-//! Tries mutated inputs on the targets that libFuzzer uses too (`fuzz/README.md`).
+//! Runs the libFuzzer targets on mutated inputs (`fuzz/README.md`).
 
 mod mutate;
 mod records;
@@ -19,7 +19,7 @@ use crate::tests::targets;
 #[derive(Clone, Copy)]
 enum Shape {
     Text,
-    /// A message in the wire format, or two messages after the length of the first.
+    /// One wire-format message, or two prefixed with the length of the first.
     Records {
         prefix: usize,
     },
@@ -27,16 +27,17 @@ enum Shape {
     Envelope,
 }
 
-/// The longest time for one input. Unoptimized tests are slow on a busy machine.
+/// Time limit per input. Unoptimized tests are slow on a busy machine.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
 
-/// Inputs that grow from each other stay shorter than this.
+/// Size limit for repeatedly mutated inputs.
 const MAX_BYTES: usize = 16 << 10;
 
 /// How many mutated inputs are kept for further mutations.
 const KEPT: usize = 200;
 
-/// Tries all seeds of a target and then mutated ones. If one makes it panic or hang, it is in `target/tmp/fuzz-{name}`.
+/// Runs a target on its seeds, then on mutations. An input that panics or hangs is left in
+/// `target/tmp/fuzz-{name}`.
 fn fuzz(name: &str, shape: Shape, count: usize) {
     let file = crate::tests::temporary_directory().join(format!("fuzz-{name}"));
     let run = |input: &[u8]| {
@@ -97,7 +98,7 @@ fn mutate_envelope(input: &mut Vec<u8>, random: &mut Random) {
     *input = envelope.to_string().into_bytes();
 }
 
-/// The committed seeds of a target. Sources also start from those that are compared with `protoc`.
+/// The committed seeds of a target. The source target also uses the `protoc` comparison corpus.
 fn seeds(name: &str) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut directories = vec![root.join("fuzz/corpus").join(name)];

@@ -54,7 +54,7 @@ const PIECES: [&[u8]; 48] = [
     b"]]",
 ];
 
-/// Mutates a text, possibly with a part of another one.
+/// Mutates `text`, possibly splicing in part of `other`.
 pub(crate) fn mutate_text(text: &mut Vec<u8>, other: &[u8], random: &mut Random) {
     let at = random.below(text.len() + 1);
     let piece = PIECES[random.below(PIECES.len())];
@@ -71,7 +71,7 @@ pub(crate) fn mutate_text(text: &mut Vec<u8>, other: &[u8], random: &mut Random)
             text.splice(at..at, other[from..to].iter().copied());
         }
         4 => {
-            // Copies a part.
+            // Duplicate a slice.
             let end = (at + random.below(60)).min(text.len());
             let copy = text[at..end].to_vec();
             let to = random.below(text.len() + 1);

@@ -2,21 +2,21 @@
 
 use crate::tests::random::Random;
 
-/// A record of the wire format. Bytes that could be a message are decoded as one.
+/// A wire-format record. Bytes that parse as a message are decoded recursively.
 #[derive(Clone, Debug)]
 enum Record {
     /// A field number and its value.
     Varint(u64, u64),
-    /// The bytes of a fixed-size number or of the start or end of a group.
+    /// A raw fixed-size number or group delimiter.
     Other(Vec<u8>),
     Bytes(u64, Vec<u8>),
     Message(u64, Vec<Record>),
 }
 
-/// How deep nested messages are decoded.
+/// Maximum decoding depth.
 const DEPTH: usize = 12;
 
-/// Mutates a message, or one of two messages behind a prefix with the length of the first.
+/// Mutates a single message, or one message of a length-prefixed pair.
 pub(crate) fn mutate_records(
     input: &mut Vec<u8>,
     prefix: usize,
@@ -46,7 +46,7 @@ pub(crate) fn mutate_records(
     *input = out;
 }
 
-/// The message, or both messages behind the prefix.
+/// Splits the input into its one or two messages.
 fn split(input: &[u8], prefix: usize) -> Vec<&[u8]> {
     match input.split_first_chunk::<2>() {
         Some((length, rest)) if prefix > 0 => {
@@ -164,7 +164,7 @@ fn mutate(records: &mut Vec<Record>, random: &mut Random) {
     }
 }
 
-/// A random number, often one with a meaning in descriptors.
+/// A random number, biased towards values that are significant in descriptors.
 fn number(random: &mut Random) -> u64 {
     const KNOWN: [u64; 14] = [
         0,

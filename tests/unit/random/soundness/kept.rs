@@ -14,7 +14,7 @@ pub(super) struct Comparison<'s> {
 }
 
 impl Comparison<'_> {
-    /// Fails with the first value that was lost or changed, among the fields that both schemas have.
+    /// Fails on the first lost or changed value in a field shared by both schemas.
     pub(super) fn check(&self, written: &Values, read: &Values) -> Result<(), String> {
         let (writer, reader) = (&self.writer.root, &self.reader.root);
         self.message(

@@ -1,7 +1,9 @@
-//! Checks verdicts with real messages. If two schemas are compatible, the reader sees the value of every field that both sides
-//! have. If a rule is violated, some message loses a value, or the page of the rule explains why the change is rejected anyway.
+//! Checks verdicts against real messages. If two schemas are compatible, the reader sees the value
+//! of every shared field. If a rule is violated, some message loses a value, or the rule's page
+//! explains why the change is rejected anyway.
 //!
-//! A small encoder (`writer.rs`) writes the messages. Another library, prost-reflect, reads them (`reader.rs`).
+//! Messages are written by a small encoder (`writer.rs`) and read by an independent library,
+//! prost-reflect (`reader.rs`).
 
 mod datum;
 mod kept;
@@ -23,7 +25,7 @@ use crate::tests::reference::compare::{both, finding};
 use crate::tests::reference::{Finding, Side};
 use crate::tests::schemas::{can_read, worst_impact};
 
-/// How much was tested.
+/// Coverage counters.
 #[derive(Debug, Default)]
 struct Tested {
     pairs: usize,
@@ -31,7 +33,7 @@ struct Tested {
     bytes: usize,
 }
 
-/// What happened to the messages that a writer sent to a reader.
+/// The result of sending messages from a writer to a reader.
 #[derive(Debug)]
 enum Outcome {
     /// prost-reflect does not support the reader's schema, or no valid message exists.
@@ -46,7 +48,7 @@ struct Pair<'s> {
     writer: &'s Side,
     reader: &'s Side,
     file: &'s FileDescriptor<'static>,
-    /// Whether the profile `wire` accepts the reader.
+    /// Whether the `wire` profile accepts the reader.
     is_safe: bool,
 }
 
@@ -139,7 +141,7 @@ fn compatible_readers_see_all_values() {
 #[test]
 fn incompatible_readers_lose_values() {
     let mut tested = Tested::default();
-    // How many pairs lost a value, by rule, and how many findings are only policy.
+    // Count the pairs that lost a value, by rule, and the policy-only findings.
     let mut lost: BTreeMap<&str, usize> = BTreeMap::new();
     let mut policy = 0;
     let mut open = Vec::new();
@@ -147,7 +149,7 @@ fn incompatible_readers_lose_values() {
         let files = versions(1 + random.below(3), random);
         pairs(&files, |pair, findings| {
             let [finding] = &findings[..] else { return };
-            // The first rule is about names, and the other one about unsupported constructs.
+            // These rules concern names and unsupported constructs, not values.
             if ["FIELD_NUMBER_CHANGED", "UNSUPPORTED_FEATURE"].contains(&finding.rule) {
                 return;
             }

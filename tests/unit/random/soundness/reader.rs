@@ -40,7 +40,6 @@ impl<'s> Reader<'s> {
         Some(Self { side, root })
     }
 
-    /// Decodes a message.
     pub(super) fn read(&self, bytes: &[u8]) -> Result<Values, String> {
         let message =
             DynamicMessage::decode(self.root.clone(), bytes).map_err(|error| error.to_string())?;
@@ -124,7 +123,7 @@ impl<'s> Reader<'s> {
         }))
     }
 
-    /// What the reader sees if a singular field is missing.
+    /// The value that the reader sees for a missing singular field.
     pub(super) fn default(&self, message: &Message, field: &Field) -> Option<Datum> {
         field.default.as_ref()?;
         let found = self.root.parent_pool().get_message_by_name(&message.name)?;
@@ -150,7 +149,7 @@ pub(super) fn key(entry: &Message, datum: &Datum) -> Option<Datum> {
     values.get(1).first().cloned().or_else(|| default(key))
 }
 
-/// Converts a message to proto2. `None` if its maps are not like those of `protoc`.
+/// Converts a message to proto2. Returns `None` if its maps differ from the form `protoc` emits.
 fn to_proto2(side: &Side, message: &mut MessageDescriptor<'static>, outer: &str) -> Option<()> {
     let name = format!("{outer}.{}", message.name);
     let facts = side.message(&name);

@@ -10,17 +10,18 @@ use crate::tests::reference::facts::{Field, Message};
 pub(super) struct Writer<'s> {
     pub(super) side: &'s Side,
     pub(super) random: &'s mut Random,
-    /// How many of ten optional fields are present.
+    /// The chance that an optional field is present, in tenths.
     pub(super) density: usize,
-    /// How many more optional messages may be nested in it.
+    /// Remaining budget for optional nested messages.
     pub(super) room: usize,
 }
 
-/// How deep messages are nested.
+/// Maximum nesting depth.
 const DEPTH: usize = 8;
 
 impl Writer<'_> {
-    /// A valid message of the root type. `None` if required fields seem to nest it without end.
+    /// Generates a valid root message. Returns `None` if required fields appear to recurse
+    /// infinitely.
     pub(super) fn message(&mut self) -> Option<Values> {
         self.values(self.side.message(&self.side.root), DEPTH)
     }
@@ -118,7 +119,7 @@ impl Writer<'_> {
         })
     }
 
-    /// A declared value. For open enums, also an unknown one.
+    /// Picks a declared value, or sometimes an unknown value for open enums.
     fn enum_number(&mut self, name: &str) -> i32 {
         let found = self.side.enumeration(name);
         if !found.closed && self.random.below(3) == 0 {
@@ -145,7 +146,6 @@ impl Writer<'_> {
         ])
     }
 
-    /// Encodes a message.
     pub(super) fn encode(&mut self, values: &Values) -> Vec<u8> {
         self.encode_message(self.side.message(&self.side.root), values)
     }

@@ -1,6 +1,6 @@
-//! Follows records back from the baseline along its first parents, across moves and renames.
+//! Traces records through the baseline's first-parent history, following moves and renames.
 //!
-//! Old files are parsed without their imports, and skipped if they are invalid.
+//! Old files are parsed without their imports and skipped if invalid.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -18,7 +18,7 @@ use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{Archive, ChangedFile, LoggedCommit, ReadPurpose, Repository};
 use crate::wording::simple_name;
 
-/// Searches the commits before `base`. Returns why the search was incomplete, if it was.
+/// Searches the commits before `base`. If the search was incomplete, returns the reason.
 pub(super) fn search(
     repository: Rc<Repository>,
     base: &str,
@@ -48,14 +48,15 @@ pub(super) fn search(
     Ok(walk.archive.into_incomplete())
 }
 
-/// By path in the repository.
+/// Keyed by path relative to the repository root.
 type FollowedFiles<'a> = BTreeMap<String, FollowedFile<'a>>;
 
 #[derive(Default)]
 struct FollowedFile<'a> {
-    /// The records in the version that the walk has reached.
+    /// Records that exist at the current point in the walk.
     present: Vec<TrackedRecord<'a>>,
-    /// The other records. Older versions have them if they were removed and restored.
+    /// Records missing at this point. They reappear in older versions if they were removed and
+    /// later restored.
     absent: Vec<TrackedRecord<'a>>,
     versions_read: usize,
 }
@@ -146,7 +147,7 @@ impl<'a> Walk<'a, '_> {
         Ok(added)
     }
 
-    /// Returns `None` if the version is not needed, out of reach or invalid.
+    /// Returns `None` if the version is unneeded, unavailable or invalid.
     fn read_version(
         &mut self,
         file: &mut FollowedFile<'a>,
@@ -165,7 +166,7 @@ impl<'a> Walk<'a, '_> {
 
         file.versions_read += 1;
         let Some(text) = self.archive.read(path, blob, ReadPurpose::Version)? else {
-            // Older versions are out of reach too.
+            // Older versions are also unavailable.
             *file = FollowedFile::default();
             return Ok(None);
         };
@@ -174,7 +175,8 @@ impl<'a> Walk<'a, '_> {
         Ok(AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok())
     }
 
-    /// Continues with the previous file and name of each record that a commit added at a path.
+    /// For each record that a commit added to a file, continues the search under its previous path
+    /// and name.
     fn follow_moves(
         &mut self,
         added: Vec<(&str, TrackedRecord<'a>)>,

@@ -1,7 +1,8 @@
-//! Searches earlier versions for the names of new fields.
+//! Searches earlier versions for field names that are being reused.
 //!
-//! Avro matches fields by name, so a new field gets the stored values of a removed one. `records`
-//! compares the two, and `git` follows records back from the baseline.
+//! Avro matches fields by name, so a new field receives the stored values of a removed field with
+//! the same name. `records` compares the two fields, and `git` traces records back from the
+//! baseline.
 
 mod records;
 
@@ -29,7 +30,7 @@ pub(super) struct SearchResult {
     pub diagnostics: Diagnostics,
 }
 
-/// Reports the new fields that cannot read the values of the last field with their name.
+/// Reports new fields that cannot read the values last written under the same name.
 pub(super) fn find_reused_names(
     engine: &AvroEngine,
     job: &ComparisonJob<'_>,
@@ -72,7 +73,8 @@ pub(super) fn find_reused_names(
     }
 }
 
-/// Searches the versions before the `baseline`. Returns the records with names that none of them has.
+/// Searches the versions before `baseline`. Returns the records that still have unmatched field
+/// names.
 fn search_listed_versions<'a>(
     engine: &AvroEngine,
     baseline: usize,

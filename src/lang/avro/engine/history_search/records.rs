@@ -24,9 +24,9 @@ use crate::wording::shorten_value;
 pub(super) struct TrackedRecord<'a> {
     pair: &'a Arc<SchemaPair>,
     pub types: OldNew<&'a AvroType>,
-    /// Its full name in the oldest version seen so far.
+    /// The record's full name in the oldest version seen so far.
     pub name: String,
-    /// Its sorted fields in that version.
+    /// The record's fields in the oldest version seen so far, sorted.
     pub fields: Vec<FieldKey>,
     /// The new fields whose names have not been found yet.
     pending: HashMap<&'a str, &'a AvroField>,
@@ -40,7 +40,7 @@ impl<'a> TrackedRecord<'a> {
         let mut budget = AvroBudget::default();
         let matching = AvroMatching::new(schemas, &mut budget);
         if budget.is_exhausted() {
-            // The comparison has reported the limit.
+            // The comparison already reported the exceeded limit.
             return Vec::new();
         }
 
@@ -92,7 +92,7 @@ impl<'a> TrackedRecord<'a> {
         let element = format!("{}.{}", self.types.new.label(), field.name);
         let types = types.map(|schema| shorten_value(schema.describe(schema.root)));
         let message = format!(
-            "new field `{element}` cannot read the old values of its name, which had type {} {when}",
+            "new field `{element}` cannot read old values: the name had type {} {when}",
             types.old
         );
         let description = Description::new(message, "use a new name, or restore the old type");
@@ -116,7 +116,7 @@ fn field_keys(record: &AvroType) -> Vec<FieldKey> {
 pub(super) struct EarlierSchema<'a> {
     schema: &'a AvroSchema,
     by_name: HashMap<&'a str, TypeId>,
-    /// Such as `in v1.avsc` or `until commit 4f2a91c`.
+    /// A phrase such as `in v1.avsc` or `until commit 4f2a91c`.
     when: String,
 }
 
@@ -141,7 +141,6 @@ impl<'a> EarlierSchema<'a> {
     }
 }
 
-/// Collects the violations of a search.
 #[derive(Default)]
 pub(super) struct ReusedNames {
     pub violations: Vec<AnyViolation>,
@@ -150,7 +149,7 @@ pub(super) struct ReusedNames {
 }
 
 impl ReusedNames {
-    /// Checks the pending fields whose names an earlier version of the record has.
+    /// Checks each pending field whose name appears in an earlier version of the record.
     pub fn check(&mut self, record: &mut TrackedRecord<'_>, earlier: &EarlierSchema<'_>) {
         let Some(old_record) = earlier.find(&record.name) else {
             return;

@@ -3,10 +3,9 @@
 
 use itertools::Itertools;
 
-/// The characters that indent a line.
 const BLANKS: [char; 2] = [' ', '\t'];
 
-/// Removes the margin from what stands between `/**` and `*/`.
+/// Strips the margin from the text between `/**` and `*/`.
 pub(super) fn without_margin(comment: &str) -> String {
     let text = comment.trim();
     without_stars(text, "**")
@@ -14,7 +13,8 @@ pub(super) fn without_margin(comment: &str) -> String {
         .unwrap_or_else(|| without_indentation(text))
 }
 
-/// Removes the `stars` and one blank from the start of each line. `None` unless all have them.
+/// Strips `stars` and one blank from the start of each line. Returns `None` if any line has no such
+/// prefix.
 fn without_stars(text: &str, stars: &str) -> Option<String> {
     let mut lines = Vec::new();
     for line in text.split('\n') {
@@ -24,7 +24,7 @@ fn without_stars(text: &str, stars: &str) -> Option<String> {
     Some(lines.join("\n"))
 }
 
-/// Removes the indentation that all lines after the first one share.
+/// Strips the indentation common to all lines after the first.
 fn without_indentation(text: &str) -> String {
     let indentation = |line: &str| line.len() - line.trim_start_matches(BLANKS).len();
     let later_lines = text.split('\n').skip(1);

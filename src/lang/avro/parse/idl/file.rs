@@ -10,12 +10,12 @@ use crate::lang::avro::parse::form::{
     AvroForm, AvroImport, WrittenFile, WrittenProtocol, protocol_namespace,
 };
 
-/// The keys that no annotation of a message can have.
+/// Keys that cannot be used as message annotations.
 const RESERVED_FOR_MESSAGES: [&str; 5] = ["doc", "errors", "one-way", "request", "response"];
 
-/// What precedes the keyword of a declaration.
+/// The doc comment and annotations before a declaration's keyword.
 struct IdlPreamble<'a> {
-    /// The first token, which has the doc comment.
+    /// The first token, which carries the doc comment.
     first: IdlToken<'a>,
     annotations: IdlObject,
 }
@@ -28,9 +28,9 @@ impl<'a> IdlPreamble<'a> {
     }
 }
 
-/// Parses a file, and stops at its first error.
+/// Parses a file, stopping at the first error.
 ///
-/// All offsets, including that of an error, count as if the text began at the offset `start`.
+/// All offsets, including error offsets, are shifted by `start`.
 pub(in crate::lang::avro::parse) fn parse(
     bytes: &[u8],
     start: usize,
@@ -41,7 +41,7 @@ pub(in crate::lang::avro::parse) fn parse(
         return Err(tokens.unexpected("a protocol or a named type"));
     }
 
-    // Only the word after the first annotations tells the two syntaxes apart.
+    // The two syntaxes can only be distinguished by the word after the leading annotations.
     IdlPreamble::parse(tokens)?;
     let is_protocol = tokens.next.text == "protocol";
 
@@ -53,9 +53,8 @@ pub(in crate::lang::avro::parse) fn parse(
     }
 }
 
-/// Turns bytes into a text with the same offsets. Avro's compiler does not mind a comment in
-/// another encoding, so each byte that is not UTF-8 becomes a character that is only allowed where
-/// any is.
+/// Decodes bytes while preserving offsets. Avro's compiler tolerates comments in other encodings,
+/// so each invalid UTF-8 byte becomes `#`, which is legal only in comments and strings.
 fn decode(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {
@@ -132,7 +131,7 @@ fn schema_file(tokens: &mut IdlTokens<'_>) -> Result<WrittenFile, ParseError> {
     Ok(file)
 }
 
-/// Takes `@namespace` out of some annotations.
+/// Removes and returns the `@namespace` annotation.
 fn take_namespace(annotations: &mut IdlObject) -> Result<Option<Box<str>>, ParseError> {
     let Some(JsonNode { offset, value }) = annotations.take("namespace") else {
         return Ok(None);
@@ -143,7 +142,7 @@ fn take_namespace(annotations: &mut IdlObject) -> Result<Option<Box<str>>, Parse
     }
 }
 
-/// Parses what follows `import`.
+/// Parses the rest of an `import` statement.
 fn import(tokens: &mut IdlTokens<'_>) -> Result<AvroImport, ParseError> {
     let form = match tokens.next.text {
         "idl" => AvroForm::Idl,
@@ -187,7 +186,7 @@ fn named_type(
     Ok(object.into_node(offset))
 }
 
-/// Parses `{ A, B }`, and the `= A;` that may follow.
+/// Parses `{ A, B }` and an optional trailing `= A;`.
 fn add_symbols(tokens: &mut IdlTokens<'_>, object: &mut IdlObject) -> Result<(), ParseError> {
     let offset = tokens.next.offset;
     tokens.expect("{")?;
@@ -201,7 +200,7 @@ fn add_symbols(tokens: &mut IdlTokens<'_>, object: &mut IdlObject) -> Result<(),
     Ok(())
 }
 
-/// Parses a symbol. A schema has no place for its annotations.
+/// Parses a symbol. Its annotations are discarded, since a schema cannot represent them.
 fn symbol(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     value::annotations(tokens)?;
     Ok(tokens.take_name()?.into())
@@ -217,7 +216,7 @@ fn fixed_size(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     Ok(JsonNode::integer(offset, size))
 }
 
-/// Parses the braces of a record.
+/// Parses a record body.
 fn record_fields(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     let offset = tokens.next.offset;
     tokens.expect("{")?;

@@ -1,6 +1,6 @@
-//! Splits IDL into tokens, and offers them to the parser one at a time.
+//! The IDL lexer, which produces tokens on demand.
 //!
-//! Keywords are no tokens of their own, because most of them can also be names.
+//! Keywords have no token kind of their own, because most are also valid names.
 
 use std::mem;
 
@@ -10,22 +10,21 @@ use crate::lang::avro::json::{JsonNode, JsonValue};
 use crate::lang::avro::parse::object::LocatedString;
 use crate::wording;
 
-/// Limits the memory for inputs such as `[0,0,0…`.
+/// Bounds memory use for inputs such as `[0,0,0…`.
 const MAX_TOKENS: usize = 4_000_000;
 
-/// The limit for nested types and values. The parser recurses that deep.
+/// The maximum nesting depth of types and values, which bounds the parser's recursion.
 const MAX_DEPTH: usize = 200;
 
-/// The limit for the text that several fields share, as in `int a, b;`. Each gets its own copy.
+/// The maximum amount of text copied for fields that share a declaration, as in `int a, b;`.
 const MAX_COPIED_BYTES: usize = 4_000_000;
 
-/// Ends the text, as it did in DOS.
+/// The DOS end-of-file marker.
 const END_OF_FILE: char = '\u{1a}';
 
-/// What sort of token it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum IdlTokenKind {
-    /// A keyword, or a name that may have dots, hyphens and backticks.
+    /// A keyword or name. Names can contain dots, hyphens and backticks.
     Word,
     Number,
     String,
@@ -34,14 +33,13 @@ pub(super) enum IdlTokenKind {
     End,
 }
 
-/// A piece of the text.
 #[derive(Clone, Copy)]
 pub(super) struct IdlToken<'a> {
     pub(super) kind: IdlTokenKind,
-    /// As it is written, so that a word in backticks is never equal to a keyword.
+    /// The raw source text, so that a word in backticks never equals a keyword.
     pub(super) text: &'a str,
     pub(super) offset: usize,
-    /// The inside of the last doc comment between the previous token and this one.
+    /// The body of the last doc comment since the previous token.
     comment: Option<&'a str>,
 }
 
@@ -52,28 +50,27 @@ impl IdlToken<'_> {
         Some(JsonNode::string(self.offset, text))
     }
 
-    /// Returns the length of its doc comment in bytes.
+    /// Returns the length of the doc comment in bytes.
     pub(super) fn doc_length(&self) -> usize {
         self.comment.map_or(0, str::len)
     }
 }
 
-/// The tokens of a text that the parser has not taken yet.
+/// A token stream with one token of lookahead.
 pub(super) struct IdlTokens<'a> {
-    /// The token that comes next.
     pub(super) next: IdlToken<'a>,
-    /// The text after it.
+    /// The input after `next`.
     rest: &'a str,
     /// The offset after the last byte of the text.
     end: usize,
-    /// The offset after the last token that was taken.
+    /// The end offset of the last consumed token.
     previous_end: usize,
     count: usize,
     depth: usize,
     copied_bytes: usize,
 }
 
-/// Whether a text starts as only IDL does, and neither JSON nor Protobuf.
+/// Whether the first token identifies the input as IDL rather than JSON or Protobuf.
 pub fn starts_like_idl(bytes: &[u8]) -> bool {
     const FIRST_TOKENS: [&str; 5] = ["@", "protocol", "namespace", "schema", "record"];
 
@@ -83,9 +80,9 @@ pub fn starts_like_idl(bytes: &[u8]) -> bool {
     IdlTokens::new(chunk.valid(), 0).is_ok_and(|tokens| FIRST_TOKENS.contains(&tokens.next.text))
 }
 
-/// What the parser asks for.
+/// The interface used by the parser.
 impl<'a> IdlTokens<'a> {
-    /// Starts at the first token. All offsets count as if the text began at the offset `start`.
+    /// Creates a stream positioned at the first token. All offsets are shifted by `start`.
     pub(super) fn new(text: &'a str, start: usize) -> Result<Self, ParseError> {
         let before_text = IdlToken {
             kind: IdlTokenKind::End,
@@ -106,18 +103,18 @@ impl<'a> IdlTokens<'a> {
         Ok(tokens)
     }
 
-    /// Takes the next token, whatever it is.
+    /// Consumes the next token.
     pub(super) fn take(&mut self) -> Result<IdlToken<'a>, ParseError> {
         self.count += 1;
         if self.count > MAX_TOKENS {
-            return Err(self.error(format!("more than {MAX_TOKENS} words and symbols")));
+            return Err(self.error(format!("more than {MAX_TOKENS} tokens")));
         }
         self.previous_end = self.next.offset + self.next.text.len();
         let following = self.read_token()?;
         Ok(mem::replace(&mut self.next, following))
     }
 
-    /// Takes a keyword or a symbol if it comes next. Returns whether it did.
+    /// Consumes the given keyword or symbol if it is next. Returns whether it was consumed.
     pub(super) fn accept(&mut self, text: &str) -> Result<bool, ParseError> {
         if self.next.text != text {
             return Ok(false);
@@ -126,34 +123,34 @@ impl<'a> IdlTokens<'a> {
         Ok(true)
     }
 
-    /// Takes a keyword or a symbol that has to come next.
+    /// Consumes the given keyword or symbol, or fails.
     pub(super) fn expect(&mut self, text: &str) -> Result<(), ParseError> {
         if self.accept(text)? {
             return Ok(());
         }
         let mut error = self.unexpected(&format!("`{text}`"));
-        // The next token is usually on a later line than the statement that lacks its end.
+        // Point at the unterminated statement, since the next token is usually on a later line.
         if text == ";" {
             error.offset = self.previous_end;
         }
         Err(error)
     }
 
-    /// Takes the name of an annotation, and removes its backticks.
+    /// Consumes a word, such as an annotation name, and strips its backticks.
     pub(super) fn take_word(&mut self) -> Result<LocatedString, ParseError> {
         if self.next.kind != IdlTokenKind::Word {
             return Err(self.unexpected("a name"));
         }
         let has_open_backtick = self.next.text.matches('`').count() % 2 == 1;
         if has_open_backtick {
-            return Err(self.error("the backtick is not closed"));
+            return Err(self.error("unterminated backtick"));
         }
         let IdlToken { text, offset, .. } = self.take()?;
         let text = text.replace('`', "").into();
         Ok(LocatedString { text, offset })
     }
 
-    /// Takes any other name, which cannot have hyphens.
+    /// Consumes a name. Unlike an annotation name, it cannot contain hyphens.
     pub(super) fn take_name(&mut self) -> Result<LocatedString, ParseError> {
         let name = self.take_word()?;
         if name.text.contains('-') {
@@ -163,20 +160,19 @@ impl<'a> IdlTokens<'a> {
         Ok(name)
     }
 
-    /// Takes a string, and resolves its escapes.
+    /// Consumes and unescapes a string.
     pub(super) fn take_string(&mut self) -> Result<LocatedString, ParseError> {
         if self.next.kind != IdlTokenKind::String {
             return Err(self.unexpected("a string"));
         }
         let IdlToken { text, offset, .. } = self.take()?;
         let Some(text) = literal::string(&text[1..text.len() - 1]) else {
-            return Err(ParseError::new(offset, "the string has an invalid escape"));
+            return Err(ParseError::new(offset, "invalid escape in string"));
         };
         let text = text.into();
         Ok(LocatedString { text, offset })
     }
 
-    /// Takes a number.
     pub(super) fn take_number(&mut self) -> Result<JsonValue, ParseError> {
         let Some(number) = literal::number(self.next.text) else {
             return Err(self.unexpected("a valid number"));
@@ -185,7 +181,7 @@ impl<'a> IdlTokens<'a> {
         Ok(number)
     }
 
-    /// Parses items with commas between them, and then the `closing` symbol.
+    /// Parses a comma-separated list terminated by `closing`.
     pub(super) fn list<T>(
         &mut self,
         closing: &str,
@@ -201,7 +197,7 @@ impl<'a> IdlTokens<'a> {
         Ok(items)
     }
 
-    /// Parses something that can contain more of its sort. Fails if that goes too deep.
+    /// Runs `parse` one nesting level deeper. Fails at the depth limit.
     pub(super) fn nested<T>(
         &mut self,
         parse: impl FnOnce(&mut Self) -> Result<T, ParseError>,
@@ -215,19 +211,19 @@ impl<'a> IdlTokens<'a> {
         parsed
     }
 
-    /// Counts text that is used once more. Fails if there has been too much.
+    /// Charges for `length` bytes of copied text and fails if the limit is exceeded.
     pub(super) fn count_copy(&mut self, length: usize) -> Result<(), ParseError> {
         self.copied_bytes += length;
         if self.copied_bytes > MAX_COPIED_BYTES {
-            return Err(self.error("too many fields share their declaration"));
+            return Err(self.error("too many fields share a declaration"));
         }
         Ok(())
     }
 
-    /// Creates the error for a next token that is not what was `expected`.
+    /// Creates an "expected …, found …" error for the next token.
     pub(super) fn unexpected(&self, expected: &str) -> ParseError {
         if self.next.kind == IdlTokenKind::End {
-            let message = format!("expected {expected}, but the file ends");
+            let message = format!("expected {expected}, found end of file");
             return ParseError::new(self.previous_end, message);
         }
         let found = wording::cut(self.next.text);
@@ -239,9 +235,9 @@ impl<'a> IdlTokens<'a> {
     }
 }
 
-/// Reading the text.
+/// Scanning.
 impl<'a> IdlTokens<'a> {
-    /// Reads the token at the start of the remaining text, with the doc comment before it.
+    /// Scans the next token and its preceding doc comment.
     fn read_token(&mut self) -> Result<IdlToken<'a>, ParseError> {
         let comment = self.skip_space()?;
         let offset = self.offset();
@@ -250,7 +246,7 @@ impl<'a> IdlTokens<'a> {
             None | Some(END_OF_FILE) => (IdlTokenKind::End, 0),
             Some('"') => match string_length(self.rest) {
                 Some(length) => (IdlTokenKind::String, length),
-                None => return Err(ParseError::new(offset, "the string is not closed")),
+                None => return Err(ParseError::new(offset, "unterminated string")),
             },
             Some('0'..='9' | '-' | '+' | '.') => (IdlTokenKind::Number, word_length(self.rest)),
             Some(first) if is_in_word(first) => (IdlTokenKind::Word, word_length(self.rest)),
@@ -267,7 +263,7 @@ impl<'a> IdlTokens<'a> {
         })
     }
 
-    /// Skips white space and comments, and returns the inside of the last doc comment among them.
+    /// Skips whitespace and comments. Returns the body of the last doc comment skipped.
     fn skip_space(&mut self) -> Result<Option<&'a str>, ParseError> {
         let mut doc_comment = None;
         loop {
@@ -277,7 +273,7 @@ impl<'a> IdlTokens<'a> {
                 self.rest = self.rest.trim_start_matches(|c| c != '\r' && c != '\n');
             } else if let Some(comment) = self.rest.strip_prefix("/*") {
                 let Some((inside, rest)) = comment.split_once("*/") else {
-                    return Err(ParseError::new(self.offset(), "the comment is not closed"));
+                    return Err(ParseError::new(self.offset(), "unterminated comment"));
                 };
                 doc_comment = inside.strip_prefix('*').or(doc_comment);
                 self.rest = rest;
@@ -301,8 +297,8 @@ fn word_length(text: &str) -> usize {
     text.len() - text.trim_start_matches(is_in_word).len()
 }
 
-/// Returns the length of the string at the start of a text, with its quotes. `None` if its line
-/// ends first.
+/// Returns the length of the string literal at the start of `text`, including quotes, or `None` if
+/// it does not end on the same line.
 fn string_length(text: &str) -> Option<usize> {
     let mut bytes = text.bytes().enumerate().skip(1);
     loop {

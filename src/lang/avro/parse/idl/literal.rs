@@ -1,4 +1,4 @@
-//! The numbers and strings of IDL. They are written as in Java, not as in JSON.
+//! IDL number and string literals, which follow Java's syntax rather than JSON's.
 
 use std::str::Chars;
 
@@ -10,14 +10,14 @@ pub(super) fn number(text: &str) -> Option<JsonValue> {
     if let Some(integer) = integer(text) {
         return Some(JsonValue::Integer(integer.to_string().into()));
     }
-    // What has only digits is an integer that is too large, or not octal.
+    // An all-digit literal that gets this far is either too large or invalid octal.
     let (_, unsigned) = split_sign(text);
     if unsigned.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
 
     let number = hexadecimal_float(text).or_else(|| java::parse_double(text))?;
-    // JSON has no such numbers, so schemas write them as strings.
+    // JSON has no non-finite numbers, so schemas write them as strings.
     Some(match number {
         f64::INFINITY => JsonValue::String("Infinity".into()),
         f64::NEG_INFINITY => JsonValue::String("-Infinity".into()),
@@ -47,7 +47,7 @@ fn hexadecimal_float(text: &str) -> Option<f64> {
     let digits = u128::from_str_radix(&format!("{whole}{fraction}"), 16).ok()?;
     let fraction_bits = i32::try_from(4 * fraction.len()).ok()?;
     let exponent = exponent.parse::<i32>().ok()?.checked_sub(fraction_bits)?;
-    #[expect(clippy::cast_precision_loss, reason = "Java rounds, too")]
+    #[expect(clippy::cast_precision_loss, reason = "Java also rounds")]
     Some(f64::from(sign) * digits as f64 * 2_f64.powi(exponent))
 }
 
@@ -62,13 +62,13 @@ fn without_hexadecimal_prefix(text: &str) -> Option<&str> {
     text.strip_prefix("0x").or_else(|| text.strip_prefix("0X"))
 }
 
-/// Resolves the escapes in what stands between the quotes of a string. `None` if one is invalid.
+/// Unescapes the body of a string literal. Returns `None` on an invalid escape.
 pub(super) fn string(text: &str) -> Option<String> {
     if !text.contains('\\') {
         return Some(text.to_owned());
     }
 
-    // Two escapes can be the halves of one character.
+    // Two escapes can form a surrogate pair.
     let mut units = Vec::new();
     let mut rest = text.chars();
     while let Some(character) = rest.next() {
@@ -81,7 +81,7 @@ pub(super) fn string(text: &str) -> Option<String> {
     Some(String::from_utf16_lossy(&units))
 }
 
-/// Reads what follows a backslash, and returns the UTF-16 unit that it stands for.
+/// Parses the escape after a backslash into a UTF-16 code unit.
 fn escape(rest: &mut Chars<'_>) -> Option<u16> {
     let text = rest.as_str();
     let byte = match rest.next()? {
@@ -99,7 +99,7 @@ fn escape(rest: &mut Chars<'_>) -> Option<u16> {
             return u16::from_str_radix(digits, 16).ok();
         }
         first @ '0'..='7' => {
-            // An octal escape stands for one byte, so it goes up to `\377`.
+            // An octal escape encodes one byte, so the maximum is `\377`.
             let max_length = if first <= '3' { 3 } else { 2 };
             let candidates = text.bytes().take(max_length);
             let octal = candidates.take_while(|byte| matches!(byte, b'0'..=b'7'));

@@ -1,10 +1,10 @@
-//! Translates Avro IDL into the JSON of schemas and protocols.
+//! Translates Avro IDL into schema and protocol JSON.
 //!
-//! This is the language of Avro 1.12. It also accepts what earlier versions did, such as
-//! annotations on the name of a type, because old commits have to be read, too.
+//! This implements the Avro 1.12 grammar. Because old commits must remain readable, it also accepts
+//! legacy syntax, such as annotations on type references.
 //!
-//! `lexer` splits the text into tokens, with the help of `literal` and `doc`. `value` parses JSON
-//! values and annotations, `types` the types of fields, and `file` the declarations.
+//! `lexer` tokenizes the input, using `literal` and `doc`. `value` parses JSON values and
+//! annotations, `types` parses field types, and `file` parses declarations.
 
 mod doc;
 mod literal;

@@ -1,4 +1,4 @@
-//! Parses the types that fields and messages have, and the fields themselves.
+//! Parses fields, message parameters and their types.
 
 use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
 use super::value::{self, IdlObject};
@@ -6,24 +6,24 @@ use crate::lang::avro::error::ParseError;
 use crate::lang::avro::json::{JsonNode, JsonValue};
 use crate::lang::avro::schema::Primitive;
 
-/// The keys that no annotation of a type can have.
+/// Keys that cannot be used as type annotations.
 const RESERVED_FOR_TYPES: [&str; 8] = [
     "doc", "fields", "items", "name", "size", "symbols", "type", "values",
 ];
 
-/// The same for the annotations of a field.
+/// Keys that cannot be used as field annotations.
 const RESERVED_FOR_FIELDS: [&str; 4] = ["default", "doc", "name", "type"];
 
-/// The type of a field, which is only complete with the field's default value.
+/// A field type whose final form depends on the field's default value.
 #[derive(Clone)]
 pub(super) struct IdlType {
     node: JsonNode,
-    /// Whether a `?` follows it.
+    /// Whether the type has a `?` suffix.
     is_optional: bool,
 }
 
 impl IdlType {
-    /// Returns the type as JSON. An optional one is a union that starts with the type of the
+    /// Converts the type to JSON. An optional type becomes a union whose first member matches
     /// `default`.
     pub(super) fn into_node(self, default: Option<&JsonNode>) -> JsonNode {
         if !self.is_optional {
@@ -38,16 +38,15 @@ impl IdlType {
     }
 }
 
-/// Parses a type with its annotations, where it has no default value.
+/// Parses an annotated type in a position that has no default value.
 pub(super) fn full_type(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     let annotations = value::annotations(tokens)?;
     Ok(plain_type(tokens, annotations)?.into_node(None))
 }
 
-/// Parses the type after some `annotations`.
+/// Parses the type that follows `annotations`.
 ///
-/// A union or the name of a type has no place for them. As in the JSON of a schema, they are
-/// ignored there.
+/// As in schema JSON, annotations on a union or type reference are ignored.
 pub(super) fn plain_type(
     tokens: &mut IdlTokens<'_>,
     annotations: IdlObject,
@@ -74,7 +73,7 @@ pub(super) fn plain_type(
     Ok(IdlType { node, is_optional })
 }
 
-/// Parses `array<T>` or `map<T>`. In JSON, `T` has this `key`.
+/// Parses `array<T>` or `map<T>`, storing `T` under `key`.
 fn container(
     tokens: &mut IdlTokens<'_>,
     key: &str,
@@ -98,7 +97,7 @@ fn union(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     Ok(JsonNode::array(offset, tokens.list("}", full_type)?))
 }
 
-/// Parses a primitive type, the keyword of a logical type, or the name of a type.
+/// Parses a primitive, a logical type keyword or a type reference.
 fn simple_type(
     tokens: &mut IdlTokens<'_>,
     mut annotations: IdlObject,
@@ -107,7 +106,8 @@ fn simple_type(
     let name = tokens.take_name()?;
 
     let Some((primitive, logical_type)) = logical_type_for(text) else {
-        // A primitive needs an object to hold its annotations. Those of a reference are ignored.
+        // A primitive needs an object to hold its annotations. Annotations on a reference are
+        // ignored.
         if !annotations.is_empty() && name.text.parse::<Primitive>().is_ok() {
             return Ok(unnamed_type(offset, &name.text, annotations)?.into_node(offset));
         }
@@ -117,7 +117,7 @@ fn simple_type(
         add_decimal_arguments(tokens, &mut annotations)?;
     }
 
-    // `@logicalType` may repeat what the keyword says, but not contradict it.
+    // `@logicalType` is allowed only if it agrees with the keyword.
     let logical_type = JsonNode::string(offset, logical_type);
     if annotations.get("logicalType") != Some(&logical_type) {
         annotations.reject(&["logicalType"])?;
@@ -126,7 +126,7 @@ fn simple_type(
     Ok(unnamed_type(offset, primitive, annotations)?.into_node(offset))
 }
 
-/// Returns the primitive and the logical type that a keyword such as `date` stands for.
+/// Maps a keyword such as `date` to its primitive and logical type.
 fn logical_type_for(keyword: &str) -> Option<(&'static str, &'static str)> {
     match keyword {
         "date" => Some(("int", "date")),
@@ -154,7 +154,7 @@ fn add_decimal_arguments(
     tokens.expect(")")?;
 
     if precision == 0 || precision < scale {
-        let message = "the precision of a decimal is at least 1, and at least its scale";
+        let message = "decimal precision must be at least 1 and no less than the scale";
         return Err(ParseError::new(offset, message));
     }
     object.set("precision", JsonNode::integer(offset, precision));
@@ -162,18 +162,18 @@ fn add_decimal_arguments(
     Ok(())
 }
 
-/// Starts the object of a type that has no name.
+/// Creates the JSON object for an unnamed type.
 fn unnamed_type(
     offset: usize,
     keyword: &str,
     annotations: IdlObject,
 ) -> Result<IdlObject, ParseError> {
-    // These are a common error: the aliases of a field stand after its type.
+    // A common error: field aliases belong after the type, not before it.
     annotations.reject(&["aliases", "namespace"])?;
     type_object(offset, keyword, annotations)
 }
 
-/// Starts the object of any type from its annotations.
+/// Creates the JSON object for a type from its annotations.
 pub(super) fn type_object(
     offset: usize,
     keyword: &str,
@@ -208,7 +208,7 @@ pub(super) fn add_fields(
     tokens.expect(";")
 }
 
-/// Parses a parameter of a message, which is like a field.
+/// Parses a message parameter, which has the same syntax as a field.
 pub(super) fn parameter(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     let first = tokens.next;
     let annotations = value::annotations(tokens)?;
@@ -216,8 +216,8 @@ pub(super) fn parameter(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseErr
     variable(tokens, &first, parameter_type)
 }
 
-/// Parses what follows the type of a field: annotations, a name and a default value. `first` is the
-/// token that the declaration starts with.
+/// Parses the annotations, name and default value that follow a field's type. `first` is the first
+/// token of the declaration.
 fn variable(
     tokens: &mut IdlTokens<'_>,
     first: &IdlToken<'_>,

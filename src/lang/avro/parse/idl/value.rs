@@ -1,5 +1,4 @@
-//! Parses the JSON values in IDL, and the annotations that have them. Also builds the JSON objects
-//! that declarations become.
+//! Parses IDL annotations and JSON values, and builds the JSON objects for declarations.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +8,7 @@ use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue, sort_members};
 use crate::lang::avro::parse::object::LocatedString;
 use crate::wording;
 
-/// A JSON object that is being put together, such as the annotations of a declaration.
+/// A JSON object under construction, such as a declaration's annotations.
 #[derive(Clone, Default)]
 pub(super) struct IdlObject(BTreeMap<Box<str>, JsonNode>);
 
@@ -22,19 +21,17 @@ impl IdlObject {
         self.0.remove(key)
     }
 
-    /// Adds a member, or replaces it.
     pub(super) fn set(&mut self, key: &str, node: JsonNode) {
         self.0.insert(key.into(), node);
     }
 
-    /// Adds a member if it has a value.
     pub(super) fn set_optional(&mut self, key: &str, node: Option<JsonNode>) {
         if let Some(node) = node {
             self.set(key, node);
         }
     }
 
-    /// Fails if an annotation has one of the keys that the syntax itself provides.
+    /// Fails if an annotation uses a key reserved for the syntax itself.
     pub(super) fn reject(&self, reserved: &[&str]) -> Result<(), ParseError> {
         for key in reserved {
             if let Some(node) = self.get(key) {
@@ -69,8 +66,7 @@ impl From<LocatedString> for JsonNode {
     }
 }
 
-/// Parses any number of annotations such as `@order("ignore")`. Of two with the same name, the
-/// last one wins.
+/// Parses zero or more annotations, such as `@order("ignore")`. For duplicate names, the last wins.
 pub(super) fn annotations(tokens: &mut IdlTokens<'_>) -> Result<IdlObject, ParseError> {
     let mut annotations = IdlObject::default();
     while tokens.accept("@")? {
@@ -82,7 +78,7 @@ pub(super) fn annotations(tokens: &mut IdlTokens<'_>) -> Result<IdlObject, Parse
     Ok(annotations)
 }
 
-/// Parses a default value, or that of an annotation.
+/// Parses a default value or an annotation value.
 pub(super) fn json_value(tokens: &mut IdlTokens<'_>) -> Result<JsonNode, ParseError> {
     let offset = tokens.next.offset;
     let is_number =
@@ -116,7 +112,7 @@ fn json_member(tokens: &mut IdlTokens<'_>) -> Result<JsonMember, ParseError> {
     Ok(JsonMember { key, node })
 }
 
-/// Parses an integer that is not negative, such as the size of a fixed type.
+/// Parses a non-negative integer, such as the size of a fixed type.
 pub(super) fn count(tokens: &mut IdlTokens<'_>) -> Result<u32, ParseError> {
     let offset = tokens.next.offset;
     if let JsonValue::Integer(digits) = tokens.take_number()?

@@ -1,5 +1,5 @@
-//! Finds the defaults that a reader needs, and that Avro for Java can use but common libraries
-//! cannot. A reader needs the default of a field exactly if the writer lacks that field.
+//! Finds required defaults that work in Avro for Java but not in other common libraries. A default
+//! is required exactly when the field is missing from the writer.
 
 use std::collections::HashSet;
 
@@ -10,10 +10,10 @@ use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::lang::avro::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns a problem for each field that only the reader's record has, and whose default does not
-/// fit its type, or the first member of its union.
+/// Returns a problem for each reader-only field whose default does not match its type or first
+/// union member.
 ///
-/// The `confused` pairs of records are left out, because each is reported as a whole.
+/// Skips the `confused` record pairs, which are reported as a whole.
 pub(super) fn unusable_defaults(
     confused: &HashSet<RecordPairId>,
     resolution: &Resolution<'_>,
@@ -42,7 +42,6 @@ pub(super) fn unusable_defaults(
     })
 }
 
-/// Returns the problem with the default of a field of the reader's record.
 fn unusable_default(
     records: WriterReader<&AvroType>,
     field: &AvroField,

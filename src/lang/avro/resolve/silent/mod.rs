@@ -1,8 +1,6 @@
-//! Finds what Avro's own check accepts, although readers fail on some values, lose them, or
-//! misread them.
+//! Finds changes that pass Avro's own check but cause readers to reject, lose or misread values.
 //!
-//! The resolution says which type is read as which. Each module here looks at those pairs for one
-//! sort of trouble.
+//! Each submodule searches the resolved type pairs for one kind of problem.
 
 mod unions;
 mod symbols;
@@ -17,30 +15,30 @@ use super::resolution::{LeafUse, Resolution};
 use crate::lang::avro::schema::AvroType;
 use crate::model::{Direction, WriterReader};
 
-/// How many problems of one sort are listed. This limits the memory for a large enum that many
-/// small ones replace.
+/// The maximum number of problems of each kind. Bounds memory when many small enums replace a large
+/// one.
 const MAX_PROBLEMS: usize = 10_000;
 
-/// The value of a symbol or a field in the version that has it.
+/// The value shown for a symbol or field in the version that contains it.
 const PRESENT: &str = "present";
 
 /// The problems that Avro's own check overlooks.
 #[derive(Default)]
 pub(super) struct SilentProblems {
     pub(super) problems: Vec<Problem>,
-    /// Whether there are more than [`MAX_PROBLEMS`] of some sort.
+    /// Whether any kind of problem exceeded [`MAX_PROBLEMS`].
     pub(super) is_incomplete: bool,
 }
 
 impl SilentProblems {
-    /// Adds problems of one sort, up to the limit.
+    /// Adds problems of one kind, up to the limit.
     fn add(&mut self, mut problems: impl Iterator<Item = Problem>) {
         self.problems.extend(problems.by_ref().take(MAX_PROBLEMS));
         self.is_incomplete |= problems.next().is_some();
     }
 }
 
-/// Returns the problems that Avro's own check overlooks, one sort after the other.
+/// Returns the problems that Avro's own check misses, grouped by kind.
 pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> SilentProblems {
     let mut found = SilentProblems::default();
 
@@ -49,14 +47,14 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
     found.add(symbols::unknown_symbols(&leaves, resolution, direction));
     found.add(values::changed_values(&leaves, resolution, direction));
 
-    // An old reader that replaces a new symbol by its enum's default works as intended. That is
-    // only a problem if a new reader does it to a symbol that was removed.
+    // An old reader falling back to the enum default for a new symbol is working as intended. It is
+    // only a problem when a new reader does so for a removed symbol.
     if direction == Direction::Backward {
         found.add(symbols::replaced_symbols(&leaves, resolution, direction));
     }
 
-    // A type can be read under another name. In a union, a record can even be confused with an
-    // unrelated one.
+    // A type can be read under a different name. In a union, a record can even be confused with an
+    // unrelated record.
     let confused = unions::confused_pairs(resolution);
     found.add(names::misnamed_records(&confused, resolution, direction));
     found.add(names::misnamed_leaves(&leaves, resolution, direction));
@@ -67,9 +65,9 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
     found
 }
 
-/// Returns the pairs of enums, fixed types and primitives that have to be looked at.
+/// Deduplicates the enum, fixed and primitive pairs.
 ///
-/// A named type can be used in many fields, but is reported once. A primitive belongs to its field.
+/// A named type is reported once, however many fields use it. A primitive is reported per field.
 fn distinct_leaves<'a>(resolution: &'a Resolution<'_>) -> Vec<&'a LeafUse> {
     let identity = |leaf: &&LeafUse| match resolution.schemas.types(leaf.ids).reader.name {
         Some(_) => (leaf.ids, None),
@@ -78,12 +76,10 @@ fn distinct_leaves<'a>(resolution: &'a Resolution<'_>) -> Vec<&'a LeafUse> {
     resolution.leaves.iter().unique_by(identity).collect()
 }
 
-/// Returns the full name of a type, which is empty if it has none.
 fn name_or_empty(avro_type: &AvroType) -> &str {
     avro_type.full_name().unwrap_or_default()
 }
 
-/// Returns the byte offsets of two types.
 fn type_offsets(types: WriterReader<&AvroType>) -> WriterReader<usize> {
     types.map(|avro_type| avro_type.offset)
 }

@@ -1,7 +1,7 @@
-//! Finds types that are read under another name, because no alias takes effect.
+//! Finds types that are read under a different name because no alias applies.
 //!
-//! Avro for Java ignores the names of records, but other readers do not. This is not the same as a
-//! rename in the diff: a reader also takes a record for an unrelated one that has its place.
+//! Avro for Java ignores record names, but other readers do not. This is broader than a rename in
+//! the diff, since a reader also accepts an unrelated record in the same position.
 
 use std::collections::HashSet;
 
@@ -15,8 +15,8 @@ use crate::lang::avro::schema::{TypeId, namespace_of};
 use crate::model::{Change, Direction, Property, WriterReader};
 use crate::wording::simple_name;
 
-/// Returns a problem for each record that is read as one with another full name: it was renamed, or
-/// else its pair is among the `confused` ones, which are unrelated members of a union.
+/// Returns a problem for each record that is read under a different full name. Pairs in `confused`
+/// are reported as unrelated union members, and the rest as renames.
 pub(super) fn misnamed_records(
     confused: &HashSet<RecordPairId>,
     resolution: &Resolution<'_>,
@@ -36,8 +36,8 @@ pub(super) fn misnamed_records(
             renamed_type(resolution.pairs[pair].ids, resolution, direction)?
         };
 
-        // If one record replaces another, the diff lists that as a new type of the fields that use
-        // it. The problem explains those changes, too.
+        // When one record replaces another, the diff lists a type change on each field that uses
+        // it. This problem also explains those changes.
         if problem.kind != ProblemKind::RenamedNamespace {
             problem
                 .causes
@@ -48,7 +48,7 @@ pub(super) fn misnamed_records(
     })
 }
 
-/// Returns a problem for each enum or fixed type that is read as one in another namespace.
+/// Returns a problem for each enum or fixed type that is read under a different namespace.
 pub(super) fn misnamed_leaves(
     leaves: &[&LeafUse],
     resolution: &Resolution<'_>,
@@ -59,7 +59,7 @@ pub(super) fn misnamed_leaves(
         .filter_map(move |leaf| renamed_type(leaf.ids, resolution, direction))
 }
 
-/// Returns the key for the type of each field, or of the whole schema, that uses a record.
+/// Returns the type change key for each field or root that uses a record.
 fn type_changes_at(
     uses: &[&RecordUse],
     resolution: &Resolution<'_>,
@@ -76,10 +76,10 @@ fn has_other_name(pair: RecordPairId, resolution: &Resolution<'_>) -> bool {
     records.writer.full_name() != records.reader.full_name()
 }
 
-/// Returns the problem with two types whose full names differ. There is none for a reader of JSON,
-/// which does not care about the names of types.
+/// Returns a problem if two types have different full names. Does not apply to JSON readers, which
+/// ignore type names.
 ///
-/// Readers match types by their short names, so another namespace is a lesser problem.
+/// Readers match types by short name, so a namespace change is less severe.
 fn renamed_type(
     ids: WriterReader<TypeId>,
     resolution: &Resolution<'_>,

@@ -1,7 +1,7 @@
-//! Finds the symbols of the writer's enums that the reader lacks.
+//! Finds enum symbols that the writer has and the reader does not.
 //!
-//! Avro's own check ignores symbols. A real reader that meets one it does not know uses the default
-//! of its enum instead, and fails if there is none.
+//! Avro's own check ignores symbols. A real reader replaces an unknown symbol with the enum's
+//! default, or fails if there is none.
 
 use std::collections::HashSet;
 
@@ -11,7 +11,7 @@ use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
 use crate::lang::avro::resolve::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns the symbols that the reader fails on. Leaves that are no enums have none.
+/// Returns the symbols that the reader fails on. Non-enum leaves are ignored.
 pub(super) fn unknown_symbols(
     leaves: &[&LeafUse],
     resolution: &Resolution<'_>,
@@ -25,7 +25,7 @@ pub(super) fn unknown_symbols(
         })
 }
 
-/// Returns the symbols that the reader replaces by a default. Leaves that are no enums have none.
+/// Returns the symbols that the reader replaces with a default. Non-enum leaves are ignored.
 pub(super) fn replaced_symbols(
     leaves: &[&LeafUse],
     resolution: &Resolution<'_>,
@@ -39,7 +39,7 @@ pub(super) fn replaced_symbols(
         })
 }
 
-/// Returns a problem of the given kind for each symbol of the writer's enum that the reader lacks.
+/// Returns a problem of the given kind for each writer symbol missing from the reader.
 fn missing_symbols(
     leaf: &LeafUse,
     resolution: &Resolution<'_>,

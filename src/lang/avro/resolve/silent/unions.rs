@@ -1,7 +1,7 @@
-//! Finds members of a union that are read as a different record.
+//! Finds union members that are read as a different record.
 //!
-//! If the reader's union lacks a record, Avro chooses any other whose fields fit. That is right for
-//! a record that was renamed, but it also turns a removed `Refund` into a `Payment`.
+//! If a record is missing from the reader's union, Avro picks any other record with compatible
+//! fields. That is correct for a rename, but it also turns a removed `Refund` into a `Payment`.
 
 use std::collections::HashSet;
 
@@ -11,10 +11,10 @@ use crate::lang::avro::resolve::resolution::{RecordPairId, RecordUse, Resolution
 use crate::lang::avro::schema::{AvroSchema, AvroType, TypeId};
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns the pairs in which a member of the writer's union is read as a different record.
+/// Returns the pairs in which a writer union member is read as a different record.
 ///
-/// The reader's record has another name in these pairs, and a rename does not explain that: either
-/// the two records have little in common, or the writer's union contains both names.
+/// The names in these pairs differ, but not because of a rename: either the records have little in
+/// common, or the writer's union contains both names.
 pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId> {
     // A pair can be used in many unions, but its fields should only be compared once.
     let mut confused = HashSet::new();
@@ -45,7 +45,6 @@ pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairI
     confused
 }
 
-/// Returns the problem that the writer's record is read as the reader's, which is a different one.
 pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direction) -> Problem {
     let names = records.map(name_or_empty);
     Problem::new(
@@ -57,10 +56,10 @@ pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direc
     )
 }
 
-/// Returns whether two records could be versions of the same one.
+/// Returns whether two records could be versions of each other.
 ///
-/// They could if only their namespaces differ, if the writer has an alias for the reader, if both
-/// are empty, or if they share more than half of the fields of the smaller one.
+/// This holds if their short names match, the writer has an alias for the reader, both are empty,
+/// or they share more than half of the smaller record's fields.
 fn could_be_same_record(records: WriterReader<&AvroType>) -> bool {
     if records.writer.short_name() == records.reader.short_name()
         || records.writer.has_alias(name_or_empty(records.reader))
@@ -83,8 +82,7 @@ fn could_be_same_record(records: WriterReader<&AvroType>) -> bool {
     2 * shared_count > smaller_count
 }
 
-/// Lists the records, enums and fixed types in all unions of a schema. Each entry is the id of the
-/// union and the full name of the member.
+/// Returns the named members of every union in a schema, as pairs of union ID and full name.
 fn named_members(schema: &AvroSchema) -> HashSet<(TypeId, &str)> {
     let mut members = HashSet::new();
     for (union, avro_type) in schema.types.iter().enumerate() {

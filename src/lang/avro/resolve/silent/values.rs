@@ -1,7 +1,7 @@
-//! Finds values that a reader accepts, but that do not mean to it what they meant to the writer.
+//! Finds values that a reader accepts but interprets differently from the writer.
 //!
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
-//! microseconds. It also allows promotions that round, such as from `long` to `float`.
+//! microseconds. It also allows lossy promotions, such as `long` to `float`.
 
 use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
 use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
@@ -22,8 +22,7 @@ pub(super) fn changed_values(
         .filter_map(move |leaf| changed_value(leaf, resolution, direction))
 }
 
-/// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
-/// exact. Returns `None` if the reader gets all values as they were written.
+/// Returns a problem if the scale or unit differs, or if the promotion is lossy.
 fn changed_value(
     leaf: &LeafUse,
     resolution: &Resolution<'_>,
@@ -44,7 +43,7 @@ fn changed_value(
         return None;
     };
 
-    // The diff lists the changes of a type without a name under the field or schema that has it.
+    // The diff lists changes to an unnamed type under the enclosing field or schema.
     let declaration = match types.in_new_version(direction).name {
         Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
         None => resolution.new_declaration(leaf.node, direction)?,
@@ -59,7 +58,7 @@ fn changed_value(
     })
 }
 
-/// Returns the changes of a declaration that can lead to this kind of problem with its values.
+/// Returns the changes to `declaration` that can cause this kind of problem.
 fn causes(kind: ProblemKind, declaration: AvroDeclaration) -> Vec<ChangeKey> {
     let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
     if kind == ProblemKind::Scale {
@@ -81,8 +80,8 @@ fn changed_unit(types: WriterReader<&AvroType>, direction: Direction) -> Option<
     Some(Change::new(property, descriptions.versions(direction)))
 }
 
-/// Returns the byte offsets of a pair of types. A primitive that is only written as a word has no
-/// offset of its own, so it gets that of its field.
+/// Returns the byte offsets of a pair of types. A bare primitive has no offset, so it uses its
+/// field's offset.
 fn offsets(leaf: &LeafUse, resolution: &Resolution<'_>) -> WriterReader<usize> {
     let types = resolution.schemas.types(leaf.ids);
     let fields = leaf.node.fields_in(resolution.records(leaf.node.owner));
@@ -96,10 +95,10 @@ fn offsets(leaf: &LeafUse, resolution: &Resolution<'_>) -> WriterReader<usize> {
     }
 }
 
-/// Returns the name under which a problem with a pair of types is reported.
+/// Returns the element name to report, taken from the new version.
 ///
-/// That is the type's own name, else that of the field that uses it, such as `shop.Order.amount`.
-/// Outside of all records, it is the type of the whole schema. The names are the new version's.
+/// This is the type's own name or, for an unnamed type, the enclosing field, such as
+/// `shop.Order.amount`. Outside any record, it is the root type.
 fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Direction) -> String {
     let schema = resolution.schemas.in_new_version(direction);
     let leaf_type = &schema.types[leaf.ids.in_new_version(direction)];
@@ -117,7 +116,7 @@ fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Directio
     }
 }
 
-/// Returns whether Avro reads the writer's type as the reader's, although some values change.
+/// Returns whether promoting the writer's type to the reader's changes some values.
 fn is_inexact_promotion(types: WriterReader<&AvroType>, reader_schema: &AvroSchema) -> bool {
     let AvroKind::Primitive(writer) = types.writer.kind else {
         return false;
@@ -131,22 +130,22 @@ fn is_inexact_promotion(types: WriterReader<&AvroType>, reader_schema: &AvroSche
         (Primitive::Int | Primitive::Long, Primitive::Float)
         | (Primitive::Long, Primitive::Double)
         | (Primitive::Bytes, Primitive::String) => true,
-        // JSON contains bytes as base64, so the reader would decode the string.
+        // JSON encodes bytes as base64, so the reader would try to decode the string.
         (Primitive::String, Primitive::Bytes) => reader_schema.is_json,
         _ => false,
     }
 }
 
-/// How the raw values of a type are to be understood.
+/// How the raw values of a type are interpreted.
 struct ValueMeaning<'a> {
-    /// The type for people, such as `decimal(10, 2)` or `timestamp-millis`.
+    /// A human-readable type, such as `decimal(10, 2)` or `timestamp-millis`.
     description: String,
-    /// The scale of a decimal, the unit of a time, or `text`. A value keeps its meaning between two
-    /// types with the same unit.
+    /// A decimal scale, a time unit or `text`. Types with the same unit interpret values the same
+    /// way.
     unit: &'a str,
 }
 
-/// Returns what the values of a string, time or decimal type mean, and `None` for other types.
+/// Returns `None` for anything but a string, time or decimal type.
 fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
     if matches!(avro_type.kind, AvroKind::Primitive(Primitive::String)) {
         return Some(ValueMeaning {

@@ -1,4 +1,4 @@
-//! Asks git which files may differ, so that the others are read only once.
+//! Queries git for changed paths, so that unchanged files are read only once.
 
 use std::rc::Rc;
 
@@ -8,19 +8,19 @@ use crate::lang::loader::Loader;
 use crate::model::{OldNew, Result};
 use crate::vfs::{ChangedPath, FileTree, TreePath};
 
-/// What git knows about the differences between two directories.
+/// The differences between two directories, according to git.
 pub(super) enum GitChanges {
-    /// Nothing, because they are not two states of one repository.
+    /// The directories are not two states of the same repository.
     Unknown,
-    /// Only these paths may differ. They start at the top of the repository.
+    /// The only paths that can differ, relative to the repository root.
     Paths(HashSet<String>),
-    /// A submodule has changed. Whether that matters depends on the imports of all files.
+    /// A submodule changed. Determining the impact requires the imports of every file.
     Submodule,
 }
 
 impl GitChanges {
-    /// Asks git, if the old directory is in a commit or the index, and the new one is in the same
-    /// repository.
+    /// Queries git if the old directory is in a commit or the index and the new directory is in the
+    /// same repository.
     pub(super) fn new(loader: &Loader, directories: &OldNew<TreePath>) -> Result<Self> {
         let OldNew { old, new } = directories;
         let Some(old) = old.tree.snapshot() else {
@@ -45,7 +45,7 @@ impl GitChanges {
         old.changed_in(new).map(Self::Paths)
     }
 
-    /// Whether a path is known to have the same text in both versions.
+    /// Whether `path` is known to be identical in both versions.
     pub(super) fn vouch_for(&self, path: &str) -> bool {
         matches!(self, Self::Paths(changed) if !changed.contains(path))
     }

@@ -1,7 +1,7 @@
-//! Scans all sources of two directories: which of them differ, and which import which.
+//! Scans two directories to find changed files and build their import graph.
 //!
-//! Imports are resolved by the same [`ImportResolver`] as when the files are loaded. A file that is
-//! the same in both versions is scanned once, and only read twice if git cannot vouch for it.
+//! Imports are resolved with the same [`ImportResolver`] used for loading. An unchanged file is
+//! scanned once, and is only read twice if git cannot confirm that it is unchanged.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,48 +19,48 @@ use crate::model::{Exclusions, OldNew, Origin, Result};
 use crate::parallel;
 use crate::vfs::{MaxSize, TreePath};
 
-/// How many files are scanned before their imports are resolved, and their texts are dropped.
+/// The number of files to scan before resolving their imports and dropping their contents.
 const BATCH_SIZE: usize = 512;
 
-/// How many files one thread scans at a time.
+/// The number of files per parallel scan task.
 const FILES_PER_TASK: usize = 32;
 
-/// The sources of two directories, and all that they import.
+/// The source files in two directories, plus their transitive imports.
 pub(super) struct ImportGraph {
     pub(super) files: Vec<GraphFile>,
 }
 
-/// A source, in each version that has it.
+/// The old and new versions of a source file.
 #[derive(Default)]
 pub(super) struct GraphFile {
-    /// Its path from the directory. `None` if it is elsewhere, and only imported.
+    /// The path relative to the directory, or `None` for a file imported from outside it.
     pub(super) name: Option<String>,
     pub(super) places: OldNew<Option<TreePlace>>,
-    /// Whether it was edited, added or deleted.
+    /// Whether the file was modified, added or deleted.
     pub(super) is_changed: bool,
-    /// Whether one of its imports means another file now.
+    /// Whether any import now resolves to a different file.
     pub(super) imports_other_files: bool,
-    /// Whether it has not changed, but cannot be read.
+    /// Whether the file is unchanged but unreadable.
     pub(super) is_unscanned: bool,
-    /// The size of its larger text in bytes.
+    /// The size of the larger version, in bytes.
     pub(super) size: u64,
     pub(super) packages: OldNew<Option<String>>,
-    /// The most that it extends in any version.
+    /// The maximum across both versions.
     pub(super) extends: Extends,
-    /// What it imports in any version.
+    /// The union of both versions' imports.
     pub(super) imports: Vec<ImportedFile>,
 }
 
-/// The file that an import means.
+/// A resolved import.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct ImportedFile {
-    /// Its index in [`ImportGraph::files`].
+    /// An index into [`ImportGraph::files`].
     pub(super) index: usize,
     pub(super) is_public: bool,
 }
 
 impl GraphFile {
-    /// Whether the user leaves out its latest version.
+    /// Whether the latest version of the file matches `exclusions`.
     pub(super) fn is_excluded(&self, exclusions: &Exclusions) -> bool {
         let place = self.places.new.as_ref().or(self.places.old.as_ref());
         let package = self.packages.new.as_ref().or(self.packages.old.as_ref());
@@ -74,10 +74,9 @@ impl GraphFile {
 }
 
 impl ImportGraph {
-    /// Scans two directories. Returns `None` if one of them has no sources, or a submodule has
-    /// changed.
+    /// Scans two directories. Returns `None` if either has no source files or a submodule changed.
     ///
-    /// Fails if the files cannot be listed, or are larger than the limit for one input.
+    /// Fails if the files cannot be listed or exceed the input size limit.
     pub(super) fn new(
         loader: &Loader,
         directories: &OldNew<TreePath>,
@@ -116,7 +115,7 @@ impl ImportGraph {
     }
 }
 
-/// Returns the places of the files of a directory, and tells its `resolver` that they exist.
+/// Locates a directory's files and registers them with `resolver`.
 fn locate_sources(
     resolver: &ImportResolver<'_>,
     directory: &TreePath,
@@ -127,16 +126,15 @@ fn locate_sources(
     Ok(files)
 }
 
-/// The state of [`ImportGraph::new`].
 struct GraphBuilder<'a> {
     resolvers: OldNew<ImportResolver<'a>>,
     files: Vec<GraphFile>,
-    /// The index in `files` for each place of each version.
+    /// Maps each version's file locations to indices in `files`.
     indices: OldNew<HashMap<TreePlace, usize>>,
 }
 
 impl GraphBuilder<'_> {
-    /// Adds the `sources` of both directories, and pairs them by their names.
+    /// Adds the `sources` of both directories, pairing them by name.
     fn add_own_files(&mut self, sources: OldNew<Vec<NamedFile>>) {
         let mut by_name: BTreeMap<String, OldNew<Option<TreePlace>>> = BTreeMap::new();
         for file in sources.old {
@@ -150,7 +148,7 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// Adds a file that is yet to be scanned, and returns its index.
+    /// Adds an unscanned file and returns its index.
     fn add_file(&mut self, name: Option<String>, places: OldNew<Option<TreePlace>>) -> usize {
         let index = self.files.len();
         if let Some(place) = &places.old {
@@ -167,19 +165,19 @@ impl GraphBuilder<'_> {
         index
     }
 
-    /// Scans all files, and those that they import. Fails if they are larger than `max_size`
-    /// together, with an error about `origin`.
+    /// Scans all files and their transitive imports. Fails with an error at `origin` if their total
+    /// size exceeds `max_size`.
     ///
-    /// Each file takes two steps. Any thread can *scan* its text, but only this one can *record*
-    /// the result, because that resolves imports. So while one batch of files is recorded, the next
-    /// one is already scanned.
+    /// Any thread can *scan* a file, but only the calling thread can *record* the result, because
+    /// recording resolves imports. The two steps are pipelined: one batch is scanned while the
+    /// previous batch is recorded.
     fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
         let mut recorded_count = 0;
-        // The scans of the files that follow the recorded ones.
+        // Scan results waiting to be recorded, starting at `recorded_count`.
         let mut unrecorded: Vec<FileScan> = Vec::new();
         let mut total_size = 0;
 
-        // The list grows meanwhile: recording a file appends its imports, unless they are known.
+        // `self.files` grows during the loop as new imports are discovered.
         while recorded_count < self.files.len() {
             let scanned_count = recorded_count + unrecorded.len();
             let next_batch = self.files[scanned_count..].iter().take(BATCH_SIZE);
@@ -203,7 +201,7 @@ impl GraphBuilder<'_> {
         Ok(())
     }
 
-    /// Records the `scans` of consecutive files, starting at the one with the index `first`.
+    /// Records `scans` for consecutive files, starting at index `first`.
     fn record_batch(&mut self, first: usize, scans: &[FileScan]) -> Result<()> {
         for (offset, scan) in scans.iter().enumerate() {
             self.record(first + offset, scan)?;
@@ -211,7 +209,7 @@ impl GraphBuilder<'_> {
         Ok(())
     }
 
-    /// Returns what has to be read of a file.
+    /// Determines which versions of `file` need to be read.
     fn texts_of(&self, file: &GraphFile, git_changes: &GitChanges) -> FileTexts {
         if let Some(place) = &file.places.new
             && file.places.old == file.places.new
@@ -227,7 +225,7 @@ impl GraphBuilder<'_> {
         )
     }
 
-    /// Notes what the scan of a file found, and resolves its imports.
+    /// Stores a file's scan result and resolves its imports.
     fn record(&mut self, index: usize, scan: &FileScan) -> Result<()> {
         let places = self.files[index].places.clone();
         let headers = scan.headers.as_ref().map(Option::as_deref);
@@ -244,7 +242,7 @@ impl GraphBuilder<'_> {
             headers.map(|header| header.map_or(Extends::Nothing, |header| header.extends));
         file.extends = extends.old.max(extends.new);
 
-        // A change can come from the files that either version imports.
+        // A change can propagate through the imports of either version.
         file.imports_other_files = old_imports != new_imports;
         file.imports = new_imports;
         if file.imports_other_files {
@@ -253,7 +251,7 @@ impl GraphBuilder<'_> {
         Ok(())
     }
 
-    /// Returns the files that one version of a file imports. Missing and bundled ones are left out.
+    /// Resolves the imports of one version of a file, skipping missing and bundled files.
     fn resolve_imports(
         &mut self,
         age: Age,
@@ -281,8 +279,8 @@ impl GraphBuilder<'_> {
         Ok(files)
     }
 
-    /// Adds a file outside of the directories. It is the same one in both versions if it has the
-    /// same place.
+    /// Adds a file from outside the two directories. Its old and new versions are paired by
+    /// location.
     fn add_imported_file(&mut self, place: &TreePlace) -> Result<usize> {
         let places = OldNew {
             old: self.resolvers.old.existing_file(place)?,
@@ -292,7 +290,6 @@ impl GraphBuilder<'_> {
     }
 }
 
-/// One of the two versions.
 #[derive(Clone, Copy)]
 pub(super) enum Age {
     Old,
@@ -308,20 +305,19 @@ impl Age {
     }
 }
 
-/// The texts of a file. One is `None` if it does not exist, or cannot be read.
+/// The contents of a file's versions. `None` means missing or unreadable.
 enum FileTexts {
-    /// Git says that both versions have the same text.
+    /// Git reports that both versions are identical.
     Same(Option<SourceText>),
-    /// They have to be compared.
+    /// Both versions must be read and compared.
     Separate(OldNew<Option<SourceText>>),
 }
 
-/// What the texts of a file say.
 struct FileScan {
-    /// `None` for a version that lacks the file, or in which it cannot be read.
+    /// `None` if the file is missing or unreadable in that version.
     headers: OldNew<Option<Arc<FileHeader>>>,
     is_changed: bool,
-    /// The size of the larger text in bytes.
+    /// The size of the larger version, in bytes.
     size: u64,
 }
 
@@ -336,7 +332,7 @@ impl FileTexts {
                 let bytes = texts.as_ref().map(|text| text.as_ref()?.read().ok());
                 match bytes.as_ref().map(Option::as_deref) {
                     OldNew { old, new } if old.is_some() && old == new => FileScan::unchanged(new),
-                    // If a text cannot be read, loading the file reports that.
+                    // Read errors are reported later, when the file is loaded.
                     different => FileScan::changed(different),
                 }
             }

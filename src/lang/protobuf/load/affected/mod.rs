@@ -1,10 +1,9 @@
-//! Chooses the `.proto` files that a change can affect, before any file is parsed.
+//! Selects the `.proto` files that a change can affect, before parsing any of them.
 //!
-//! This is one way for all changes and all sizes, in git and on disk. The findings are the same as
-//! if every file were read, which a random test checks.
+//! The same algorithm handles every change and input size, in git or on disk. A randomized test
+//! verifies that it produces the same findings as reading every file.
 //!
-//! `import_graph` scans how the files depend on each other, and
-//! `reach` follows that from the changed files.
+//! `import_graph` builds the dependency graph, and `reach` traverses it from the changed files.
 
 mod changes;
 mod import_graph;
@@ -20,11 +19,10 @@ use crate::lang::protobuf::FileSelection;
 use crate::model::{Exclusions, Incomplete, MissingData, OldNew, Result};
 use crate::vfs::TreePath;
 
-/// What has to be parsed of two directories.
+/// The files that must be parsed to compare two directories.
 pub struct AffectedFiles {
-    /// The files of each version.
     pub chosen: OldNew<ChosenFiles>,
-    /// The files that could not be scanned, because a partial clone lacks them.
+    /// Set if files could not be scanned because they are missing from a partial clone.
     pub incomplete: Option<Incomplete>,
 }
 
@@ -32,7 +30,7 @@ pub struct AffectedFiles {
 pub struct ChosenFiles {
     pub directory: PathBuf,
     pub files: Vec<NamedFile>,
-    /// The total size of the `.proto` files in bytes, roughly.
+    /// The approximate total size of `files`, in bytes.
     pub size: u64,
     pub selection: FileSelection,
 }
@@ -51,8 +49,9 @@ pub fn affected_files(
     let mut is_chosen = reach::files_to_parse(files);
     let mut incomplete = None;
 
-    // A file that cannot be scanned may use a changed one. So it is chosen, and reading it reports
-    // the error. But a partial clone is expected to lack files, which then only count as unseen.
+    // An unscanned file might depend on a changed file, so select it and let the loader report the
+    // read error. In a partial clone, missing files are expected and only mark the result as
+    // incomplete.
     let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
     if unscanned_count > 0 && files.iter().any(|file| file.is_changed) {
         incomplete = incomplete_in_partial_clone(&directories.old, unscanned_count)?;
@@ -72,7 +71,7 @@ pub fn affected_files(
     Ok(Some(AffectedFiles { chosen, incomplete }))
 }
 
-/// Says that some files were not seen, if their `directory` is in a commit of a partial clone.
+/// Reports `file_count` files as missing if `directory` is in a snapshot of a partial clone.
 fn incomplete_in_partial_clone(
     directory: &TreePath,
     file_count: usize,
@@ -85,7 +84,7 @@ fn incomplete_in_partial_clone(
         .incomplete_if_partial(MissingData::Files(file_count))
 }
 
-/// Lists the chosen files of the version in a `directory`, and counts the others.
+/// Collects the selected files for one version and counts the skipped files.
 fn chosen_files(
     age: Age,
     directory: PathBuf,

@@ -1,18 +1,18 @@
-//! Follows imports from the changed files to all that have to be parsed.
+//! Traverses the import graph from the changed files to find every file that must be parsed.
 
 use foldhash::HashSet;
 
 use super::import_graph::GraphFile;
 use crate::lang::protobuf::syntax::Extends;
 
-/// Returns for each file whether it has to be parsed.
+/// Returns a mask of the files that must be parsed.
 pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     let mut chosen = affected_files(files);
     if !chosen.has_any() {
         return chosen.contains;
     }
 
-    // Moves, renamed packages and shadowed routes are recognized within whole packages.
+    // Detecting moves, package renames and shadowed routes requires whole packages.
     let changed = files.iter().filter(|file| file.is_changed);
     let changed_packages: HashSet<&str> = changed.flat_map(packages).collect();
     // Changes to the well-known files are only reported if there are no other files.
@@ -21,7 +21,7 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     }
 
     for (index, file) in files.iter().enumerate() {
-        // An extension is part of a message whose file does not import it.
+        // An extension affects its extendee, even though the extendee's file does not import it.
         let is_needed = file.extends != Extends::Nothing
             || packages(file).any(|package| changed_packages.contains(package));
         if is_needed {
@@ -29,7 +29,7 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
         }
     }
 
-    // A file can only be linked together with all that it imports.
+    // Linking a file requires all of its transitive imports.
     chosen.revisit_all();
     while let Some(index) = chosen.next() {
         for import in &files[index].imports {
@@ -39,7 +39,7 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     chosen.contains
 }
 
-/// Returns the changed files, and all whose messages may contain something from them.
+/// Returns the changed files, plus every file whose messages could depend on them.
 fn affected_files(files: &[GraphFile]) -> FileWalk {
     let mut importers = vec![Vec::new(); files.len()];
     let mut affected = FileWalk::new(files.len());
@@ -52,8 +52,8 @@ fn affected_files(files: &[GraphFile]) -> FileWalk {
         }
     }
 
-    // A change spreads to the files that import an affected one. It also spreads to the messages
-    // that an affected file extends, which can be in its imports, or in public imports of those.
+    // Changes propagate to importers. They also propagate to any message that an affected file
+    // extends, which can be declared in its direct imports or their public imports.
     let mut extended = FileWalk::new(files.len());
     while let Some(index) = affected.next() {
         for &importer in &importers[index] {
@@ -82,9 +82,8 @@ fn packages(file: &GraphFile) -> impl Iterator<Item = &str> {
     versions.into_iter().filter_map(Option::as_deref)
 }
 
-/// A growing set of files, each of which is visited once.
+/// A worklist that visits each added file once.
 struct FileWalk {
-    /// For each file, whether it is in the set.
     contains: Vec<bool>,
     unvisited: Vec<usize>,
 }
@@ -112,7 +111,7 @@ impl FileWalk {
         self.unvisited.pop()
     }
 
-    /// Starts another walk from all files of the set.
+    /// Requeues every file in the set.
     fn revisit_all(&mut self) {
         let indices = 0..self.contains.len();
         self.unvisited = indices.filter(|index| self.contains[*index]).collect();

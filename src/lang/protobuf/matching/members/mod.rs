@@ -1,7 +1,8 @@
-//! The fields of messages and the values of enums, which are added, removed and renamed alike.
+//! A common view of message fields and enum values, which are added, removed and renamed in the
+//! same way.
 //!
-//! [`Members`] are those of one version. `pairing` pairs those of two versions, and `prefixes`
-//! helps it with enum values. `oneofs` pairs the oneofs of two messages.
+//! [`Members`] holds the members of one version. `pairing` matches members across versions, using
+//! `prefixes` for enum values. `oneofs` matches oneofs.
 
 mod prefixes;
 mod pairing;
@@ -23,13 +24,11 @@ use crate::wording::simple_name;
 /// A field or an enum value.
 #[derive(Clone, Copy, Debug)]
 pub struct Member<'p> {
-    /// Its declaration.
     pub id: ElementId,
-    /// Its number.
     pub number: i32,
-    /// Its simple name. That of an extension field is like `[shop.priority]`.
+    /// The simple name, or a bracketed name like `[shop.priority]` for an extension.
     pub name: &'p str,
-    /// The rest of it, if it is a field.
+    /// `None` for an enum value.
     pub field: Option<&'p Field>,
 }
 
@@ -61,13 +60,12 @@ impl<'p> Member<'p> {
         }
     }
 
-    /// Whether it is an extension field.
     pub fn is_extension(&self) -> bool {
         self.field.is_some_and(Field::is_extension)
     }
 
-    /// Returns the label and the type of a field without packages, which are not known if a file is
-    /// read alone. It is empty for an enum value.
+    /// Returns a field's label and type, or an empty string for an enum value. Packages are omitted
+    /// because they are unknown when a file is parsed in isolation.
     pub fn simple_type(&self, pool: &Pool) -> String {
         let Some(field) = self.field else {
             return String::new();
@@ -80,7 +78,7 @@ impl<'p> Member<'p> {
         if field.kind == Kind::Group {
             words.push("group");
         }
-        // The type of a map has two parts.
+        // A map has both a key type and a value type.
         let type_name = pool.type_name(pool.file(self.id), field);
         for part in type_name.split_inclusive(',') {
             words.push(simple_name(part.trim()));
@@ -89,7 +87,7 @@ impl<'p> Member<'p> {
     }
 }
 
-/// The members of one version of an enum, or of a message with its extension fields.
+/// The members of one version of a message or enum, including extension fields.
 #[derive(Debug)]
 pub struct Members<'p> {
     /// The message or enum.
@@ -134,13 +132,13 @@ impl<'p> Members<'p> {
         }
     }
 
-    /// Returns the members of two types, or `None` if one is a scalar type.
+    /// Returns the members of both types, or `None` if either is a scalar.
     pub fn of_both(pools: OldNew<&'p Pool>, types: OldNew<Target>) -> Option<OldNew<Self>> {
         let members = pools.zip(types).map(|(pool, id)| Self::of(pool, id));
         members.both()
     }
 
-    /// Returns all members: fields by number, and values in the order of their declarations.
+    /// Iterates over fields in number order, or enum values in declaration order.
     pub fn iter(&self) -> impl Iterator<Item = Member<'p>> {
         self.iter_from(0)
     }
@@ -163,7 +161,6 @@ impl<'p> Members<'p> {
         Member::of_field(field, &self.fields[index])
     }
 
-    /// Whether these are the values of an enum.
     pub fn is_enum(&self) -> bool {
         matches!(self.owner, ElementId::Enum(_))
     }
@@ -196,9 +193,9 @@ impl<'p> Members<'p> {
         by_number.get(&number).copied()
     }
 
-    /// Returns the member with this name.
     pub fn named(&self, name: &str) -> Option<Member<'p>> {
-        // An index does not pay off for a single lookup, which is all that most old versions get.
+        // Most old versions are only queried once, so don't build the index until the second
+        // lookup.
         if !self.is_enum() && !self.has_looked_up_name.replace(true) {
             let index = self.fields.iter().rposition(|field| field.name == name)?;
             return Some(self.get(index));
@@ -211,19 +208,20 @@ impl<'p> Members<'p> {
     }
 }
 
-/// What is free, and how to reserve it.
+/// Unused numbers and names, and `reserved` statements.
 impl Members<'_> {
-    /// Whether a new member could have a number.
+    /// Whether `number` is available for a new member.
     pub fn is_free_number(&self, number: i32) -> bool {
         self.numbered(number).is_none() && !self.reserved.has_number(number)
     }
 
-    /// Whether a new member could have a name. Old files can reserve any text.
+    /// Whether `name` is valid and available for a new member. Old files can reserve arbitrary
+    /// strings.
     pub fn is_free_name(&self, name: &str) -> bool {
         is_name(name) && self.named(name).is_none() && !self.reserved.has_name(name)
     }
 
-    /// Returns the highest number that is used or reserved, apart from those of extensions.
+    /// Returns the highest used or reserved number, ignoring extensions.
     pub fn highest_taken_number(&self) -> Option<i32> {
         let last_field = self.fields.iter().rfind(|field| !field.is_extension());
         let of_values = self.values.iter().map(|value| value.number).max();
@@ -231,14 +229,14 @@ impl Members<'_> {
         in_use.max(self.reserved.highest())
     }
 
-    /// Whether a message leaves this number to extensions.
+    /// Whether `number` is in one of the message's extension ranges.
     pub fn is_extension_number(&self, number: i32) -> bool {
         let message = self.owner.message().map(|id| &self.pool[id]);
         message.is_some_and(|message| message.extension_ranges.has_number(number))
     }
 
-    /// Returns all numbers that cannot be reserved: those of members and extensions, those that
-    /// already are, and those that are too large.
+    /// Returns the numbers that cannot be reserved because they are in use, in an extension range,
+    /// already reserved or too large.
     pub fn taken_numbers(&self) -> Reserved {
         let mut ranges = self.reserved.numbers().to_vec();
         ranges.extend(self.iter().map(|member| (member.number, member.number)));

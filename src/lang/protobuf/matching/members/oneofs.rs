@@ -5,8 +5,8 @@ use foldhash::HashMap;
 use crate::lang::protobuf::schema::Message;
 use crate::model::OldNew;
 
-/// Returns the index of each oneof with that of its other version, if it has one. The synthetic
-/// oneofs of proto3 `optional` fields are left out.
+/// Pairs the indices of old and new oneofs, including unmatched ones. Synthetic oneofs for proto3
+/// `optional` fields are skipped.
 pub fn oneof_pairs(messages: OldNew<&Message>) -> Vec<OldNew<Option<u32>>> {
     let OldNew { old, new } = messages;
     let mut unpaired_old: HashMap<&str, u32> = HashMap::default();
@@ -22,7 +22,7 @@ pub fn oneof_pairs(messages: OldNew<&Message>) -> Vec<OldNew<Option<u32>>> {
         });
     }
 
-    // A oneof with a new name is the old one that had one of its fields.
+    // Match renamed oneofs by a shared field.
     for pair in &mut pairs {
         if let (None, Some(index)) = (pair.old, pair.new) {
             let mut numbers = new.numbers_in(&new.oneofs[index as usize]);

@@ -1,5 +1,4 @@
-//! Pairs the members of two versions of a type: by name, then by what the name means, and then by
-//! number.
+//! Pairs the members of two versions of a type: by name, then by normalized name, then by number.
 
 use std::hash::Hash;
 
@@ -11,7 +10,7 @@ use crate::lang::protobuf::matching::places::Places;
 use crate::model::OldNew;
 
 impl<'p> OldNew<Members<'p>> {
-    /// Returns each member with its other version, if it has one.
+    /// Returns each member with its counterpart, if any.
     pub(in crate::lang::protobuf::matching) fn pairs(
         &self,
         places: &Places<'_>,
@@ -19,7 +18,7 @@ impl<'p> OldNew<Members<'p>> {
         self.pairs_from(0, places)
     }
 
-    /// Like [`Self::pairs`], but skips the leading fields that are certainly unchanged.
+    /// Like [`Self::pairs`], but skips leading fields that are known to be unchanged.
     pub(in crate::lang::protobuf::matching) fn pairs_to_compare(
         &self,
         places: &Places<'_>,
@@ -34,7 +33,7 @@ impl<'p> OldNew<Members<'p>> {
         start: usize,
         places: &Places<'_>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
-        // Most edits only append members, so nothing has to be looked up.
+        // Most edits only append members, so the common prefix needs no lookups.
         let in_place = self.old.iter_from(start).zip(self.new.iter_from(start));
         let in_place_count = in_place
             .take_while(|(old, new)| old.number == new.number && old.name == new.name)
@@ -58,11 +57,11 @@ impl<'p> OldNew<Members<'p>> {
         in_place.chain(pairing.finish())
     }
 
-    /// Whether two fields only share their name: the old one keeps its number and type under a new
-    /// name, while a field with a new number takes its old name.
+    /// Whether a name moved to a different field: the old field was renamed, keeping its number and
+    /// type, and a field with a new number took over the name.
     ///
     /// ```proto
-    /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
+    /// int32 id = 1;  // becomes: int32 legacy_id = 1; string id = 2;
     /// ```
     pub(crate) fn passes_name_on(&self, same_named: OldNew<Member<'_>>) -> bool {
         if same_named.old.field.is_none() || self.old.numbered(same_named.new.number).is_some() {
@@ -77,8 +76,8 @@ impl<'p> OldNew<Members<'p>> {
             && renamed.simple_type(self.new.pool) == same_named.old.simple_type(self.old.pool)
     }
 
-    /// Whether more than half of the old members still have their names, or names that mean the
-    /// same. A type without members loses none.
+    /// Whether more than half of the old members still exist under the same or an equivalent name.
+    /// Always true if the old type is empty.
     pub(in crate::lang::protobuf::matching) fn keeps_most(&self) -> bool {
         let kept_count = if self.old.is_enum() {
             self.count_kept_meanings()
@@ -119,7 +118,7 @@ impl<'p> OldNew<Members<'p>> {
     }
 }
 
-/// Pairs the members that did not keep their place.
+/// Pairs the members that could not be matched by position.
 struct MemberPairing<'m, 'p> {
     versions: &'m OldNew<Members<'p>>,
     unpaired: OldNew<Vec<Member<'p>>>,
@@ -127,7 +126,7 @@ struct MemberPairing<'m, 'p> {
 }
 
 impl<'p> MemberPairing<'_, 'p> {
-    /// Goes from the strongest evidence to the weakest.
+    /// Applies each pairing heuristic, from strongest to weakest.
     fn pair_all(&mut self, places: &Places<'_>) {
         if self.unpaired.old.is_empty() || self.unpaired.new.is_empty() {
             return;
@@ -161,7 +160,7 @@ impl<'p> MemberPairing<'_, 'p> {
         );
     }
 
-    /// Pairs enum values whose names only differ in a prefix or in case.
+    /// Pairs enum values whose names differ only in prefix or case.
     fn pair_by_meaning(&mut self, prefixes: &OldNew<Prefixes<'_>>) {
         self.pair(
             |old| prefixes.old.meanings(old.name),
@@ -177,7 +176,7 @@ impl<'p> MemberPairing<'_, 'p> {
         );
     }
 
-    /// Pairs each old member with the first new one that has one of its keys.
+    /// Pairs each old member with the first new member that shares a key.
     fn pair<K: Eq + Hash>(
         &mut self,
         old_keys: impl Fn(Member<'p>) -> Vec<K>,
@@ -186,8 +185,8 @@ impl<'p> MemberPairing<'_, 'p> {
         self.pair_if(old_keys, new_keys, |_| true);
     }
 
-    /// Pairs each unpaired old member with the first new one that has one of its keys, if that is
-    /// not taken yet and `is_plausible` agrees. All other members stay unpaired.
+    /// Pairs each unpaired old member with the first new member that shares a key, provided it is
+    /// still available and `is_plausible` accepts the pair.
     fn pair_if<K: Eq + Hash, Keys: IntoIterator<Item = K>>(
         &mut self,
         old_keys: impl Fn(Member<'p>) -> Keys,
@@ -227,14 +226,14 @@ impl<'p> MemberPairing<'_, 'p> {
     }
 }
 
-/// Returns the prefixes that most values of an enum have, or most of its `unpaired` ones.
+/// Returns the prefixes shared by most of an enum's values, or by most of the `unpaired` values.
 fn prefixes_of<'p>(values: &Members<'p>, unpaired: &[Member<'p>]) -> Prefixes<'p> {
     let all_names: Vec<&str> = values.iter().map(|value| value.name).collect();
     let unpaired_names: Vec<&str> = unpaired.iter().map(|value| value.name).collect();
     Prefixes::new(values.owner_name(), &[&all_names, &unpaired_names])
 }
 
-/// Returns each meaning of the name of an enum value, together with its number.
+/// Returns each normalized form of an enum value's name, paired with its number.
 fn numbered_meanings(prefixes: &Prefixes<'_>, value: Member<'_>) -> Vec<(String, i32)> {
     let meanings = prefixes.meanings(value.name).into_iter();
     meanings.map(|meaning| (meaning, value.number)).collect()

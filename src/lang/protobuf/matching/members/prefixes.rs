@@ -1,5 +1,5 @@
-//! Recognizes an enum value behind another prefix or case: `Sent`, `SENT` and `STATUS_SENT` mean
-//! the same.
+//! Normalizes the prefix and case of enum value names, so that `Sent`, `SENT` and `STATUS_SENT` are
+//! equivalent.
 
 use std::collections::BTreeSet;
 
@@ -7,17 +7,17 @@ use foldhash::HashMap;
 
 use crate::wording::simple_name;
 
-/// How many words a prefix can have.
+/// The maximum number of words in a prefix.
 const MAX_WORDS: usize = 8;
 
-/// The prefixes that the values of an enum have in common.
+/// The prefixes shared by an enum's values.
 pub(super) struct Prefixes<'p> {
     enum_name: &'p str,
     common: BTreeSet<&'p str>,
 }
 
 impl<'p> Prefixes<'p> {
-    /// Finds the prefixes that most of the values have in any of the `groups` of names.
+    /// Collects the prefixes shared by most names within each of `groups`.
     pub(super) fn new(enum_name: &'p str, groups: &[&[&'p str]]) -> Self {
         let common = groups.iter().flat_map(|names| common_prefixes(names));
         Self {
@@ -26,8 +26,8 @@ impl<'p> Prefixes<'p> {
         }
     }
 
-    /// Returns what the name of a value says with and without each prefix, in lowercase and without
-    /// underscores.
+    /// Returns the normalized forms of a value name: with and without each prefix, lowercased and
+    /// with underscores removed.
     pub(super) fn meanings(&self, value: &str) -> Vec<String> {
         let mut names = vec![value, without_name_of(self.enum_name, value)];
         for prefix in &self.common {
@@ -39,7 +39,7 @@ impl<'p> Prefixes<'p> {
     }
 }
 
-/// Returns the prefixes of more than half of the names, and of at least two.
+/// Returns the prefixes shared by a majority of `names` (at least two).
 fn common_prefixes<'p>(names: &[&'p str]) -> Vec<&'p str> {
     let mut counts: HashMap<&str, usize> = HashMap::default();
     for name in names {
@@ -53,7 +53,8 @@ fn common_prefixes<'p>(names: &[&'p str]) -> Vec<&'p str> {
     counts.into_keys().collect()
 }
 
-/// Returns where the words after the first one start: after `STATUS_`, or after the `k` of `kSent`.
+/// Returns the offset of each word but the first, such as after `STATUS_` or after the `k` in
+/// `kSent`.
 fn word_starts(name: &str) -> impl Iterator<Item = usize> {
     let bytes = name.as_bytes();
     (1..bytes.len()).filter(|&index| {
@@ -62,8 +63,8 @@ fn word_starts(name: &str) -> impl Iterator<Item = usize> {
     })
 }
 
-/// Returns the name of a value without that of its enum: `PAID` for `ORDER_STATUS_PAID` in
-/// `OrderStatus`. A name that does not start like that is returned as it is.
+/// Strips the enum's name from the start of a value name, if present. In `OrderStatus`,
+/// `ORDER_STATUS_PAID` becomes `PAID`.
 pub fn without_name_of<'v>(enumeration: &str, value: &'v str) -> &'v str {
     let mut rest = value;
     for letter in simple_name(enumeration).chars().filter(|c| *c != '_') {
@@ -77,7 +78,7 @@ pub fn without_name_of<'v>(enumeration: &str, value: &'v str) -> &'v str {
     if let Some(last_words) = rest.strip_prefix('_') {
         return last_words;
     }
-    // In `OrderStatusPaid`, only the case shows where the next word starts.
+    // In `OrderStatusPaid`, only the case marks the word boundary.
     if rest.starts_with(char::is_uppercase) && value.contains(char::is_lowercase) {
         return rest;
     }

@@ -1,10 +1,10 @@
-//! The messages, enums and services of a schema, as far as matching them by name needs to know.
+//! A minimal view of messages, enums and services for matching by name.
 
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, ServiceId};
 use crate::model::to_u32;
 
-/// How many pairs of declarations with similar names are considered in one comparison.
+/// The maximum number of similarly named pairs considered per comparison.
 const MAX_PAIRS: usize = 2_000_000;
 
 /// A message, enum or service that may have a counterpart in the other version.
@@ -15,12 +15,12 @@ pub(super) struct Candidate<'p> {
     pub(super) name: &'p str,
     pub(super) file: &'p File,
     pub(super) file_id: FileId,
-    /// Whether its file belongs to the input, and is not only imported.
+    /// Whether the file is part of the input, as opposed to only imported.
     pub(super) is_own: bool,
 }
 
 impl<'p> Candidate<'p> {
-    /// Returns all messages except the entries of maps, in the order of their files.
+    /// Returns all messages except map entries, in file order.
     pub(super) fn messages(files: &'p FileSet) -> Vec<Self> {
         let pool = files.pool();
         let mut candidates = Vec::with_capacity(pool.messages.len());
@@ -34,7 +34,7 @@ impl<'p> Candidate<'p> {
         candidates
     }
 
-    /// Returns all enums, in the order of their files.
+    /// Returns all enums, in file order.
     pub(super) fn enums(files: &'p FileSet) -> Vec<Self> {
         let mut candidates = Vec::with_capacity(files.pool().enums.len());
         for (index, enumeration) in files.pool().enums.iter().enumerate() {
@@ -44,7 +44,7 @@ impl<'p> Candidate<'p> {
         candidates
     }
 
-    /// Returns all services, in the order of their files.
+    /// Returns all services, in file order.
     pub(super) fn services(files: &'p FileSet) -> Vec<Self> {
         let mut candidates = Vec::with_capacity(files.pool().services.len());
         for (index, service) in files.pool().services.iter().enumerate() {
@@ -54,7 +54,7 @@ impl<'p> Candidate<'p> {
         candidates
     }
 
-    /// Returns `None` for a declaration in a file with errors, which is incomplete.
+    /// Returns `None` if the file has errors, since its declarations are incomplete.
     fn new(files: &'p FileSet, id: ElementId, name: &'p str, file_id: FileId) -> Option<Self> {
         let file = &files.pool()[file_id];
         if file.is_broken {
@@ -69,7 +69,6 @@ impl<'p> Candidate<'p> {
         })
     }
 
-    /// Returns the name of its file.
     pub(super) fn path(&self) -> &'p str {
         &self.file.name
     }
@@ -78,18 +77,18 @@ impl<'p> Candidate<'p> {
         &self.file.package
     }
 
-    /// Returns its name without the package: `Order.Item` for `shop.Order.Item`.
+    /// Returns the package-relative name: `Order.Item` for `shop.Order.Item`.
     pub(super) fn name_in_package(&self) -> &'p str {
         let rest = self.name.strip_prefix(self.package()).unwrap_or(self.name);
         rest.trim_start_matches('.')
     }
 }
 
-/// Limits the searches that compare each old declaration with each new one.
+/// Bounds the total cost of quadratic searches over old and new declarations.
 #[derive(Debug)]
 pub(super) struct SearchBudget {
     pairs_left: usize,
-    /// Whether a search was rejected, so that some declarations were not matched.
+    /// Whether a search was skipped, leaving some declarations unmatched.
     pub(super) is_exceeded: bool,
 }
 
@@ -101,8 +100,8 @@ impl SearchBudget {
         }
     }
 
-    /// Pays for a search among so many old and new declarations. Returns `false` if it is too
-    /// large.
+    /// Charges for a search over `old_count * new_count` pairs. Returns `false` if that would
+    /// exceed the budget.
     pub(super) fn try_spend(&mut self, old_count: usize, new_count: usize) -> bool {
         let pair_count = old_count.saturating_mul(new_count);
         let Some(pairs_left) = self.pairs_left.checked_sub(pair_count) else {

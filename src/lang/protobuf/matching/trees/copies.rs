@@ -1,6 +1,7 @@
-//! Deleting one copy of a file removes nothing that another copy still declares.
+//! Keeps declarations from being reported as removed when another copy of a deleted file still
+//! contains them.
 //!
-//! The copies are not compared: any difference between them predates the deletion.
+//! The copies are not compared, since any difference between them predates the deletion.
 
 use std::sync::Arc;
 
@@ -12,8 +13,8 @@ use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
 use crate::model::OldNew;
 
-/// Drops the `unmatched` declarations of deleted files that other files still declare. Such a
-/// declaration is replaced by its members that no copy has.
+/// Filters out `unmatched` declarations from deleted files that still exist in another file. Any
+/// members missing from every copy are returned in their place.
 pub(super) fn without_surviving(
     files: OldNew<&FileSet>,
     file_matches: &FileMatches,
@@ -44,7 +45,7 @@ pub(super) fn without_surviving(
 /// Identifies a declaration across copies.
 #[derive(PartialEq, Eq, Hash)]
 struct CopyKey {
-    /// Only the files in the package of a deleted file are certain to be parsed.
+    /// Only files in the same package as a deleted file are guaranteed to be parsed.
     package: Arc<str>,
     noun: &'static str,
     name: String,
@@ -60,7 +61,7 @@ impl CopyKey {
     }
 }
 
-/// The declarations in the own files of the new version.
+/// The declarations in the new version's input files.
 struct Survivors {
     is_in_production: HashMap<CopyKey, bool>,
 }

@@ -1,4 +1,4 @@
-//! Matches files: by their names, and by the declarations that they have in common.
+//! Matches files by name and by shared declarations.
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -8,18 +8,19 @@ use crate::lang::protobuf::matching::places::Places;
 use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
 use crate::model::OldNew;
 
-/// How many files with the same last part of their name are tried for a file without declarations.
+/// The maximum number of files with the same base name to try when matching a file with no
+/// declarations.
 const MAX_WITH_SAME_NAME: usize = 100;
 
-/// The files of two versions that belong together, and those that do not.
+/// The matched and unmatched files of two versions.
 pub(super) struct FileMatches {
     pub(super) pairs: Vec<OldNew<FileId>>,
-    /// The own files that are in no pair.
+    /// Input files with no counterpart.
     pub(super) unmatched: OldNew<Vec<FileId>>,
 }
 
-/// Pairs files, of which at least one is an own file. `declarations` are the matched types and
-/// services.
+/// Matches files, skipping pairs where both sides are only imported. `declarations` are the matched
+/// types and services.
 pub(super) fn match_files(
     files: OldNew<&FileSet>,
     places: &Places<'_>,
@@ -54,7 +55,7 @@ struct FilePairing<'p> {
 
 impl FilePairing<'_> {
     fn pair_by_name(&mut self) {
-        // A single file may have any name.
+        // The name of a single-file input is irrelevant.
         let are_trees = self.files.old.is_tree && self.files.new.is_tree;
         if let ([old], [new]) = (self.files.old.own_files(), self.files.new.own_files())
             && !are_trees
@@ -79,8 +80,7 @@ impl FilePairing<'_> {
         }
     }
 
-    /// Pairs files that have a declaration in common, and whose names only differ in directories
-    /// that mean nothing.
+    /// Pairs files that share a declaration and whose names differ only in irrelevant directories.
     fn pair_in_same_place(&mut self, moves: &[OldNew<FileId>], places: &Places<'_>) {
         for &ids in moves {
             if !self.paired.new.contains(&ids.new) && places.is_same(ids) {
@@ -89,7 +89,7 @@ impl FilePairing<'_> {
         }
     }
 
-    /// Pairs a file that is gone with a new one, if all that is left of its declarations is there.
+    /// Pairs a deleted file with an added file that contains all its surviving declarations.
     fn pair_renamed(&mut self, moves: &[OldNew<FileId>]) {
         let destination_counts = moves.iter().counts_by(|ids| ids.old);
         for &ids in moves {
@@ -100,8 +100,8 @@ impl FilePairing<'_> {
         }
     }
 
-    /// Pairs the remaining files that are in the same place. They have no declaration in common,
-    /// but may have options and public imports.
+    /// Pairs the remaining files by location. They share no declarations, but can still have
+    /// options and public imports.
     fn pair_by_same_name(&mut self, places: &Places<'_>) {
         let pools = self.pools;
         let unpaired = self.unpaired();

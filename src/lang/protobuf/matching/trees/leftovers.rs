@@ -1,4 +1,4 @@
-//! Decides which of the declarations without a counterpart count as removed or added.
+//! Decides which unmatched declarations to report as removed or added.
 
 use foldhash::{HashMap, HashSet};
 
@@ -9,16 +9,17 @@ use crate::lang::protobuf::matching::Removal;
 use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, MessageId, Pool};
 use crate::model::{OldNew, to_u32};
 
-/// The declarations that only one version has.
+/// Declarations present in only one version.
 pub(super) struct Leftovers {
     pub(super) removed: Vec<Removal>,
     pub(super) added: Vec<ElementId>,
 }
 
 impl Leftovers {
-    /// Lists what counts as removed or added, each removal with the new version of its file.
+    /// Collects added and removed declarations, linking each removal to the new version of its
+    /// file.
     ///
-    /// `unmatched` are the types and services of own files that are in no pair.
+    /// `unmatched` holds the types and services in input files that have no counterpart.
     pub(super) fn new(
         files: OldNew<&FileSet>,
         file_matches: &FileMatches,
@@ -28,7 +29,7 @@ impl Leftovers {
         let mut removed = only_in(files.old, files.new, gone);
         let mut added = only_in(files.new, files.old, unmatched.new);
 
-        // A single file says nothing about which other files exist.
+        // Added and removed files can only be detected when both inputs are trees.
         if files.old.is_tree && files.new.is_tree {
             let OldNew { old, new } = &file_matches.unmatched;
             removed.extend(bare_files(files.old, files.new, old));
@@ -54,8 +55,7 @@ impl Leftovers {
     }
 }
 
-/// Returns what `files` declare and the `other` version certainly lacks, without the declarations
-/// inside other ones.
+/// Returns the outermost declarations in `files` that are known to be absent from `other`.
 fn only_in(files: &FileSet, other: &FileSet, mut unmatched: Vec<ElementId>) -> Vec<ElementId> {
     let pool = files.pool();
     let all: HashSet<ElementId> = unmatched.iter().copied().collect();
@@ -65,13 +65,13 @@ fn only_in(files: &FileSet, other: &FileSet, mut unmatched: Vec<ElementId>) -> V
     });
     unmatched.extend(stranded_extensions(files, other.pool(), &all));
 
-    // Nobody knows what a file with errors declares.
+    // A file with errors could declare anything.
     unmatched.retain(|&declaration| !other.is_broken(&pool[pool.file(declaration)].name));
     unmatched
 }
 
-/// Returns the extension fields in own files whose message the other version does not even import.
-/// All other extension fields are compared as members of their message.
+/// Returns the extensions in input files whose target message is entirely absent from `other`,
+/// including its imports. All other extensions are compared as members of their message.
 fn stranded_extensions(
     files: &FileSet,
     other: &Pool,
@@ -104,8 +104,8 @@ fn stranded_extensions(
     extensions
 }
 
-/// Returns those of some files that declare nothing, such as one that only forwards its imports.
-/// For any other file, its declarations tell what happened.
+/// Returns the files in `ids` that declare nothing, such as files that only re-export imports.
+/// Other files are reported through their declarations.
 fn bare_files(files: &FileSet, other: &FileSet, ids: &[FileId]) -> Vec<ElementId> {
     let pool = files.pool();
 

@@ -1,8 +1,8 @@
-//! Matches everything that two sets of files declare, from the strongest evidence to the weakest.
+//! Matches all declarations in two file sets, using the strongest evidence first.
 //!
-//! Start at [`Matching::of_files`]. Types and services are `candidate`s. They are paired by their
-//! full `names`, by their uses, and as `moves` or renamed `services`. Then the `files` are paired,
-//! and the `leftovers` count as removed or added.
+//! The entry point is [`Matching::of_files`]. Types and services (`candidate`) are paired by full
+//! name (`names`), then by usage, then by detecting moves (`moves`) and renames (`services`).
+//! Finally, `files` pairs the files, and `leftovers` reports the rest as removed or added.
 
 mod candidate;
 mod names;
@@ -34,9 +34,9 @@ use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 
 impl<'p> Matching<'p> {
-    /// Matches all declarations of two sets of files, and the imported types that they use.
+    /// Matches all declarations in two file sets, along with the imported types they use.
     ///
-    /// `history` tells a renamed package from an additional one.
+    /// `history` is used to distinguish renamed packages from new ones.
     pub fn of_files(files: OldNew<&'p FileSet>, history: &PackageHistory) -> Self {
         let places = Places::of_files(files);
         let DeclarationMatches {
@@ -53,7 +53,7 @@ impl<'p> Matching<'p> {
             mut removed,
             mut added,
         } = Leftovers::new(files, &file_matches, unmatched);
-        // What was not searched for may still be there.
+        // If a search was skipped, unmatched declarations may still exist.
         if is_incomplete {
             removed.clear();
         }
@@ -77,18 +77,18 @@ impl<'p> Matching<'p> {
     }
 }
 
-/// The messages, enums, services and methods of two versions that belong together.
+/// The matched messages, enums, services and methods of two versions.
 struct DeclarationMatches {
     types: TypePairs,
     services: Vec<OldNew<ServiceId>>,
     methods: MethodMatches,
-    /// The types and services of own files that are in no pair.
+    /// Types and services in input files that have no counterpart.
     unmatched: OldNew<Vec<ElementId>>,
-    /// Whether a search was given up, because too many declarations have the same name.
+    /// Whether a search was skipped because too many declarations share a name.
     is_incomplete: bool,
 }
 
-/// Pairs the types and services of two versions, from the strongest evidence to the weakest.
+/// Pairs the types and services of two versions, using the strongest evidence first.
 fn match_declarations<'p>(
     files: OldNew<&'p FileSet>,
     places: &Places<'p>,
@@ -105,14 +105,14 @@ fn match_declarations<'p>(
         history,
     });
     search.match_renamed_services();
-    // The fields and methods of these new pairs may lead to further ones.
+    // The fields and methods of the new pairs can reveal more matches.
     search.follow_uses();
 
     search.match_only_messages();
     search.finish()
 }
 
-/// Returns the pairs of declared types, and then those of services.
+/// Returns the pairs of declared types, followed by the service pairs.
 fn declaration_pairs(
     types: &TypePairs,
     services: &[OldNew<ServiceId>],
@@ -130,8 +130,8 @@ struct TreeSearch<'s, 'p> {
     services: Vec<OldNew<ServiceId>>,
     paired_services: OldNew<HashSet<ElementId>>,
     methods: MethodMatches,
-    /// The types and services of own files that have no counterpart with the same full name. Some
-    /// of them get one later.
+    /// Types and services in input files that did not match by full name. Later steps may still
+    /// match them.
     renamed_or_gone: OldNew<Vec<Candidate<'p>>>,
     budget: SearchBudget,
 }
@@ -173,7 +173,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         self.renamed_or_gone.new.extend(matches.unmatched.new);
     }
 
-    /// Pairs the messages that both versions only import, but that an own file extends.
+    /// Pairs imported messages that are extended by an input file.
     fn match_extended_imports(&mut self) {
         let mut names: HashSet<&str> = HashSet::default();
         for files in [self.files.old, self.files.new] {
@@ -196,7 +196,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Follows all methods and fields to the types that they use.
+    /// Follows all methods and fields to the types they use.
     fn follow_uses(&mut self) {
         for &ids in &self.methods.pairs {
             if let Some(methods) = self.pools.methods(ids) {
@@ -231,8 +231,8 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Pairs the messages of two single files that have nothing else, if their fields show that
-    /// one is the other with a new name.
+    /// If each input is a single file with a single message, pairs the messages when their fields
+    /// indicate a rename.
     fn match_only_messages(&mut self) {
         if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() {
             return;
@@ -245,7 +245,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Adds two types or services that are versions of each other.
+    /// Records a matched pair of types or services.
     fn add(&mut self, pair: OldNew<ElementId>) {
         if let (ElementId::Service(old), ElementId::Service(new)) = (pair.old, pair.new) {
             self.services.push(OldNew { old, new });
@@ -258,7 +258,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Returns the types and services of own files that are in no pair yet.
+    /// Returns the types and services in input files that are still unmatched.
     fn unmatched(&self) -> OldNew<Vec<Candidate<'p>>> {
         let open_types = self.uses.unmatched.as_ref();
         let sides = self.renamed_or_gone.as_ref().zip(open_types);
@@ -279,7 +279,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             .unmatched()
             .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
 
-        // Pairs are listed in the order of the new version, whichever step has found them.
+        // Order pairs by the new version, regardless of which step found them.
         let mut types = self.uses.pairs;
         types
             .declared
@@ -305,7 +305,7 @@ fn service_ids(candidates: &[Candidate<'_>]) -> Vec<ServiceId> {
     ids
 }
 
-/// Returns the messages with these names that are only imported.
+/// Returns the messages in `names` that are declared outside the input files.
 fn imported_messages<'p>(
     files: &'p FileSet,
     names: &HashSet<&str>,
@@ -317,7 +317,7 @@ fn imported_messages<'p>(
         .collect()
 }
 
-/// Returns the top-level message of an input that is one file with one message.
+/// Returns the top-level message if the input is a single file with a single message.
 fn only_message(files: &FileSet) -> Option<MessageId> {
     let pool = files.pool();
     let [file] = files.own_files() else {
@@ -334,7 +334,8 @@ fn only_message(files: &FileSet) -> Option<MessageId> {
     Some(message)
 }
 
-/// Whether a message is in the package of another, has all its fields, and not too many more.
+/// Whether the new message is in the same package, keeps all the old fields and has fewer than
+/// twice as many.
 fn is_renamed_message(pools: OldNew<&Pool>, ids: OldNew<MessageId>) -> bool {
     let OldNew { old, new } = pools.get(ids);
     let package = &pools.old[old.file].package;
@@ -342,8 +343,8 @@ fn is_renamed_message(pools: OldNew<&Pool>, ids: OldNew<MessageId>) -> bool {
         return false;
     }
 
-    // Many unrelated messages start with the same few fields. Without a package, a single one is no
-    // evidence at all.
+    // Many unrelated messages start with the same few fields. Without a package, one matching field
+    // proves nothing.
     if package.is_empty() && old.fields.len() < 2 {
         return false;
     }

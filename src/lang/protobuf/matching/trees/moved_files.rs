@@ -1,7 +1,7 @@
-//! Matches the declarations of files that moved to another directory and package.
+//! Matches declarations in files that moved to a different directory and package.
 //!
-//! A deleted file and an added one are the same if they have the same base name, and most of the
-//! old top-level declarations are in the new file.
+//! A deleted file matches an added file if they have the same base name and the new file contains
+//! most of the old top-level declarations.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -19,8 +19,8 @@ use crate::model::{OldNew, shared_parts};
 /// The declarations that an old and a new file have in common. Never empty.
 type Shared<'c, 'p> = Vec<OldNew<&'c Candidate<'p>>>;
 
-/// Pairs the `unmatched` declarations of moved files. `renamed` also has the declarations that
-/// earlier steps paired under a new name, which count as evidence.
+/// Pairs the `unmatched` declarations of moved files. `renamed` also includes declarations that
+/// earlier steps matched under a new name, which serve as evidence.
 pub(super) fn find<'p>(
     search: &MoveSearch<'_, 'p>,
     renamed: &OldNew<Vec<Candidate<'p>>>,
@@ -54,7 +54,8 @@ pub(super) fn find<'p>(
     pairs
 }
 
-/// Returns the common declarations of each deleted and added file with the same base name.
+/// Returns the shared declarations for each pair of deleted and added files with the same base
+/// name.
 fn shared_declarations<'c, 'p>(
     search: &MoveSearch<'_, 'p>,
     candidates: &OldNew<Vec<&'c Candidate<'p>>>,

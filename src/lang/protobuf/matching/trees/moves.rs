@@ -1,7 +1,7 @@
-//! Matches declarations that kept their simple name, but not their full name.
+//! Matches declarations whose full name changed but whose simple name did not.
 //!
-//! Names such as `Item` or `Status` are too common to be evidence. So the declaration must also
-//! have stayed in its file, or have moved together with most of its package.
+//! Names like `Item` or `Status` are too common to be conclusive, so the declaration must also have
+//! stayed in its file or moved with most of its package.
 
 use std::collections::BTreeMap;
 
@@ -16,14 +16,14 @@ use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 use crate::wording::simple_name;
 
-/// Finds the declarations that were moved.
+/// Finds moved declarations.
 pub(super) struct MoveSearch<'s, 'p> {
     pub(super) files: OldNew<&'p FileSet>,
     pub(super) places: &'s Places<'p>,
     pub(super) history: &'s PackageHistory,
 }
 
-/// What two full names have in common. A greater value means more similar.
+/// The similarity of two full names. Greater is more similar.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct NameSimilarity {
     equal_parts_at_end: usize,
@@ -32,8 +32,8 @@ struct NameSimilarity {
 }
 
 impl<'p> MoveSearch<'_, 'p> {
-    /// Pairs those of the `unmatched` declarations that kept their simple name, and either stayed
-    /// in their file or moved with most of their package.
+    /// Pairs the `unmatched` declarations that kept their simple name and either stayed in their
+    /// file or moved with most of their package.
     pub(super) fn find(
         &self,
         unmatched: OldNew<&[Candidate<'p>]>,
@@ -65,7 +65,7 @@ impl<'p> MoveSearch<'_, 'p> {
         moves
     }
 
-    /// Returns all pairs of namesakes whose files or packages allow that one became the other.
+    /// Returns the same-named pairs whose files or packages are consistent with a move.
     fn possible_moves<'c>(
         &self,
         same_named: &OldNew<Vec<&'c Candidate<'p>>>,
@@ -87,8 +87,8 @@ impl<'p> MoveSearch<'_, 'p> {
         self.places.is_same(pair.map(|candidate| candidate.file_id))
     }
 
-    /// Whether the package of one declaration can have become that of the other: the old one is
-    /// gone, and the new one is new. Otherwise, they are rather like `v1` and `v2` of an API.
+    /// Whether the old package could have been renamed to the new one. Packages that ever
+    /// coexisted, like `v1` and `v2` of an API, do not qualify.
     fn may_be_renamed(
         &self,
         pair: OldNew<&Candidate<'_>>,
@@ -100,7 +100,8 @@ impl<'p> MoveSearch<'_, 'p> {
             && !self.history.existed_together(old, new)
     }
 
-    /// Returns the old packages of which most declarations are in one new package, with that one.
+    /// Returns the package pairs where most of the old package's declarations moved to the new
+    /// package.
     fn renamed_packages(&self, likely: &[OldNew<&Candidate<'p>>]) -> HashSet<OldNew<&'p str>> {
         let by_packages = likely
             .iter()
@@ -125,7 +126,8 @@ impl<'p> MoveSearch<'_, 'p> {
         renamed
     }
 
-    /// Whether a type has mostly the same members. A single name is no evidence without that.
+    /// Whether a type kept most of its members. A single matching name is not enough evidence on
+    /// its own.
     pub(super) fn keeps_most_members(&self, pair: OldNew<&Candidate<'_>>) -> bool {
         let pools: OldNew<&Pool> = self.files.map(|files| &**files.pool());
         let types = pools.zip(pair).map(|(pool, moved)| pool.owner(moved.id));
@@ -133,8 +135,8 @@ impl<'p> MoveSearch<'_, 'p> {
     }
 }
 
-/// Groups declarations of the same kind that have the same simple name. The order is always the
-/// same, so that the budget is spent on the same names.
+/// Groups declarations by kind and simple name. The order is deterministic so that the budget is
+/// always spent on the same names.
 fn group_by_name<'c, 'p>(
     unmatched: OldNew<&'c [Candidate<'p>]>,
 ) -> impl Iterator<Item = OldNew<Vec<&'c Candidate<'p>>>> {
@@ -152,8 +154,7 @@ fn group_by_name<'c, 'p>(
     groups.into_values()
 }
 
-/// Chooses among the possible pairs of namesakes, the most similar ones first. If several are
-/// equally similar, none of them is chosen.
+/// Greedily selects the most similar of the `possible` pairs. Ties are left unmatched.
 fn most_similar<'c, 'p>(
     possible: Vec<OldNew<&'c Candidate<'p>>>,
 ) -> Vec<OldNew<&'c Candidate<'p>>> {
@@ -200,7 +201,7 @@ fn own_packages(files: &FileSet) -> HashSet<&str> {
     own_files.map(|id| &*files.pool()[*id].package).collect()
 }
 
-/// Counts the messages, enums and services that the own files declare in each package.
+/// Counts the messages, enums and services per package, ignoring imports.
 fn package_sizes(files: &FileSet) -> HashMap<&str, usize> {
     let pool = files.pool();
     let mut sizes = HashMap::default();

@@ -1,7 +1,7 @@
-//! Matches declarations that have the same full name.
+//! Matches declarations by full name.
 //!
-//! That would be a lookup if names were unique. But repositories often have several copies of a
-//! file, and the right copies have to be compared with each other.
+//! This would be a simple lookup if names were unique, but repositories often contain several
+//! copies of a file, and each must be compared with the right counterpart.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,21 +14,21 @@ use super::candidate::{Candidate, SearchBudget};
 use crate::lang::protobuf::schema::ElementId;
 use crate::model::{OldNew, shared_parts};
 
-/// With more copies of a declaration than this, a quick way to pair them is tried first.
+/// Above this many copies of a declaration, a cheaper pairing heuristic is tried first.
 const MANY_COPIES: usize = 30;
 
 /// The result of matching declarations of one kind by their full names.
 #[derive(Default)]
 pub(super) struct NameMatches<'p> {
-    /// The pairs, except those that both versions only import. An old declaration is in several if
-    /// its file was moved and also copied.
+    /// The matched pairs, unless both sides are only imported. An old declaration appears more than
+    /// once if its file was both moved and copied.
     pub(super) pairs: Vec<OldNew<ElementId>>,
-    /// The declarations in own files that are in no pair, in the order of the pool.
+    /// Unmatched declarations in input files, in pool order.
     pub(super) unmatched: OldNew<Vec<Candidate<'p>>>,
 }
 
 impl<'p> NameMatches<'p> {
-    /// Matches declarations, which must be in the order of their files.
+    /// Matches `candidates`, which must be sorted by file.
     pub(super) fn new(candidates: OldNew<&[Candidate<'p>]>, budget: &mut SearchBudget) -> Self {
         let mut matches = Self::default();
         let displaced = matches.pair_in_place(candidates);
@@ -53,8 +53,8 @@ impl<'p> NameMatches<'p> {
         matches
     }
 
-    /// Pairs the declarations that kept their place in their file, and returns the others. Most do
-    /// keep it, and this is much faster than looking up their names.
+    /// Pairs declarations by position within their file and returns the rest. This handles most
+    /// declarations and is much faster than a lookup by name.
     fn pair_in_place(
         &mut self,
         candidates: OldNew<&[Candidate<'p>]>,
@@ -84,8 +84,7 @@ impl<'p> NameMatches<'p> {
         displaced
     }
 
-    /// Pairs the copies of one declaration that are in files with the same name, and returns the
-    /// others.
+    /// Pairs copies of a declaration by file name and returns the rest.
     fn pair_in_same_file(
         &mut self,
         copies: OldNew<Vec<Candidate<'p>>>,
@@ -105,8 +104,8 @@ impl<'p> NameMatches<'p> {
         moved
     }
 
-    /// Pairs the copies of one declaration whose files have the most similar paths. The copies that
-    /// are left over are added to `unmatched`.
+    /// Pairs copies of a declaration by path similarity. Any remaining copies are added to
+    /// `unmatched`.
     fn pair_by_path(&mut self, copies: &OldNew<Vec<Candidate<'p>>>, budget: &mut SearchBudget) {
         let best_first = rank_by_path(copies, budget);
         let mut paired: OldNew<HashSet<ElementId>> = OldNew::default();
@@ -119,8 +118,8 @@ impl<'p> NameMatches<'p> {
             }
         }
 
-        // If a file was moved and also copied, nobody knows which of the two will be used. So both
-        // are compared with the original.
+        // If a file was both moved and copied, either copy might be used, so compare both with the
+        // original.
         for OldNew { old, new } in &best_first {
             if !new.file.is_test_or_third_party() && !paired.new.contains(&new.id) {
                 paired.new.insert(new.id);
@@ -128,7 +127,7 @@ impl<'p> NameMatches<'p> {
             }
         }
 
-        // If several copies became one, the others were not removed.
+        // Merging several copies into one is not a removal.
         if paired.new.is_empty() {
             let removed = copies.old.iter().filter(|old| old.is_own);
             self.unmatched.old.extend(removed);
@@ -148,12 +147,11 @@ impl<'p> NameMatches<'p> {
     }
 }
 
-/// Splits declarations into those of each file.
 fn by_file<'c, 'p>(candidates: &'c [Candidate<'p>]) -> impl Iterator<Item = &'c [Candidate<'p>]> {
     candidates.chunk_by(|one, other| one.file_id == other.file_id)
 }
 
-/// Returns the possible pairs of copies, with the most likely first. Returns none if there are too
+/// Returns the candidate pairs of copies, most likely first, or an empty list if there are too
 /// many.
 fn rank_by_path<'c, 'p>(
     copies: &'c OldNew<Vec<Candidate<'p>>>,
@@ -178,8 +176,8 @@ fn rank_by_path<'c, 'p>(
     pairs
 }
 
-/// Pairs many copies quickly, if a directory above all of them was moved: each one kept the name of
-/// its file and its directory, and no two have the same.
+/// Fast path for many copies whose common ancestor directory moved. Applies if every copy keeps its
+/// file name and parent directory name, and that combination is unique.
 fn moved_together<'c, 'p>(
     copies: &'c OldNew<Vec<Candidate<'p>>>,
 ) -> Option<Vec<OldNew<&'c Candidate<'p>>>> {

@@ -1,4 +1,4 @@
-//! Matches the methods of services, and recognizes a service with a new name.
+//! Matches methods and detects renamed services.
 
 use foldhash::{HashMap, HashSet};
 
@@ -8,10 +8,10 @@ use crate::lang::protobuf::matching::Removal;
 use crate::lang::protobuf::schema::{ElementId, Pool, ServiceId};
 use crate::model::{OldNew, to_u32};
 
-/// Returns the services that can be versions of each other.
+/// Returns the services eligible for matching.
 ///
-/// A new copy among the tests does not replace a service, unless its whole file was moved there.
-/// Clients would lose the service all the same.
+/// A new copy in a test directory does not replace a service, since clients would still lose it.
+/// The exception is when the whole file was moved there.
 pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> {
     let OldNew { old, mut new } = files.map(Candidate::services);
     if new
@@ -24,12 +24,12 @@ pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> 
     OldNew { old, new }
 }
 
-/// Recognizes the services that were copied from production into a test.
+/// Detects services copied from production code into tests.
 #[derive(Default)]
 struct TestCopies<'p> {
-    /// The names of the old services whose files are no tests, and are still there.
+    /// The names of old services whose production file still exists.
     in_production: HashSet<&'p str>,
-    /// The path and the name of each old service.
+    /// The path and name of each old service.
     existing: HashSet<(&'p str, &'p str)>,
 }
 
@@ -54,7 +54,7 @@ impl<'p> TestCopies<'p> {
     }
 }
 
-/// What stays the same if only the name of a service changes.
+/// The parts of a service that are unaffected by a rename.
 #[derive(PartialEq, Eq, Hash)]
 struct ServiceShape<'p> {
     file: &'p str,
@@ -83,7 +83,7 @@ impl<'p> ServiceShape<'p> {
     }
 }
 
-/// Pairs each service that is gone with a new one in the same file that has the same methods.
+/// Pairs each removed service with an added service that has the same file and methods.
 pub(super) fn renamed(
     pools: OldNew<&Pool>,
     unmatched: &OldNew<Vec<ServiceId>>,
@@ -103,7 +103,7 @@ pub(super) fn renamed(
     pairs
 }
 
-/// The methods of services that both versions have.
+/// The matched, removed and added methods of matched services.
 #[derive(Default)]
 pub(super) struct MethodMatches {
     pub(super) pairs: Vec<OldNew<ElementId>>,
@@ -112,7 +112,7 @@ pub(super) struct MethodMatches {
 }
 
 impl MethodMatches {
-    /// Pairs the methods of two versions of a service by their names, which are part of each call.
+    /// Pairs a service's methods by name, since the name identifies a call on the wire.
     pub(super) fn add_service(&mut self, pools: OldNew<&Pool>, ids: OldNew<ServiceId>) {
         let services = pools.get(ids);
         let mut old_by_name: HashMap<&str, ElementId> = HashMap::default();

@@ -1,8 +1,8 @@
-//! The definitions of options: their names, numbers and types.
+//! Option definitions: names, numbers and types.
 //!
-//! We *know* the built-in options, and those whose small schemas are next to this file. Any other
-//! option of a source is read without a definition. That of a descriptor needs one to be legible,
-//! and the descriptor set often has it.
+//! The *known* options are the built-in options and those defined by the small schemas in this
+//! directory. In source files, any other option is parsed without a definition. In descriptors, a
+//! definition is needed for readable output, and the descriptor set often provides it.
 
 use std::sync::LazyLock;
 
@@ -12,8 +12,8 @@ use crate::lang::protobuf::link::{Declarations, link};
 use crate::lang::protobuf::schema::{Field, Kind, Message, MessageId, Pool, Target};
 use crate::lang::protobuf::syntax::{self, MAX_NAME_LENGTH};
 
-/// How many messages, fields or enum values of a user's schema are searched for a definition. What
-/// is not found keeps its number or its spelling, and is still compared.
+/// The maximum number of messages, fields or enum values to search for a definition in a user's
+/// schema. Anything not found is still compared, by its raw number or spelling.
 pub(super) const MAX_SEARCHED: usize = 2_000;
 
 /// The files in `google/protobuf` that define options.
@@ -27,7 +27,7 @@ const BUNDLED_FILES: [&str; 7] = [
     "google/protobuf/json_enumvalue_options.proto",
 ];
 
-/// The names and texts of the schemas of the custom options that rules understand.
+/// The file names and contents of the schemas for custom options that rules interpret.
 const CUSTOM_FILES: [(&str, &str); 3] = [
     ("google_api.proto", include_str!("google_api.proto")),
     ("protovalidate.proto", include_str!("protovalidate.proto")),
@@ -37,7 +37,7 @@ const CUSTOM_FILES: [(&str, &str); 3] = [
     ),
 ];
 
-/// The definitions of all options that we know.
+/// The definitions of all known options.
 static KNOWN: LazyLock<Pool> = LazyLock::new(|| {
     let bundled = BUNDLED_FILES
         .into_iter()
@@ -52,16 +52,15 @@ static KNOWN: LazyLock<Pool> = LazyLock::new(|| {
     pool
 });
 
-/// Finds the definitions of the options of one kind of declaration.
+/// Looks up option definitions for one kind of declaration.
 pub(super) struct OptionDefinitions<'p> {
-    /// The options that we know.
     known: Option<MessageDefinition<'static>>,
-    /// The options that the compared schemas declare. The first one that has a number counts.
+    /// The options declared by the compared schemas. The first definition of a number wins.
     declared: Vec<MessageDefinition<'p>>,
 }
 
 impl<'p> OptionDefinitions<'p> {
-    /// Starts with the options that we know.
+    /// Creates a set containing only the known options.
     pub(super) fn known(target: OptionTarget) -> Self {
         let mut messages = KNOWN.message_ids();
         let id = messages.find(|id| is_options_message(&KNOWN[*id], target));
@@ -77,19 +76,19 @@ impl<'p> OptionDefinitions<'p> {
             .extend(MessageDefinition::of_options(pool, target));
     }
 
-    /// Finds an option that we know by its name, such as `go_package` or `(google.api.http)`.
+    /// Looks up a known option by name, such as `go_package` or `(google.api.http)`.
     pub(super) fn known_by_name(&self, name: &str) -> Option<FieldDefinition<'static>> {
         self.known?.by_name(name)
     }
 
-    /// Finds the option of a descriptor by its number.
+    /// Looks up an encoded option by field number.
     pub(super) fn by_number(&self, number: u32) -> Option<FieldDefinition<'p>> {
         let mut messages = self.known.iter().chain(&self.declared);
         messages.find_map(|message| message.by_number(number))
     }
 }
 
-/// Whether a message is the one for the options of `target`, such as `FieldOptions`.
+/// Whether `message` is the options message for `target`, such as `FieldOptions`.
 fn is_options_message(message: &Message, target: OptionTarget) -> bool {
     let Some(name) = message.name.strip_prefix("google.protobuf.") else {
         return false;
@@ -97,11 +96,11 @@ fn is_options_message(message: &Message, target: OptionTarget) -> bool {
     name.strip_suffix("Options") == Some(target.into())
 }
 
-/// The type of an option that is a message, or the message whose fields are the options.
+/// The type of a message-valued option, or an options message such as `FieldOptions`.
 #[derive(Clone, Copy)]
 pub(super) struct MessageDefinition<'p> {
     pool: &'p Pool,
-    /// Its fields and extensions, sorted by number.
+    /// Fields and extensions, sorted by number.
     pub(super) fields: &'p [Field],
 }
 
@@ -113,14 +112,14 @@ impl<'p> MessageDefinition<'p> {
         }
     }
 
-    /// Returns the message for the options of `target`, if a schema declares such options.
+    /// Returns the options message for `target`, if the schema extends it.
     pub(super) fn of_options(pool: &'p Pool, target: OptionTarget) -> Option<Self> {
         let mut extended = pool.extended_messages().take(MAX_SEARCHED);
         let (id, _) = extended.find(|(id, _)| is_options_message(&pool[*id], target))?;
         Some(Self::new(pool, id))
     }
 
-    /// Finds a field by the name that it has in an [`OptionValue`].
+    /// Looks up a field by its name in an [`OptionValue`].
     pub(super) fn by_name(self, name: &str) -> Option<FieldDefinition<'p>> {
         let pool = self.pool;
         let mut definitions = self
@@ -130,13 +129,13 @@ impl<'p> MessageDefinition<'p> {
         definitions.find(|definition| definition.has_name(name))
     }
 
-    /// Finds a field by its number, unless unrelated extensions share that.
+    /// Looks up a field by number. Returns `None` if several extensions share the number.
     pub(super) fn by_number(self, number: u32) -> Option<FieldDefinition<'p>> {
         let number = number.cast_signed();
         let start = self.fields.partition_point(|field| field.number < number);
         let end = self.fields.partition_point(|field| field.number <= number);
         match &self.fields[start..end] {
-            // Each value gets a copy of the name.
+            // Limit the name's length, because it is copied into every value.
             [field] if field.name.len() <= MAX_NAME_LENGTH => Some(FieldDefinition {
                 pool: self.pool,
                 field,
@@ -154,7 +153,7 @@ pub(super) struct FieldDefinition<'p> {
 }
 
 impl<'p> FieldDefinition<'p> {
-    /// The name that it has in an [`OptionValue`]: `get`, or `(google.api.http)` for an extension.
+    /// Returns the name used in an [`OptionValue`]: `get`, or `(google.api.http)` for an extension.
     pub(super) fn name(self) -> String {
         match extension_name(self.field) {
             Some(full_name) => format!("({full_name})"),
@@ -169,13 +168,13 @@ impl<'p> FieldDefinition<'p> {
         }
     }
 
-    /// The type of its values, if they are messages.
+    /// Returns the field's type if it is a message.
     pub(super) fn message(self) -> Option<MessageDefinition<'p>> {
         let id = self.field.target.message()?;
         Some(MessageDefinition::new(self.pool, id))
     }
 
-    /// Whether a value only spells out what the field has anyway.
+    /// Whether `value` equals the field's default.
     pub(super) fn is_default(self, value: &OptionValue) -> bool {
         let Some(default) = self.field.default_value().map(ToString::to_string) else {
             return false;
@@ -186,14 +185,14 @@ impl<'p> FieldDefinition<'p> {
         value.word() == self.usual_spelling(&default).unwrap_or(default)
     }
 
-    /// Returns the usual spelling of a word that is a value of this field, such as the name of an
-    /// enum value for its number. `None` if there is no other spelling, or the word is invalid.
+    /// Returns the canonical spelling of a value of this field, such as the name for an enum
+    /// number. Returns `None` if `word` is invalid or has no alternative spelling.
     pub(super) fn usual_spelling(self, word: &str) -> Option<String> {
         if let Target::Enum(id) = self.field.target {
             let number: i32 = word.parse().ok()?;
             let mut values = self.pool[id].values.iter().take(MAX_SEARCHED);
             let name = &values.find(|value| value.number == number)?.name;
-            // Each value gets a copy of the name, so a huge one could exhaust the memory.
+            // The name is copied into every value, so a huge name could exhaust memory.
             if name.len() > MAX_NAME_LENGTH {
                 return None;
             }
@@ -215,7 +214,7 @@ pub(super) fn extension_name(field: &Field) -> Option<&str> {
     field.name.strip_prefix('[')?.strip_suffix(']')
 }
 
-/// Returns the name of an encoded field. Without a definition, that is its number: `(50001)`.
+/// Returns the name of an encoded field, falling back to its number, such as `(50001)`.
 pub(super) fn name_of_encoded(number: u32, definition: Option<FieldDefinition<'_>>) -> String {
     match definition {
         Some(definition) => definition.name(),

@@ -1,7 +1,7 @@
-//! Reads an option of a descriptor, into the same values as its source gives.
+//! Decodes an option from a descriptor, producing the same values as parsing its source.
 //!
-//! Without a definition, the wire format does not tell a message from a string, or the type of a
-//! number. Such values stay bytes and unsigned integers.
+//! The wire format alone does not distinguish messages from strings, or one numeric type from
+//! another. Without a definition, values are kept as bytes and unsigned integers.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +18,8 @@ use crate::lang::protobuf::options::value::ValuesByName;
 use crate::lang::protobuf::schema::{Field, Kind};
 use crate::lang::protobuf::syntax::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
 
-/// Returns the values of an option, given all of its records. `None` if one of them is malformed,
-/// or if they exceed a limit.
+/// Decodes an option from all of its records. Returns `None` if a record is malformed or a limit is
+/// exceeded.
 pub(super) fn read(
     records: &[WireValue<'_>],
     definition: Option<FieldDefinition<'_>>,
@@ -31,9 +31,9 @@ pub(super) fn read(
     decoder.read_field(records, definition)
 }
 
-/// Keeps the work for one option within limits.
+/// Decodes a single option, enforcing depth and size limits.
 struct OptionDecoder {
-    /// How many messages are around the current value.
+    /// The current nesting depth.
     depth: usize,
     values_left: usize,
 }
@@ -66,7 +66,7 @@ impl OptionDecoder {
         Some(values)
     }
 
-    /// Reads all records of a field whose type is a `message`.
+    /// Reads all records of a message-typed field.
     fn read_message_field(
         &mut self,
         records: &[WireValue<'_>],
@@ -87,14 +87,14 @@ impl OptionDecoder {
                 values.push(self.read_message(&[part], message)?);
             }
         } else if !parts.is_empty() {
-            // All records are parts of the same message.
+            // The records of a singular field are merged into one message.
             values.push(self.read_message(&parts, message)?);
         }
         Some(values)
     }
 
-    /// Reads one message, whose records may be spread over several `parts`. Returns `None` if it is
-    /// malformed, or exceeds a limit.
+    /// Decodes a message that may be split across several `parts`. Returns `None` if it is
+    /// malformed or exceeds a limit.
     fn read_message(
         &mut self,
         parts: &[&[u8]],

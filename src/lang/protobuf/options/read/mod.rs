@@ -1,10 +1,10 @@
-//! Turns options as they were written into values, which are the same for sources and descriptors.
+//! Parses raw options into values that are identical for source files and descriptors.
 //!
-//! Nothing here fails. What cannot be read stays as it is, so that it can still be compared with
-//! its other version.
+//! Parsing is infallible. Malformed input is kept verbatim, so that it can still be compared across
+//! versions.
 //!
-//! This file sorts statements and records by the option that they set. `text` reads the statements
-//! of a source, and `encoded` the records of a descriptor.
+//! This module groups statements and records by option. `text` parses source statements, and
+//! `encoded` decodes descriptor records.
 
 mod text;
 mod encoded;
@@ -16,14 +16,14 @@ use super::value::ValuesByName;
 use super::{OptionValue, features};
 use crate::lang::protobuf::descriptor::options::{WrittenOption, WrittenOptions};
 
-/// The name of the bytes of a descriptor that are not even a number and a value.
+/// The placeholder name for option bytes that do not form a valid record.
 const MALFORMED_OPTIONS: &str = "(malformed)";
 
 impl WrittenOptions {
-    /// Returns a message with the options that we know, by name. Those that have their default
-    /// value are left out. Each feature is an option of its own: `features.(pb.go).api_level`.
+    /// Parses the known options into a message keyed by name, omitting options set to their
+    /// default. Each feature becomes a separate option: `features.(pb.go).api_level`.
     ///
-    /// An option that cannot be read is a message with the field `malformed`.
+    /// An unparsable option is represented as a message with a `malformed` field.
     pub fn read(&self) -> OptionValue {
         let Some(target) = self.target() else {
             return OptionValue::Message(Vec::new());
@@ -70,8 +70,8 @@ pub(super) fn name_of(
     }
 }
 
-/// Returns the values of the option `name`, given all statements or records that set it. There are
-/// none if we know the option, and it only spells out its default.
+/// Parses option `name` from all statements or records that set it. The result is empty for a known
+/// option set to its default.
 pub(super) fn read_option(
     name: &str,
     parts: &[WrittenOption<'_>],
@@ -93,8 +93,8 @@ pub(super) fn read_option(
     }
 }
 
-/// Returns the values that all statements or records of one option give it, even if that is its
-/// default. `None` if they are malformed.
+/// Parses an option from its statements or records, keeping default values. Returns `None` if the
+/// input is malformed.
 pub(super) fn read_as_written(
     parts: &[WrittenOption<'_>],
     definition: Option<FieldDefinition<'_>>,

@@ -1,4 +1,4 @@
-//! Reads an option of a source, so that all spellings of a value give the same result.
+//! Parses an option from a source file, normalizing equivalent spellings of its value.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,8 @@ use crate::lang::protobuf::options::definitions::FieldDefinition;
 use crate::lang::protobuf::options::value::ValuesByName;
 use crate::lang::protobuf::syntax::{MAX_OPTION_VALUES, OptionAssignment};
 
-/// Returns the values of an option, given what follows its name in each statement that sets it.
-/// `None` if one of them is malformed, or if they exceed a limit.
+/// Parses an option from the text after its name in each statement that sets it. Returns `None` if
+/// a statement is malformed or a limit is exceeded.
 pub(super) fn read(
     statements: &[&[u8]],
     definition: Option<FieldDefinition<'_>>,
@@ -21,12 +21,12 @@ pub(super) fn read(
     Some(normalize_field(assemble(assignments), definition))
 }
 
-/// Returns the values that a field has after all assignments to it and to the fields inside it.
+/// Merges all assignments to a field and its subfields.
 ///
-/// `(a).b = 1` and `(a).c = 2` give the one value `{b: 1, c: 2}`. That needs no definition, because
-/// a path cannot lead through a repeated field.
+/// `(a).b = 1` and `(a).c = 2` produce the single value `{b: 1, c: 2}`. No definition is needed,
+/// because a path cannot traverse a repeated field.
 fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
-    // An assignment either gives a whole value, or its path leads on to a field inside.
+    // An assignment sets either the whole value or a subfield.
     let mut values = Vec::new();
     let mut inner_assignments = Vec::new();
     for mut assignment in assignments {
@@ -39,8 +39,8 @@ fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
         return values;
     }
 
-    // After `(a) = {b: 1}`, `(a).c = 2` adds to the same message. So that message is taken apart,
-    // and put together again with the other assignments.
+    // After `(a) = {b: 1}`, `(a).c = 2` extends the same message, so split that message into
+    // assignments and merge them with the rest.
     let mut by_field: BTreeMap<String, Vec<OptionAssignment>> = BTreeMap::new();
     if let Some(OptionValue::Message(fields)) = values.last_mut() {
         for (field, value) in fields.drain(..) {
@@ -62,7 +62,7 @@ fn assemble(assignments: Vec<OptionAssignment>) -> Vec<OptionValue> {
     values
 }
 
-/// Normalizes all values of one field. If it is known not to be repeated, its messages are merged.
+/// Normalizes a field's values, merging messages if the field is known to be singular.
 fn normalize_field(
     mut values: Vec<OptionValue>,
     definition: Option<FieldDefinition<'_>>,
@@ -82,8 +82,8 @@ fn normalize_field(
         .collect()
 }
 
-/// Sorts the fields in a value by name, and gives its words their usual spelling. A scalar is
-/// marked as malformed if the `definition` calls for a message.
+/// Sorts a value's fields by name and canonicalizes its words. A scalar is marked as malformed if
+/// `definition` requires a message.
 fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> OptionValue {
     let message_type = definition.and_then(FieldDefinition::message);
     match value {
@@ -110,14 +110,15 @@ fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> Opt
     }
 }
 
-/// Returns the usual spelling of a word whose type is not known, if it may have another one.
-/// Integers are decimal already.
+/// Returns the canonical spelling of an untyped word, if it can have several. Integers are already
+/// decimal.
 fn spell_without_type(word: &str) -> Option<String> {
     if matches!(word, "True" | "False") {
         return Some(word.to_lowercase());
     }
 
-    // An integer would lose digits as a float. Of all names, only `inf` and `nan` are floats.
+    // Parsing an integer as a float would lose precision. The only identifiers that are floats are
+    // `inf` and `nan`.
     let is_float = word.contains(['.', 'e', 'E']);
     if !is_float {
         return None;

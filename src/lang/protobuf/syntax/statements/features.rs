@@ -1,7 +1,7 @@
-//! The option `features` of editions.
+//! Parses the `features` option used by editions.
 //!
-//! Descriptors keep features as an encoded `google.protobuf.FeatureSet`. So the parser encodes what
-//! a source says, and from then on, sources and descriptor sets are treated alike.
+//! Descriptors store features as an encoded `google.protobuf.FeatureSet`. The parser produces the
+//! same encoding, so later stages can treat source files and descriptor sets identically.
 
 use itertools::Itertools;
 use prost_reflect::prost::encoding::{bytes, uint64};
@@ -16,20 +16,20 @@ use crate::lang::protobuf::syntax::parser::Parser;
 use crate::lang::protobuf::syntax::span::Span;
 use crate::lang::protobuf::syntax::value::{MAX_OPTION_VALUES, OptionAssignment};
 
-/// How many of the [`FEATURES`] are part of descriptors. The later ones only matter to compilers.
+/// The number of leading [`FEATURES`] that are retained in descriptors. The rest are compile-time
+/// only.
 const RUNTIME_FEATURES: usize = 6;
 
-/// The field number under which we encode what we do not know: the features of an unknown language,
-/// or an unknown name or value among those of Java. No real feature has this number.
+/// A placeholder field number for features of unknown languages, and for unknown Java feature names
+/// and values. No real feature uses it.
 const UNKNOWN_FIELD: u32 = 10;
 
-/// The help for features that are not written as names and values.
 const SYNTAX_HELP: &str = "write `features.name = VALUE`";
 
 impl Parser<'_> {
-    /// Adds the features that an option sets to `features`, or reports what is wrong with them.
+    /// Encodes a `features` option into `features`, reporting any errors.
     ///
-    /// `span` is the whole option, and `text` is what follows the word `features` in it:
+    /// `span` covers the whole option, and `text` is everything after the word `features`:
     ///
     /// ```proto
     /// features.field_presence = IMPLICIT
@@ -44,12 +44,12 @@ impl Parser<'_> {
     ) {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
-            self.report_and_continue(span, "only editions have features", help);
+            self.report_and_continue(span, "features require editions", help);
             return;
         }
         let mut values_left = MAX_OPTION_VALUES;
         let Some(assignment) = OptionAssignment::parse(text, &mut values_left) else {
-            self.report_and_continue(span, "cannot read these features", SYNTAX_HELP);
+            self.report_and_continue(span, "invalid `features` option", SYNTAX_HELP);
             return;
         };
 
@@ -62,7 +62,6 @@ impl Parser<'_> {
     }
 }
 
-/// Why features cannot be encoded.
 struct InvalidFeature {
     message: String,
     help: String,
@@ -74,7 +73,7 @@ impl InvalidFeature {
         let names = runtime_features.map(|feature| feature.name).join(", ");
         Self {
             message: format!("unknown feature `{name}`"),
-            help: format!("the features are {names}"),
+            help: format!("valid features are {names}"),
         }
     }
 
@@ -83,14 +82,14 @@ impl InvalidFeature {
         // The first value is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
         let choices = known_values.skip(1).join(" or ");
         Self {
-            message: format!("unknown value of `{}`", feature.name),
+            message: format!("unknown value for `{}`", feature.name),
             help: format!("write {choices}"),
         }
     }
 }
 
-/// Encodes a value such as `{ enum_type: CLOSED }` as a `google.protobuf.FeatureSet`, or as the
-/// Java features in one.
+/// Encodes a value such as `{ enum_type: CLOSED }` as a `google.protobuf.FeatureSet` or its Java
+/// extension, depending on `family`.
 fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>, InvalidFeature> {
     let OptionValue::Message(fields) = value else {
         return Err(InvalidFeature {
@@ -105,8 +104,8 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
             let java_features = encode_features(value, FeatureFamily::Java)?;
             bytes::encode(JAVA, &java_features, &mut encoded);
         } else if name.starts_with('(') {
-            // For other languages, such as `(pb.cpp)`, we only keep that they have features, by
-            // encoding an empty message.
+            // For other languages, such as `(pb.cpp)`, only presence matters, so encode an empty
+            // message.
             bytes::encode(language_number(name), &Vec::new(), &mut encoded);
         } else {
             match family {
@@ -118,8 +117,8 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
     Ok(encoded)
 }
 
-/// Appends one field of `google.protobuf.FeatureSet`, such as `enum_type = CLOSED`, to `encoded`.
-/// An unknown name or value is an error, except for a value that only matters to compilers.
+/// Appends a `google.protobuf.FeatureSet` field, such as `enum_type = CLOSED`, to `encoded`.
+/// Rejects unknown names, and unknown values of runtime features.
 fn encode_core_feature(
     name: &str,
     value: &OptionValue,
@@ -131,7 +130,7 @@ fn encode_core_feature(
 
     let is_only_for_compilers = field_number as usize > RUNTIME_FEATURES;
     if is_only_for_compilers {
-        // The linker needs this one, to tell the visibility of types. The others are dropped.
+        // The linker needs `default_symbol_visibility`. Other compile-time features are dropped.
         if field_number == feature_set::DEFAULT_SYMBOL_VISIBILITY
             && let Some(number) = value_number(feature, value)
             && number < feature.values.len() as u64
@@ -148,8 +147,8 @@ fn encode_core_feature(
     Ok(())
 }
 
-/// Appends one field of `pb.JavaFeatures` to `encoded`. Unknown names and values are allowed,
-/// because they may be newer than this program.
+/// Appends a `pb.JavaFeatures` field to `encoded`. Unknown names and values are accepted for
+/// forward compatibility.
 fn encode_java_feature(name: &str, value: &OptionValue, encoded: &mut Vec<u8>) {
     if let Some((field_number, feature)) = find_feature(&JAVA_FEATURES, name)
         && let Some(number) = value_number(feature, value)
@@ -160,8 +159,8 @@ fn encode_java_feature(name: &str, value: &OptionValue, encoded: &mut Vec<u8>) {
     }
 }
 
-/// Returns the field number and the definition of the feature with this name. The table must be in
-/// the order of the field numbers, which start at 1.
+/// Looks up a feature's field number and definition by name. `features` must be ordered by field
+/// number, starting at 1.
 fn find_feature<'table>(
     features: &'table [FeatureDefinition],
     name: &str,
@@ -171,8 +170,7 @@ fn find_feature<'table>(
         .find(|(_, feature)| feature.name == name)
 }
 
-/// Returns the number of a feature's value, which may be written as a name or as any number. `None`
-/// if it is neither.
+/// Resolves a feature value to its number. Returns `None` unless it is a known name or an integer.
 fn value_number(feature: &FeatureDefinition, value: &OptionValue) -> Option<u64> {
     let OptionValue::Word(word) = value else {
         return None;
@@ -185,8 +183,8 @@ fn value_number(feature: &FeatureDefinition, value: &OptionValue) -> Option<u64>
     word.parse().ok()
 }
 
-/// Returns the field of `google.protobuf.FeatureSet` for the features of a language other than
-/// Java. The files that define these fields need not be imported.
+/// Returns the `google.protobuf.FeatureSet` extension number for a language other than Java. The
+/// file defining the extension does not have to be imported.
 fn language_number(extension: &str) -> u32 {
     match extension {
         "(pb.cpp)" => 1000,
@@ -202,7 +200,7 @@ mod tests {
 
     #[test]
     fn features_of_languages_are_known_without_their_file() {
-        // Field 1001 with two bytes: field 2 with the value 2.
+        // Field 1001, length 2, containing field 2 = 2.
         let expected = [0xca, 0x3e, 2, 0x10, 2];
 
         for option in [
@@ -243,11 +241,10 @@ mod tests {
         );
         assert_eq!(
             errors_of_file_option("features.utf8_validation = MAYBE"),
-            ["unknown value of `utf8_validation`"]
+            ["unknown value for `utf8_validation`"]
         );
     }
 
-    /// Returns the error messages for a file that has only this option.
     fn errors_of_file_option(option: &str) -> Vec<String> {
         let text = format!("edition = \"2024\"; option {option};");
         let errors = parse("a.proto", text.as_bytes()).errors;

@@ -1,7 +1,7 @@
 //! Fields: labels, types, maps, groups, numbers and default values.
 //!
-//! Maps and groups are short for a field and a message. As `protoc` does, the parser adds both to
-//! the descriptor.
+//! Maps and groups are syntactic sugar for a field plus a message. Like `protoc`, the parser adds
+//! both to the descriptor.
 
 use std::borrow::Cow;
 
@@ -19,11 +19,11 @@ use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser};
 use crate::lang::protobuf::syntax::span::Span;
 use crate::lang::protobuf::syntax::tag;
 
-/// What a field is declared in.
+/// The kind of block that contains a field.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FieldParent {
     Message,
-    /// The oneof with this index in its message.
+    /// A oneof, identified by its index in the message.
     Oneof {
         index: i32,
     },
@@ -36,8 +36,7 @@ impl FieldParent {
     }
 }
 
-/// The type of a field, or of the key or value of a map, as it is written. It has either a `kind`
-/// or a `name`.
+/// The type of a field, map key or map value, as written. Exactly one of `kind` and `name` is set.
 struct WrittenType<'a> {
     /// A scalar type or [`Kind::Group`].
     kind: Option<Kind>,
@@ -51,7 +50,7 @@ impl WrittenType<'_> {
         self.kind == Some(Kind::Group)
     }
 
-    /// Returns the part of a field's descriptor that the span of this type belongs to.
+    /// Returns the field descriptor tag under which to record the type's span.
     fn tag(&self) -> i32 {
         if self.name.is_some() || self.is_group() {
             tag::field::TYPE_NAME
@@ -84,7 +83,7 @@ impl<'a> Parser<'a> {
         let start = self.token.span;
         let label = self.parse_label(parent);
 
-        // Without `<`, `map` is the name of a type like any other.
+        // Without `<`, `map` is an ordinary type name.
         if self.peek_word() == b"map" && self.lexer.peek_token().is(b'<') {
             return self.parse_map_field(parent, start, messages);
         }
@@ -117,9 +116,10 @@ impl<'a> Parser<'a> {
         Some(field)
     }
 
-    /// Parses `optional`, `required` or `repeated`, and reports it if it is not allowed here.
+    /// Parses `optional`, `required` or `repeated`, and reports labels that are invalid in this
+    /// context.
     ///
-    /// Unlike in other methods, `None` is no error: it means that the field has no label.
+    /// Unlike elsewhere in the parser, `None` is not an error. It means the field has no label.
     fn parse_label(&mut self, parent: FieldParent) -> Option<Label> {
         let label = match self.peek_word() {
             b"optional" => Label::Optional,
@@ -132,24 +132,24 @@ impl<'a> Parser<'a> {
         self.record_span(&[tag::field::LABEL], span);
 
         if parent.is_oneof() {
-            self.report_and_continue(span, "fields in a oneof have no label", "remove the label");
+            self.report_and_continue(span, "oneof fields cannot have a label", "remove the label");
         } else if label == Label::Optional && self.edition >= EDITION_2023 {
             let help =
                 "remove it: fields have presence unless `features.field_presence` is `IMPLICIT`";
-            self.report_and_continue(span, "editions have no `optional`", help);
+            self.report_and_continue(span, "`optional` is not allowed in editions", help);
         } else if label == Label::Required && self.edition >= EDITION_2023 {
             let help = "write `[features.field_presence = LEGACY_REQUIRED]` after the number";
-            self.report_and_continue(span, "editions have no `required`", help);
+            self.report_and_continue(span, "`required` is not allowed in editions", help);
         } else if label == Label::Required && self.edition == PROTO3 {
-            self.report_and_continue(span, "proto3 has no `required`", "remove it");
+            self.report_and_continue(span, "`required` is not allowed in proto3", "remove it");
         }
         Some(label)
     }
 
     /// Reports a proto2 field without a label.
     ///
-    /// A file without a `syntax` statement is proto2, but may be meant as proto3. Then this fails,
-    /// because all other fields would get the same error for the same reason.
+    /// The error is fatal if there is no `syntax` statement. The author may have intended proto3,
+    /// in which case every other field would produce the same error.
     fn report_missing_label(&mut self, span: Span) -> Option<()> {
         let message = "proto2 fields need a label";
         if !self.has_syntax {
@@ -177,11 +177,11 @@ impl<'a> Parser<'a> {
 
         if kind == Kind::Group && self.edition == PROTO3 {
             let help = "declare a message and a field of that type";
-            self.report_and_continue(start, "proto3 has no groups", help);
+            self.report_and_continue(start, "groups are not allowed in proto3", help);
         } else if kind == Kind::Group && self.edition != PROTO2 {
             let help = "declare a message, and write `[features.message_encoding = DELIMITED]` \
                         after the field's number";
-            self.report_and_continue(start, "editions have no groups", help);
+            self.report_and_continue(start, "groups are not allowed in editions", help);
         }
 
         Some(WrittenType {
@@ -191,7 +191,7 @@ impl<'a> Parser<'a> {
         })
     }
 
-    /// Parses a type that has to be a message, such as `shop.Order` but not `string`.
+    /// Parses a message type such as `shop.Order`, rejecting scalars such as `string`.
     pub(super) fn parse_message_type(&mut self) -> Option<Cow<'a, str>> {
         if kind_of_keyword(self.peek_word()).is_some() {
             return self.fail_expected("a message");
@@ -199,7 +199,7 @@ impl<'a> Parser<'a> {
         self.parse_full_name("a message")
     }
 
-    /// Parses `price = 1` into `field`, and reports a number that a field cannot have.
+    /// Parses `price = 1` into `field` and validates the number.
     fn parse_name_and_number(
         &mut self,
         field: &mut FieldDescriptor<'a>,
@@ -214,15 +214,15 @@ impl<'a> Parser<'a> {
         let span = self.span_from(number_start);
         self.record_span(&[tag::field::NUMBER], span);
 
-        // The extensions of a MessageSet may have larger numbers.
+        // MessageSet extensions can exceed the usual maximum.
         let is_too_large = field.number > MAX_FIELD_NUMBER && parent != FieldParent::Extend;
         if field.number < MIN_FIELD_NUMBER {
             self.report_and_continue(span, "field numbers start at 1", "choose a larger number");
         } else if IMPLEMENTATION_NUMBERS.contains(&field.number) {
             let message = "field numbers 19000 to 19999 are reserved for Protobuf";
-            self.report_and_continue(span, message, "choose another one");
+            self.report_and_continue(span, message, "choose a different number");
         } else if is_too_large {
-            let message = "field numbers go up to 536870911";
+            let message = "field numbers cannot exceed 536870911";
             self.report_and_continue(span, message, "choose a smaller number");
         }
         Some(())
@@ -254,11 +254,11 @@ impl<'a> Parser<'a> {
         })
     }
 
-    /// Parses `map<string, Price> prices = 2;`. `start` is the first token of the field, which is
-    /// not `map` if it has a label.
+    /// Parses `map<string, Price> prices = 2;`. `start` is the field's first token: its label if
+    /// present, otherwise `map`.
     ///
-    /// This declares the message `PricesEntry` with a key and a value, which is added to
-    /// `messages`, and a repeated field of that type, which is returned.
+    /// Adds the implicit `PricesEntry` message to `messages` and returns a repeated field of that
+    /// type.
     fn parse_map_field(
         &mut self,
         parent: FieldParent,
@@ -287,12 +287,12 @@ impl<'a> Parser<'a> {
         Some(field)
     }
 
-    /// Reports a map that is not directly in a message, or that has a label. The current token is
-    /// `map`, and `start` is the first token of the field.
+    /// Rejects a map that has a label or appears in a `oneof` or `extend` block. The current token
+    /// must be `map`, and `start` is the field's first token.
     fn check_map_is_allowed(&mut self, parent: FieldParent, start: Span) {
         let keyword = self.token.span;
         let has_label = keyword != start;
-        let help = "declare a message with the map in it";
+        let help = "wrap the map in a message";
 
         match parent {
             FieldParent::Oneof { .. } => {
@@ -302,20 +302,20 @@ impl<'a> Parser<'a> {
                 self.report_and_continue(keyword, "a map cannot be an extension", help);
             }
             FieldParent::Message if has_label => {
-                self.report_and_continue(keyword, "map fields have no label", "remove the label");
+                self.report_and_continue(keyword, "maps cannot have a label", "remove the label");
             }
             FieldParent::Message => {}
         }
     }
 
-    /// Parses `map<Key, Value>`, and reports types that a map cannot have.
+    /// Parses `map<Key, Value>` and validates both types.
     fn parse_map_type(&mut self) -> Option<WrittenMapType<'a>> {
         let start = self.token.span;
         self.skip_keyword(b"map");
         self.expect(b'<', "`<`")?;
 
         let key = self.parse_type()?;
-        self.expect(b',', "`,` and the type of the values")?;
+        self.expect(b',', "`,` and the value type")?;
         let value = self.parse_type()?;
         self.expect(b'>', "`>`")?;
         let span = self.span_from(start);
@@ -328,7 +328,7 @@ impl<'a> Parser<'a> {
         );
         if is_invalid_key {
             let help = "use an integer type, `bool` or `string`";
-            self.report_and_continue(span, "invalid type of map keys", help);
+            self.report_and_continue(span, "invalid map key type", help);
         } else if value.is_group() {
             let help = "declare a message and use its name";
             self.report_and_continue(span, "map values cannot be groups", help);
@@ -336,8 +336,8 @@ impl<'a> Parser<'a> {
         Some(WrittenMapType { key, value })
     }
 
-    /// Counts the two fields of the map entry that is the current element. They are not written
-    /// anywhere, so they get the spans of their types in `map<Key, Value>`.
+    /// Declares the two implicit fields of the current map entry, using the spans of their types in
+    /// `map<Key, Value>`.
     fn declare_key_and_value(&mut self, map_type: &WrittenMapType<'_>) {
         for (index, field_type) in (0..).zip([&map_type.key, &map_type.value]) {
             let span = field_type.span;
@@ -347,10 +347,10 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Adds the message of the group or map that begins at `start` to `messages`.
+    /// Adds the implicit message for the group or map at `start` to `messages`.
     ///
-    /// In a descriptor, that message is a sibling of its field. So while `build_message` runs, the
-    /// message replaces the field as the current element.
+    /// In the descriptor, the message is a sibling of its field, so it replaces the field as the
+    /// current element while `build_message` runs.
     fn declare_message_beside_field(
         &mut self,
         start: Span,
@@ -370,7 +370,7 @@ impl<'a> Parser<'a> {
 
 /// Options and default values.
 impl<'a> Parser<'a> {
-    /// Parses `[packed = true, json_name = "id"]` into `field`, if such a list comes next.
+    /// Parses an optional list such as `[packed = true, json_name = "id"]` into `field`.
     fn parse_field_options(&mut self, field: &mut FieldDescriptor<'a>) -> Option<()> {
         if !self.eat(b'[') {
             return Some(());
@@ -378,8 +378,8 @@ impl<'a> Parser<'a> {
 
         let mut options = ElementOptions::new(OptionTarget::Field);
         self.parse_list(|parser| match parser.peek_word() {
-            // `default` and `json_name` look like options, but a descriptor has them in the field
-            // itself.
+            // `default` and `json_name` look like options, but are stored directly in the field
+            // descriptor.
             b"default" => parser.parse_default_option(field),
             b"json_name" => parser.parse_json_name_option(field),
             _ => parser.parse_option(&mut options),
@@ -411,7 +411,7 @@ impl<'a> Parser<'a> {
 
         let help = "remove `default`";
         if self.edition == PROTO3 {
-            self.report_and_continue(span, "proto3 has no default values", help);
+            self.report_and_continue(span, "default values are not allowed in proto3", help);
         } else if field.label == Some(Label::Repeated) {
             self.report_and_continue(span, "repeated fields cannot have a default value", help);
         } else if field.kind == Some(Kind::Group) {
@@ -422,13 +422,13 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Parses a default value such as `ACTIVE`, `true`, `"none"` or `-1.5`, for a field of this
-    /// kind. Returns a text that [`DefaultValue::parse`] reads as the same value.
+    /// Parses a default value such as `ACTIVE`, `true`, `"none"` or `-1.5`, and returns it in the
+    /// format expected by [`DefaultValue::parse`].
     ///
-    /// `kind` is `None` if the field's type is a name, which may turn out to be a message or enum.
+    /// `kind` is `None` for a named type, which could resolve to either a message or an enum.
     fn parse_default_value(&mut self, kind: Option<Kind>) -> Option<Cow<'a, str>> {
         match kind {
-            // The name of an enum value can only be checked once the enum is known.
+            // Enum value names cannot be validated until the type is resolved.
             None | Some(Kind::Group | Kind::Message | Kind::Enum) => {
                 let value = String::from_utf8_lossy(self.token_bytes());
                 self.advance();
@@ -447,8 +447,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses the default value of a numeric field, such as `-7`, `1.5e3` or `inf`, and returns it
-    /// as text. Reports a value that does not fit the type.
+    /// Parses a numeric default such as `-7`, `1.5e3` or `inf`, and returns it as text. Reports
+    /// values that are out of range for `kind`.
     fn parse_default_number(&mut self, kind: Kind) -> Option<String> {
         let start = self.token.span;
         let has_minus = self.eat(b'-');
@@ -489,7 +489,6 @@ impl<'a> Parser<'a> {
         Some(self.take_token_in_lowercase())
     }
 
-    /// Reads the current token, and returns its text in lower case.
     fn take_token_in_lowercase(&mut self) -> String {
         let text = String::from_utf8_lossy(self.token_bytes()).to_ascii_lowercase();
         self.advance();
@@ -497,23 +496,22 @@ impl<'a> Parser<'a> {
     }
 }
 
-/// Returns the type that a keyword such as `int32` or `group` stands for, or `None` for any other
-/// word.
+/// Maps a type keyword such as `int32` or `group` to its `Kind`.
 fn kind_of_keyword(word: &[u8]) -> Option<Kind> {
-    // Parsing a `Kind` ignores the case, but `String` is the name of a message or enum.
+    // `Kind` parses case-insensitively, but `String` would be a message or enum name.
     if word.iter().any(u8::is_ascii_uppercase) {
         return None;
     }
     let word = str::from_utf8(word).ok()?;
     match word.parse().ok()? {
-        // These kinds have no keyword. A field writes the name of the message or enum instead.
+        // Message and enum types are referenced by name, not by keyword.
         Kind::Message | Kind::Enum => None,
         kind => Some(kind),
     }
 }
 
-/// Rounds a number to a `float`, and writes it with an exponent. A text that is not a number is
-/// returned as it is.
+/// Rounds `number` to `float` precision and formats it in scientific notation. Non-numeric input is
+/// returned unchanged.
 fn round_to_float(number: String) -> String {
     /// The number halfway between the largest `float` and infinity. `protoc` rounds it down.
     const HALFWAY_TO_INFINITY: f64 = 3.402_823_567_797_336_6e38;
@@ -530,17 +528,16 @@ fn round_to_float(number: String) -> String {
     format!("{rounded:e}")
 }
 
-/// Returns the name of the message for a map field's entries: `FooBarEntry` for `foo_bar`.
+/// Returns the name of a map field's entry message: `FooBarEntry` for `foo_bar`.
 fn map_entry_name(field_name: &str) -> String {
-    // A JSON name replaces each underscore by capitalizing the next letter. So with an underscore
-    // in front, the first letter is a capital, too.
+    // JSON name conversion capitalizes the letter after each underscore, so a leading underscore
+    // yields PascalCase.
     default_json_name(&format!("_{field_name}"))
         .chain("Entry".chars())
         .collect()
 }
 
-/// Creates the message for the entries of a map field. Its fields have the `features` of the map
-/// field.
+/// Creates a map entry message. Its fields inherit the map field's `features`.
 fn map_entry<'a>(
     name: String,
     map_type: WrittenMapType<'a>,
@@ -557,7 +554,6 @@ fn map_entry<'a>(
     }
 }
 
-/// Creates the key or the value of a map entry.
 fn map_entry_field<'a>(
     name: &'static str,
     number: i32,

@@ -1,4 +1,4 @@
-//! A whole file, and the statements that only a file has: syntax or edition, package and imports.
+//! File-level statements: `syntax`, `edition`, `package` and `import`.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
@@ -16,7 +16,7 @@ use crate::lang::protobuf::syntax::span::{Diagnostic, Span, Spans};
 use crate::lang::protobuf::syntax::tag;
 use crate::wording;
 
-/// The words that start a top-level statement, to suggest one for a misspelled word.
+/// Top-level keywords, used for "did you mean" suggestions.
 const KEYWORDS: [&str; 9] = [
     "message", "enum", "service", "extend", "import", "package", "option", "syntax", "edition",
 ];
@@ -24,17 +24,15 @@ const KEYWORDS: [&str; 9] = [
 /// The longest package name that `protoc` accepts, in bytes.
 const MAX_PACKAGE_LENGTH: usize = 511;
 
-/// A parsed source.
 #[derive(Clone, Debug)]
 pub struct ParsedProto<'a> {
     /// The descriptor. It is incomplete if there are errors.
     pub file: FileDescriptor<'a>,
-    /// The position of each import. Those with `import option` come last.
+    /// The span of each import, with `import option` statements last.
     pub imports: Vec<Span>,
-    /// What is wrong with the file, in source order.
+    /// The errors, in source order.
     pub errors: Vec<Diagnostic>,
-    /// How many elements the file declares, such as messages and fields. Long names count more than
-    /// once.
+    /// The number of declarations, such as messages and fields. Long names carry extra weight.
     pub declared: usize,
 }
 
@@ -57,8 +55,8 @@ impl<'a> Parser<'a> {
         // Long names are expensive to link, so they count toward the limit on declarations.
         self.count_declarations(file.cost_of_long_names());
 
-        // Names and numbers are only checked if everything could be read. A parser that records
-        // spans reads the source a second time, so the checks have already run.
+        // Only check names and numbers if the whole file parsed. Spans are recorded on a second
+        // pass, by which time the checks have already run.
         let is_complete = reached_end && !self.lexer.is_closed;
         let records_spans = self.spans.is_some();
         if is_complete && !records_spans {
@@ -116,8 +114,7 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Parses `syntax = "…"` or `edition = "…"`, and returns the number that this language has in
-    /// `google.protobuf.Edition`.
+    /// Parses `syntax = "…"` or `edition = "…"` into a `google.protobuf.Edition` value.
     fn parse_edition(&mut self) -> Option<i32> {
         let keyword = self.parse_name("`syntax`")?;
         self.expect(b'=', "`=`")?;
@@ -139,7 +136,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses one statement outside of all braces, and adds it to `file` or to its `options`.
+    /// Parses a top-level statement into `file` or `options`.
     ///
     /// ```text
     /// top_level_statement = message | enum | service | extend | import | package | option | ";"
@@ -172,7 +169,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Fails because the current token starts no top-level statement, and guesses what was meant.
+    /// Fails on an unexpected top-level token, suggesting a likely fix.
     fn fail_unknown_statement(&mut self) -> Option<()> {
         let span = self.token.span;
         if self.token.is(b'}') {
@@ -181,13 +178,13 @@ impl<'a> Parser<'a> {
 
         let word = String::from_utf8_lossy(self.peek_word());
         if word == "syntax" || word == "edition" {
-            let message = format!("`{word}` has to be the first statement");
+            let message = format!("`{word}` must be the first statement");
             return self.fail(span, message, "move it to the start of the file");
         }
 
         let help = match wording::nearest(&word, KEYWORDS.into_iter()) {
             Some(keyword) => &format!("did you mean `{keyword}`?"),
-            None => "files contain `message`, `enum`, `service`, `import` and `option`",
+            None => "start with `message`, `enum`, `service`, `import` or `option`",
         };
         self.fail(span, "expected a top-level statement", help)
     }
@@ -199,7 +196,7 @@ impl<'a> Parser<'a> {
 
         let name_start = self.token.span;
         if self.token.is(b'.') {
-            let message = "package names do not start with a dot";
+            let message = "package names cannot start with a dot";
             return self.fail(name_start, message, "remove the dot");
         }
         let name = self.parse_full_name("a package name")?;
@@ -210,10 +207,10 @@ impl<'a> Parser<'a> {
             let message = format!("the package is already `{}`", file.package);
             self.report_and_continue(start.to(name_span), message, "remove this statement");
         } else if name.len() > MAX_PACKAGE_LENGTH {
-            let message = format!("package names have at most {MAX_PACKAGE_LENGTH} bytes");
+            let message = format!("package names cannot exceed {MAX_PACKAGE_LENGTH} bytes");
             self.report_and_continue(name_span, message, "choose a shorter name");
         } else {
-            // The parser needs its own copy, to resolve the names of custom options.
+            // The parser keeps its own copy for resolving custom option names.
             self.package.clone_from(&name);
             file.package = name;
         }
@@ -232,7 +229,7 @@ impl<'a> Parser<'a> {
 
         let modifier = self.peek_word();
         if modifier == b"option" && self.edition < EDITION_2024 {
-            let message = "`import option` needs edition 2024";
+            let message = "`import option` requires edition 2024";
             self.report_and_continue(self.token.span, message, "write `import`");
         }
         if matches!(modifier, b"public" | b"weak" | b"option") {
@@ -240,15 +237,15 @@ impl<'a> Parser<'a> {
         }
 
         let path_start = self.token.span;
-        let path = self.parse_string("the path of a file in quotes")?;
+        let path = self.parse_string("a quoted file path")?;
         let path_span = self.span_from(path_start);
         self.expect_semicolon()?;
         if !is_valid_import_path(&path) {
-            let help = "write the path from an import directory, with single forward slashes";
+            let help = "use a path relative to an import directory, with single forward slashes";
             self.report_and_continue(path_span, format!("invalid import path \"{path}\""), help);
         }
 
-        // A descriptor lists the files that are only imported for options separately.
+        // Descriptors keep option imports in a separate list.
         if modifier == b"option" {
             let index = descriptor_index(file.option_dependencies.len());
             file.option_dependencies.push(path);
@@ -269,8 +266,8 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Parses the first word of `export message …` or `local enum …`, if it comes next. Before
-    /// edition 2024, `export` and `local` are ordinary names.
+    /// Parses an optional `export` or `local` modifier on a message or enum. Before edition 2024,
+    /// both are ordinary identifiers.
     pub(super) fn parse_visibility(&mut self) -> Option<()> {
         if self.edition < EDITION_2024 {
             return Some(());
@@ -283,24 +280,24 @@ impl<'a> Parser<'a> {
         self.advance();
 
         if !matches!(self.peek_word(), b"message" | b"enum") {
-            let help = "if this is the name of a type, start it with a dot";
+            let help = "if this is a type name, qualify it with a leading dot";
             return self.fail(self.token.span, "expected `message` or `enum`", help);
         }
         Some(())
     }
 
-    /// Returns all errors in source order, at most [`MAX_ERRORS`].
+    /// Returns up to [`MAX_ERRORS`] errors, in source order.
     fn take_errors(&mut self) -> Vec<Diagnostic> {
         let mut errors = mem::take(&mut self.lexer.errors);
 
-        // Finding the spans means parsing the source again, which most files never need.
+        // Resolving spans requires a second parse, which most files never need.
         let spans = LazyCell::new(|| spans(self.lexer.text));
         for error in self.deferred_errors.drain(..) {
             errors.push(error.locate(&spans));
         }
 
         errors.sort_by_key(|error| error.span.start);
-        // If several errors are at the same position, the first one caused the others.
+        // Later errors at the same span are a consequence of the first.
         errors.dedup_by_key(|error| error.span);
         errors.truncate(MAX_ERRORS);
         errors
@@ -312,7 +309,8 @@ fn is_valid_import_path(path: &str) -> bool {
     !path.contains('\\') && !path.split('/').any(|part| matches!(part, "" | "." | ".."))
 }
 
-/// Finds the spans of all elements of a source. If it has errors, some are missing.
+/// Computes the span of every element in `text`. The result is incomplete if there are syntax
+/// errors.
 pub fn spans(text: &[u8]) -> Spans {
     let mut parser = Parser::recording_spans(text);
     parser.parse_file("");

@@ -1,4 +1,4 @@
-//! Messages, and the blocks that hold fields: `oneof` and `extend`.
+//! Messages, `oneof` blocks and `extend` blocks.
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -12,7 +12,7 @@ use crate::lang::protobuf::schema::MAX_FIELD_NUMBER;
 use crate::lang::protobuf::syntax::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
 use crate::lang::protobuf::syntax::tag;
 
-/// How deep messages may nest in `protoc`.
+/// The maximum message nesting depth in `protoc`.
 const MAX_DEPTH: u32 = 31;
 
 impl<'a> Parser<'a> {
@@ -100,8 +100,8 @@ impl<'a> Parser<'a> {
 
     /// Parses `option name = value;` in a message.
     ///
-    /// `option map_entry = true;` is an error in a source that a person wrote. But a registry that
-    /// prints a descriptor may write the entries of a map as a nested message with this option.
+    /// `option map_entry = true;` is an error in handwritten files. However, a registry that
+    /// generates source from a descriptor can emit map entries as nested messages with this option.
     fn parse_message_option(
         &mut self,
         message: &mut MessageDescriptor<'a>,
@@ -119,7 +119,7 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()
     }
 
-    /// Parses a field that stands in `message` or in one of its oneofs, and adds it to `message`.
+    /// Parses a regular or oneof field and adds it to `message`.
     fn parse_message_field(
         &mut self,
         message: &mut MessageDescriptor<'a>,
@@ -148,7 +148,7 @@ impl<'a> Parser<'a> {
         let start = self.token.span;
         let index = message.oneofs.len();
         let name = self.begin_declaration("a oneof name", tag::message::ONEOFS, index)?;
-        // In a descriptor, the fields belong to the message, so the oneof is not in their paths.
+        // In a descriptor, oneof fields are children of the message, so their paths omit the oneof.
         self.leave_element();
         self.count_declarations(1);
 
@@ -184,7 +184,7 @@ impl<'a> Parser<'a> {
         let extendee = self.parse_message_type()?;
         let extendee_span = self.span_from(extendee_start);
 
-        // A descriptor has no element for the block. Each field names the message that it extends.
+        // Descriptors do not represent the block itself. Each field records its own extendee.
         self.parse_block(|parser| {
             parser.enter_element(extensions.tag, extensions.items.len());
             parser.record_span(&[tag::field::EXTENDEE], extendee_span);
@@ -199,10 +199,11 @@ impl<'a> Parser<'a> {
     }
 }
 
-/// Makes the ranges of a message exclude their ends, as in descriptors: `4 to 6` becomes `(4, 7)`.
+/// Converts a message's ranges to the half-open form used in descriptors: `4 to 6` becomes `(4,
+/// 7)`.
 ///
-/// This has to wait for the end of the message: `max` is larger in a MessageSet, and only then is
-/// it known whether this is one.
+/// This must run after the whole body is parsed, because the value of `max` depends on whether the
+/// message is a MessageSet.
 fn make_range_ends_exclusive(message: &mut MessageDescriptor<'_>) {
     let end_for_max = if message.message_set_wire_format {
         i32::MAX
@@ -220,10 +221,9 @@ fn make_range_ends_exclusive(message: &mut MessageDescriptor<'_>) {
     }
 }
 
-/// Adds the oneofs that `protoc` generates for `optional` fields in proto3, after the declared
-/// ones.
+/// Appends the synthetic oneofs that `protoc` generates for proto3 `optional` fields.
 ///
-/// The field `price` gets the oneof `_price`. If a field or oneof already has that name, it gets
+/// The oneof for `price` is named `_price`. If that conflicts with a field or oneof, it becomes
 /// `X_price`, then `XX_price`, and so on.
 fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
     if !message.fields.iter().any(|field| field.proto3_optional) {
@@ -232,7 +232,7 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
 
     let field_names = message.fields.iter().map(|field| &field.name);
     let oneof_names = message.oneofs.iter().map(|oneof| &oneof.name);
-    // Generated names start with `_` or `X`, so no other name can clash with one.
+    // Only names starting with `_` or `X` can conflict with a generated name.
     let mut used_names: HashSet<Cow<'_, str>> = field_names
         .chain(oneof_names)
         .filter(|name| name.starts_with(['_', 'X']))

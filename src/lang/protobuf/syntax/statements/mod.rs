@@ -1,6 +1,6 @@
-//! The grammar: each file adds the methods for some statements to the parser.
+//! The grammar. Each submodule implements the parser methods for a group of statements.
 //!
-//! Start with `file`, which parses a whole source and calls the others.
+//! The entry point is in `file`.
 
 mod features;
 mod options;

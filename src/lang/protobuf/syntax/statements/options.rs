@@ -1,7 +1,7 @@
-//! Options, in `option name = value;` and in `[name = value]`.
+//! Options, written as `option name = value;` or `[name = value]`.
 //!
-//! The parser reads `deprecated` and the options that affect how values are read, most of which are
-//! features. It keeps the text of all others, even if they do not exist.
+//! The parser interprets `deprecated` and the options that affect decoding, most of which are
+//! features. All other options, including undefined ones, are stored as raw text.
 
 use std::borrow::Cow;
 
@@ -15,28 +15,23 @@ use crate::lang::protobuf::syntax::parser::{CONFLICT_START, Parser};
 use crate::lang::protobuf::syntax::span::Span;
 use crate::lang::protobuf::syntax::tag;
 
-/// The options of one element, while it is parsed.
+/// Accumulates an element's options during parsing.
 pub(super) struct ElementOptions {
     target: OptionTarget,
     pub(super) is_deprecated: bool,
     pub(super) features: EncodedFeatures,
     /// The values of `(google.api.field_behavior)`.
     pub(super) behaviors: Behaviors,
-    /// The text of all options that the element does not have as attributes.
+    /// The raw text of options that have no dedicated descriptor field.
     pub(super) written: WrittenOptions,
 
-    /// An option of files. `None` if it is not set.
     pub(super) java_string_check_utf8: Option<bool>,
-    /// An option of messages.
     pub(super) message_set_wire_format: bool,
-    /// An option of fields. `None` if it is not set.
     pub(super) packed: Option<bool>,
-    /// An option of enums.
     pub(super) allow_alias: bool,
 }
 
 impl ElementOptions {
-    /// Starts without any options.
     pub(super) fn new(target: OptionTarget) -> Self {
         Self {
             target,
@@ -51,7 +46,7 @@ impl ElementOptions {
         }
     }
 
-    /// Keeps the text of an option. `rest` is what follows its name.
+    /// Stores an option as raw text. `rest` is everything after its name.
     fn keep(&mut self, name: &str, rest: &[u8]) {
         self.written
             .add(self.target, WrittenOption::Text { name, rest });
@@ -66,7 +61,7 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()
     }
 
-    /// Parses the `[name = value, …]` of an enum value or extension range, if it has one.
+    /// Parses the optional `[name = value, …]` after an enum value or extension range.
     pub(super) fn parse_option_list(&mut self, target: OptionTarget) -> Option<ElementOptions> {
         let mut options = ElementOptions::new(target);
         if self.eat(b'[') {
@@ -79,7 +74,7 @@ impl<'a> Parser<'a> {
     /// Parses `name = value` into `options`.
     pub(super) fn parse_option(&mut self, options: &mut ElementOptions) -> Option<()> {
         match (self.peek_word(), options.target) {
-            // These have no such attribute.
+            // Oneofs and extension ranges have no `is_deprecated` field.
             (b"deprecated", OptionTarget::Oneof | OptionTarget::ExtensionRange) => {
                 self.parse_and_keep_boolean_option(options)?;
             }
@@ -125,7 +120,7 @@ impl<'a> Parser<'a> {
         self.parse_boolean()
     }
 
-    /// Skips `name =`, where the name is one word that the caller has already seen.
+    /// Skips `name =`, where `name` is a single word that the caller has already matched.
     pub(super) fn skip_name_and_equals_sign(&mut self) -> Option<()> {
         self.advance();
         self.expect(b'=', "`=`")
@@ -151,8 +146,7 @@ impl<'a> Parser<'a> {
             self.encode_features_option(self.span_from(start), rest, &mut options.features);
         }
 
-        // A value of `(google.api.field_behavior)` that we know becomes an attribute of the field,
-        // and is not kept as text.
+        // Known `(google.api.field_behavior)` values are stored as flags rather than text.
         let is_behavior = options.target == OptionTarget::Field
             && name.refers_to(Behaviors::OPTION_NAME, &self.package);
         if is_behavior && is_whole_value {
@@ -174,13 +168,13 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Returns the source from the end of `span` to the end of the last token that was parsed.
+    /// Returns the source after `span`, through the last consumed token.
     fn text_after(&self, span: Span) -> &'a [u8] {
         &self.lexer.text[span.end as usize..self.previous_span.end as usize]
     }
 
-    /// Records where the option that began at `start` is, if it belongs to a file. Reports about
-    /// any other option point at its declaration.
+    /// Records the span of a file option beginning at `start`. Findings for other options point at
+    /// the enclosing declaration instead.
     fn record_option_span(&mut self, target: OptionTarget, name: &str, start: Span) {
         if target == OptionTarget::File && self.spans.is_some() {
             let path = [tag::file::OPTIONS, file_option_tag(name)];
@@ -188,19 +182,19 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses one part of the name of an option: `go_package` or `(google.api.http)`.
+    /// Parses one component of an option name: `go_package` or `(google.api.http)`.
     fn parse_option_name(&mut self) -> Option<OptionName<'a>> {
         if !self.eat(b'(') {
-            let name = self.parse_name("the name of an option")?;
+            let name = self.parse_name("an option name")?;
             return Some(OptionName::BuiltIn(name));
         }
 
-        let name = self.parse_full_name("the name of an option")?;
+        let name = self.parse_full_name("an option name")?;
         self.expect(b')', "`)`")?;
         Some(OptionName::Custom(name))
     }
 
-    /// Skips what follows the first part of an option's name.
+    /// Skips everything after the first component of an option name.
     ///
     /// ```text
     /// rest  = { "." option_name } "=" value
@@ -226,9 +220,9 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Skips a message in text format, such as `{ get: "/v1/orders" body: "*" }`.
+    /// Skips a text format message, such as `{ get: "/v1/orders" body: "*" }`.
     ///
-    /// Only braces have to match, because other brackets may be in comments that start with `#`.
+    /// Only braces must be balanced, because other brackets can appear in `#` comments.
     fn skip_aggregate(&mut self) -> Option<()> {
         let opening_brace = self.token.span;
         let mut depth = 0u32;
@@ -251,23 +245,22 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Whether git's marker for the start of a merge conflict begins at the current token.
     fn is_at_merge_conflict(&self) -> bool {
         self.lexer.text[self.token.span.start as usize..].starts_with(CONFLICT_START)
     }
 }
 
-/// One part of the name of an option, as it is written.
+/// One component of an option name, as written.
 enum OptionName<'a> {
-    /// An option of `descriptor.proto`, such as `go_package`.
+    /// An option defined in `descriptor.proto`, such as `go_package`.
     BuiltIn(Cow<'a, str>),
     /// An extension such as `(google.api.http)`, without its parentheses.
     Custom(Cow<'a, str>),
 }
 
 impl<'a> OptionName<'a> {
-    /// Returns the name under which the option is stored: the full one for the [`KNOWN_OPTIONS`],
-    /// and otherwise the one that is written. Custom options have parentheses.
+    /// Returns the name to store the option under: fully qualified for [`KNOWN_OPTIONS`], otherwise
+    /// as written. Custom options are parenthesized.
     fn into_stored(self, target: OptionTarget, package: &str) -> Cow<'a, str> {
         for known in &KNOWN_OPTIONS {
             if known.target == target && self.refers_to(known.name, package) {
@@ -280,8 +273,8 @@ impl<'a> OptionName<'a> {
         }
     }
 
-    /// Whether this name means the option `known` in a file of this package. `known` is a built-in
-    /// option such as `go_package`, or a full name in parentheses such as `(google.api.http)`.
+    /// Whether this name resolves to `known` from within `package`. `known` is either a built-in
+    /// option such as `go_package` or a parenthesized full name such as `(google.api.http)`.
     fn refers_to(&self, known: &str, package: &str) -> bool {
         match self {
             Self::BuiltIn(name) => name == known,
@@ -291,28 +284,28 @@ impl<'a> OptionName<'a> {
     }
 }
 
-/// Whether `name`, written in a file of this package, can mean `full_name`.
+/// Whether `name` can resolve to `full_name` from within `package`.
 ///
-/// A name may leave out what it has in common with the package. In the package `google.cloud`, all
-/// of `api.http`, `google.api.http` and `.google.api.http` mean `google.api.http`.
+/// A name can omit any prefix it shares with the package. In `google.cloud`, the names `api.http`,
+/// `google.api.http` and `.google.api.http` are equivalent.
 fn resolves_to(name: &str, full_name: &str, package: &str) -> bool {
     match full_name.strip_suffix(name) {
         Some("") => true,
         Some(left_out) => left_out.ends_with('.') && format!("{package}.").starts_with(left_out),
-        // A leading dot means that nothing is left out.
+        // A leading dot marks a fully qualified name.
         None => name.strip_prefix('.') == Some(full_name),
     }
 }
 
-/// Returns the error for an option that affects how values are read, and is set on an element that
-/// does not have it. `None` for all other options.
+/// Returns the error message for an option set on the wrong kind of element, or `None` if the
+/// option does not affect decoding.
 fn misplaced_option_error(name: &[u8]) -> Option<&'static str> {
     match name {
-        b"allow_alias" => Some("`allow_alias` is an option of enums"),
-        b"java_string_check_utf8" => Some("`java_string_check_utf8` is an option of files"),
+        b"allow_alias" => Some("`allow_alias` only applies to enums"),
+        b"java_string_check_utf8" => Some("`java_string_check_utf8` only applies to files"),
         b"map_entry" => Some("`map_entry` cannot be set: declare a map field instead"),
-        b"message_set_wire_format" => Some("`message_set_wire_format` is an option of messages"),
-        b"packed" => Some("`packed` is an option of fields"),
+        b"message_set_wire_format" => Some("`message_set_wire_format` only applies to messages"),
+        b"packed" => Some("`packed` only applies to fields"),
         _ => None,
     }
 }

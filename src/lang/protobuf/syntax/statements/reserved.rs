@@ -1,4 +1,4 @@
-//! The statements that set numbers and names aside: `reserved` and `extensions`.
+//! `reserved` and `extensions` statements.
 
 use std::borrow::Cow;
 
@@ -10,12 +10,12 @@ use crate::lang::protobuf::syntax::lexer::TokenKind;
 use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser, descriptor_index};
 use crate::lang::protobuf::syntax::tag;
 
-/// The end of a range that is written as `8 to max`.
+/// The sentinel for `max` in a range such as `8 to max`.
 pub(super) const RANGE_TO_MAX: i32 = i32::MAX;
 
 impl<'a> Parser<'a> {
-    /// Parses `extensions 100 to 199, 500 to max [name = value];`. The options are added to
-    /// those of the message.
+    /// Parses `extensions 100 to 199, 500 to max [name = value];`, storing any options in
+    /// `message_options`.
     pub(super) fn parse_extension_ranges(
         &mut self,
         message: &mut MessageDescriptor<'a>,
@@ -33,7 +33,6 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()
     }
 
-    /// Parses a `reserved` statement with the numbers or names of fields.
     pub(super) fn parse_reserved_in_message(
         &mut self,
         message: &mut MessageDescriptor<'a>,
@@ -45,8 +44,7 @@ impl<'a> Parser<'a> {
         )
     }
 
-    /// Parses a `reserved` statement with the numbers or names of enum values. Unlike field
-    /// numbers, these numbers may be negative.
+    /// Parses a `reserved` statement in an enum, where negative numbers are allowed.
     pub(super) fn parse_reserved_in_enum(
         &mut self,
         enumeration: &mut EnumDescriptor<'a>,
@@ -77,10 +75,10 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()
     }
 
-    /// Parses `2`, `4 to 6` or `8 to max`, and adds its first and its last number to `ranges`.
+    /// Parses `2`, `4 to 6` or `8 to max`, and appends the inclusive range to `ranges`.
     ///
-    /// `min_number` is the smallest number that is allowed. Only field numbers can be too small,
-    /// because enum values may have any number.
+    /// The lower bound `min_number` only constrains field numbers, since enum values can be any
+    /// `i32`.
     fn parse_range(
         &mut self,
         ranges: &mut DescriptorList<'_, (i32, i32)>,
@@ -110,8 +108,7 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Parses a reserved name, and adds it to `names`. Editions write it as `price`, and proto2 and
-    /// proto3 as `"price"`.
+    /// Parses a reserved name into `names`: `price` in editions, or `"price"` in proto2 and proto3.
     fn parse_reserved_name(&mut self, names: &mut DescriptorList<'_, Cow<'a, str>>) -> Option<()> {
         let start = self.token.span;
         let has_quotes = self.token.kind == TokenKind::String;

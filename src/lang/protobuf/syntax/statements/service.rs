@@ -10,7 +10,7 @@ use crate::lang::protobuf::syntax::tag;
 
 /// The request or the response of a method.
 struct MethodPayload<'a> {
-    /// The name of its message, as it is written.
+    /// The message name, as written.
     type_name: Cow<'a, str>,
     is_stream: bool,
 }

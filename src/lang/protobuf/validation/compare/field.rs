@@ -1,8 +1,9 @@
-//! Compares the rules of two versions of a field.
+//! Compares the validation rules on two versions of a field.
 //!
-//! Each new rule is compared with all old rules together. An example has to pass every one of them,
-//! so an old rule that is not understood, such as a CEL expression, prevents a proof. It does not
-//! prevent the opposite result: what the other old rules already reject, nobody can have sent.
+//! Each new rule is compared with all old rules combined. A counterexample must satisfy every old
+//! rule, so an opaque old rule, such as a CEL expression, makes it impossible to prove tightening.
+//! The opposite can still be proved, because a value rejected by the other old rules was never
+//! valid.
 
 use std::collections::BTreeSet;
 
@@ -19,22 +20,21 @@ use crate::lang::protobuf::validation::read::{FieldPart, FieldRules, ValueRules}
 use crate::lang::protobuf::validation::{Proof, Strictness};
 use crate::model::OldNew;
 
-/// The old rules of a field. They say which values old messages can have.
+/// The set of values allowed by a field's old rules.
 pub struct OldValues<'a> {
     /// The old version of the schema.
     pub pool: &'a Pool,
-    /// The rules, including those that follow from the type and the message.
+    /// The field's rules, including those implied by its type and message.
     pub rules: &'a FieldRules,
-    /// What the questions may cost.
     pub budget: &'a mut Budget,
 }
 
 /// How examples refer to a field.
 #[derive(Clone, Copy)]
 pub enum Naming<'a> {
-    /// The finding is about the field with this name, so a value speaks for itself.
+    /// The field is the subject of the finding, so the value alone is enough.
     Subject(&'a str),
-    /// The finding is about something else, so examples name the field.
+    /// The finding is on a different declaration, so examples must name the field.
     Member(&'a str),
 }
 
@@ -55,7 +55,7 @@ impl Naming<'_> {
 }
 
 impl<'a> OldValues<'a> {
-    /// Finds out whether the `new` rules reject any value that the old ones accept.
+    /// Checks whether the `new` rules reject any previously valid value.
     pub fn compare(&mut self, new: &FieldRules, naming: Naming<'_>) -> Strictness {
         let mut strictness = Strictness::NotTighter;
         for rule in &new.whole.constraints {
@@ -69,24 +69,24 @@ impl<'a> OldValues<'a> {
             }
         }
 
-        // Nobody knows what a malformed rule did, so nobody knows what dropping it does either.
+        // The effect of a malformed rule is unknown, and so is the effect of removing it.
         if drops_malformed_rule(self.rules, new) {
             strictness.add(Strictness::Undecided);
         }
 
         if let Strictness::Tighter(proof) = &mut strictness {
-            // The proof names the old rules that are gone.
+            // List the removed rules in the proof.
             proof.rules.old = &rule_texts(self.rules) - &rule_texts(new);
         }
         strictness
     }
 
-    /// Whether a message may lack the field.
+    /// Whether a valid message can omit the field.
     pub fn may_be_unset(&mut self) -> Answer {
         self.allows(&self.rules.whole, &Sample::Unset)
     }
 
-    /// Whether the field can certainly have a value other than zero.
+    /// Whether the field is known to allow a non-zero value.
     pub fn can_be_populated(&mut self) -> bool {
         self.allows_not_zero(&self.rules.whole) == Answer::Yes
     }
@@ -104,7 +104,7 @@ impl<'a> OldValues<'a> {
         }
 
         let mut if_set = self.compare_not_zero(old, new, rule);
-        // Without presence, zero is not written, and the field arrives as not set.
+        // Without presence, zero is not serialized, so the reader sees the field as unset.
         if old.has_presence {
             if_set = self.try_sample(old, rule, &Sample::Zero).and(if_set);
         }
@@ -129,7 +129,7 @@ impl<'a> OldValues<'a> {
             return inclusion;
         }
 
-        // An item is only an example if there is a valid list or map to put it in.
+        // An item is only a counterexample if a valid list or map can contain it.
         match (self.allows_not_zero(&self.rules.whole), inclusion) {
             (Answer::No, _) => Inclusion::Holds,
             (Answer::Yes, Inclusion::Fails(value)) => {
@@ -139,15 +139,15 @@ impl<'a> OldValues<'a> {
         }
     }
 
-    /// Whether a `rule`, which is one of the `new` ones, accepts all values other than zero that
-    /// the `old` rules accept.
+    /// Whether `rule`, one of the `new` rules, accepts every non-zero value that the `old` rules
+    /// accept.
     fn compare_not_zero(
         &mut self,
         old: &'a ValueRules,
         new: &ValueRules,
         rule: &Constraint,
     ) -> Inclusion {
-        // Every value other than zero is populated.
+        // A non-zero value always satisfies a presence check.
         if matches!(rule.check, Check::IsSet | Check::IsNotZero) {
             return Inclusion::Holds;
         }
@@ -171,7 +171,7 @@ impl<'a> OldValues<'a> {
         }
     }
 
-    /// Compares a new rule with the old ones for all samples that they tell apart.
+    /// Compares a new rule with the old rules on a representative set of samples.
     fn try_samples(
         &mut self,
         old: &'a ValueRules,
@@ -183,7 +183,7 @@ impl<'a> OldValues<'a> {
         if let Domain::Number(scale) = new_domain
             && new_domain != old.value_type.domain
         {
-            // A number that the new type cannot hold is a matter for the rules about types.
+            // Numbers that do not fit the new type are handled by the type change rules.
             let kept = scale.positions();
             samples.retain(|sample| {
                 sample
@@ -202,9 +202,9 @@ impl<'a> OldValues<'a> {
         Ok(inclusion)
     }
 
-    /// Compares a new rule with the old ones for one value.
+    /// Compares a new rule with the old rules on a single value.
     fn try_sample(&mut self, old: &'a ValueRules, rule: &Constraint, sample: &Sample) -> Inclusion {
-        // For other values, the caller has looked at this once for all samples.
+        // For all other samples, the caller has already checked for implication.
         if matches!(sample, Sample::Unset | Sample::Zero) {
             let mut applied = old.constraints.iter().filter(|old| old.applies_to(sample));
             if applied.any(|old| old.check.implies(&rule.check)) {
@@ -255,7 +255,7 @@ impl<'a> OldValues<'a> {
         answer
     }
 
-    /// Whether any value but zero passes all rules.
+    /// Whether any non-zero value passes all rules.
     fn allows_not_zero(&mut self, rules: &'a ValueRules) -> Answer {
         let domain = rules.value_type.domain;
         if domain.is_text() {
@@ -279,7 +279,7 @@ impl<'a> OldValues<'a> {
         best
     }
 
-    /// Whether the rules for a part certainly accept `count` different values.
+    /// Whether the rules for `part` are known to accept at least `count` distinct values.
     fn has_values(&mut self, part: &'a ValueRules, count: u64) -> bool {
         let is_zero_valid = self.allows(part, &Sample::Zero) == Answer::Yes;
         let others = count - u64::from(is_zero_valid);
@@ -294,13 +294,13 @@ impl<'a> OldValues<'a> {
         }
     }
 
-    /// Counts the numbers other than zero that certainly pass all rules.
+    /// Counts the non-zero numbers that are known to pass all rules.
     fn count_numbers(&mut self, part: &'a ValueRules) -> i128 {
         let checks: Vec<&Check> = checks_of(part).collect();
         let samples = samples::for_checks(part.value_type.domain, &checks, self.budget);
         let positions = samples.iter().flatten().filter_map(Sample::position);
 
-        // Each sample stands for the numbers up to the next one, but not for zero.
+        // Each sample represents all numbers up to the next sample, excluding zero.
         let mut count = 0;
         let mut positions = positions.sorted().peekable();
         while let Some(position) = positions.next() {
@@ -315,7 +315,7 @@ impl<'a> OldValues<'a> {
     }
 }
 
-/// Whether some rules reject a message without the field `name`.
+/// Checks whether `rules` reject a message that omits field `name`.
 pub fn rejects_unset(rules: &FieldRules, name: &str, budget: &mut Budget) -> Strictness {
     let mut strictness = Strictness::NotTighter;
     for rule in &rules.whole.constraints {
@@ -351,7 +351,7 @@ fn rule_strictness(rule: &Constraint, inclusion: Inclusion) -> Strictness {
     }
 }
 
-/// The rules as they are written, and whether they exempt zero.
+/// Returns the text of each explicit rule, noting whether it exempts zero.
 fn rule_texts(rules: &FieldRules) -> BTreeSet<String> {
     let mut texts = BTreeSet::new();
     for rule in rules.constraints() {

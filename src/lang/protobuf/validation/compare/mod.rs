@@ -1,7 +1,7 @@
-//! Looks for a value of a field that its old rules accept and its new ones reject.
+//! Searches for a field value that the old rules accept and the new rules reject.
 //!
-//! Start at [`OldValues::compare`] in `field`. It searches for `strings`, and tries `samples` for
-//! all other types.
+//! The entry point is [`OldValues::compare`] in `field`. It uses `strings` to search for strings,
+//! and `samples` for all other types.
 
 mod samples;
 mod strings;

@@ -1,7 +1,7 @@
-//! Chooses the values that rules are tried with, and puts them into words.
+//! Selects and formats the sample values used to test rules.
 //!
-//! Rules treat all values between two of their limits alike. So a few samples stand for all values:
-//! if none of them shows a difference, there is none.
+//! Rules treat all values between two adjacent bounds the same, so a few samples represent the
+//! whole domain. If no sample shows a difference, there is none.
 
 use std::collections::BTreeSet;
 
@@ -14,21 +14,21 @@ use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
 use crate::lang::protobuf::validation::mask;
 use crate::lang::protobuf::validation::number::{Number, NumberCheck, Scale};
 
-/// The size of the largest message. No list has more items.
+/// The maximum message size, which also bounds the length of a list.
 const MAX_ITEMS: u64 = 1 << 31;
 
-/// The work of making a sample.
+/// The cost of creating a sample.
 const STEPS_PER_SAMPLE: usize = 8;
 
-/// Returns samples for all values of a domain that some checks tell apart, simple ones first.
+/// Returns a sample for each class of values that `checks` distinguish, simplest first.
 ///
-/// Zero is left out. The budget also pays for trying each sample with each check.
+/// Zero is excluded. The cost of testing every sample against every check is charged here too.
 pub fn for_checks(
     domain: Domain,
     checks: &[&Check],
     budget: &mut Budget,
 ) -> Result<Vec<Sample>, Undecidable> {
-    // The work is only known afterwards, so at least do not start it with an empty budget.
+    // The cost is only known afterwards, but bail out early if the budget is already exhausted.
     budget.spend(1)?;
     let samples = match domain {
         Domain::Number(scale) => numbers(scale, checks),
@@ -41,8 +41,8 @@ pub fn for_checks(
     Ok(samples)
 }
 
-/// Returns the numbers around the limits of the checks and of the type, without zero. For rules
-/// such as `lt_now`, these are times at some offset from the moment of validation.
+/// Returns the non-zero numbers around the bounds of the checks and the type. For rules such as
+/// `lt_now`, these are offsets from the time of validation.
 fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
     let range = scale.positions();
     let mut limits = BTreeSet::from([0, *range.start(), *range.end()]);
@@ -57,7 +57,7 @@ fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
     limits.retain(|limit| range.contains(limit));
     offsets.retain(|offset| Scale::Duration.positions().contains(offset));
 
-    // The offset 0 makes a poor example, because that moment is over before it is validated.
+    // Offset 0 is a poor example, because that instant has passed by the time it is validated.
     let mut offsets = Scale::Duration.around(&offsets);
     offsets.sort_by_key(|offset| *offset == 0);
     let mut numbers: Vec<Number> = offsets.into_iter().map(Number::FromNow).collect();
@@ -102,7 +102,7 @@ fn collections(domain: Domain, checks: &[&Check]) -> Vec<Sample> {
     samples
 }
 
-/// Puts a value that a check rejects into words.
+/// Describes a value that `check` rejects.
 pub fn show(pool: &Pool, value_type: ValidatedType, sample: &Sample, check: &Check) -> String {
     match (sample, value_type.domain) {
         (Sample::Zero, Domain::Number(scale)) => show_number(pool, value_type, scale, 0),
@@ -127,7 +127,7 @@ pub fn show(pool: &Pool, value_type: ValidatedType, sample: &Sample, check: &Che
     }
 }
 
-/// Writes a number, with its name if it is the value of an enum.
+/// Formats a number, including its name if it is an enum value.
 fn show_number(pool: &Pool, value_type: ValidatedType, scale: Scale, position: i128) -> String {
     let number = scale.show(position);
     if scale == Scale::Timestamp {

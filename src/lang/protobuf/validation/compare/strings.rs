@@ -1,11 +1,11 @@
 //! Compares the rules for strings and bytes.
 //!
-//! Each rule becomes a pattern or a limit for the size. Then a search looks for a string that
-//! passes all old rules and fails a new one. It does so twice, because some rules are only partly
-//! known: if no string *possibly* does, the new rule is no tighter, and one that *certainly* does
-//! proves that it is.
+//! Each rule is converted to a pattern or a size limit. We then search for a string that passes all
+//! old rules and fails a new rule. Some rules can only be approximated, so the search runs twice:
+//! if there is no *possible* counterexample, the new rule is not tighter, while a *certain*
+//! counterexample proves that it is.
 //!
-//! The empty string is a case of its own, since rules can exempt it. Searches leave it out.
+//! The empty string is excluded from searches and handled separately, since rules can exempt it.
 
 use crate::lang::protobuf::validation::answer::Inclusion;
 use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
@@ -13,13 +13,13 @@ use crate::lang::protobuf::validation::constraint::{Check, Constraint, Measure, 
 use crate::lang::protobuf::validation::domain::Domain;
 use crate::lang::protobuf::validation::text::{Certainty, Encoding, TextCheck, TextQuery};
 
-/// How many strings are found one by one to show that there are enough of them.
+/// The maximum number of strings to enumerate when proving that enough valid values exist.
 const MAX_ENUMERATED: u64 = 32;
 
 /// A length at which most rules allow more strings than any list needs.
 const ROOMY_LENGTH: u64 = 8;
 
-/// Whether a new check accepts all strings that the old rules accept, apart from the empty one.
+/// Whether a new check accepts every non-empty string that the old rules accept.
 pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Budget) -> Inclusion {
     let encoding = if is_pattern(new) {
         Encoding::Utf8
@@ -27,7 +27,7 @@ pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Bud
         encoding_of(domain, old)
     };
 
-    // A new pattern also rejects bytes that are not UTF-8, which the search cannot make.
+    // A new pattern also rejects invalid UTF-8, which this search cannot generate.
     let is_exhaustive = encoding == encoding_of(domain, old);
     if is_exhaustive
         && let Ok(query) = counterexamples(old, new, Certainty::Possibly, encoding, budget)
@@ -44,15 +44,15 @@ pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Bud
     Inclusion::Unknown
 }
 
-/// Whether some rules certainly accept `count` different strings, apart from the empty one.
+/// Whether `rules` are known to accept at least `count` distinct non-empty strings.
 pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut Budget) -> bool {
     let encoding = encoding_of(domain, rules);
     let Ok(mut query) = passing(rules, Certainty::Certainly, encoding, budget) else {
         return false;
     };
 
-    // A string that is found stands for all that differ from it in characters that the rules treat
-    // alike. For a long one, those are usually enough.
+    // A witness represents every string obtained by substituting equivalent characters. A long
+    // witness usually has enough of these variants.
     let allowed_lengths = query.characters.clone();
     limit_size(
         &mut query,
@@ -69,8 +69,8 @@ pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut
     finds_one_by_one(query, count, budget)
 }
 
-/// Whether `count` different strings are found for a query, by excluding each one from the next
-/// search. It gives up after [`MAX_ENUMERATED`] searches.
+/// Tries to find `count` distinct matches by excluding each result from the next search. Gives up
+/// after [`MAX_ENUMERATED`] searches.
 fn finds_one_by_one(mut query: TextQuery, count: u64, budget: &mut Budget) -> bool {
     for found in 1..=MAX_ENUMERATED {
         let Ok(Some(witness)) = query.find(budget) else {
@@ -95,7 +95,7 @@ fn is_pattern(check: &Check) -> bool {
     matches!(check, Check::Text(TextCheck::Pattern(_)))
 }
 
-/// Returns the encoding that covers all values that pass some rules. Patterns demand UTF-8.
+/// Returns an encoding that can represent every value accepted by `rules`. Patterns require UTF-8.
 fn encoding_of(domain: Domain, rules: &[Constraint]) -> Encoding {
     if domain == Domain::Bytes && !rules.iter().any(|rule| is_pattern(&rule.check)) {
         Encoding::Latin1
@@ -104,7 +104,7 @@ fn encoding_of(domain: Domain, rules: &[Constraint]) -> Encoding {
     }
 }
 
-/// Returns the query for the strings that certainly, or possibly, pass all rules.
+/// Builds a query for strings that pass all `rules` with the given `certainty`.
 fn passing(
     rules: &[Constraint],
     certainty: Certainty,
@@ -124,7 +124,7 @@ fn passing(
         };
         match condition {
             Ok(condition) => query.conditions.push(condition),
-            // Any string may pass a rule that is not understood.
+            // An opaque rule might accept any string.
             Err(Undecidable) if certainty == Certainty::Possibly => {}
             Err(Undecidable) => return Err(Undecidable),
         }
@@ -132,8 +132,8 @@ fn passing(
     Ok(query)
 }
 
-/// Returns the query for the strings that certainly, or possibly, pass the old rules and fail the
-/// new check.
+/// Builds a query for strings that pass the old rules and fail the new check with the given
+/// `certainty`.
 fn counterexamples(
     old: &[Constraint],
     new: &Check,
@@ -144,12 +144,13 @@ fn counterexamples(
     let mut query = passing(old, certainty, encoding, budget)?;
     match new {
         Check::Size(measure, limit) => {
-            // If no size is rejected, nothing can be found: the empty string is always left out.
+            // If every size is allowed, make the query unsatisfiable. Searches never yield the
+            // empty string.
             let rejected = limit.opposite().unwrap_or(SizeLimit::AtMost(0));
             limit_size(&mut query, *measure, rejected);
         }
         Check::Text(check) => {
-            // A string certainly fails if it does not possibly pass, and the other way round.
+            // A string certainly fails if it cannot possibly pass, and vice versa.
             let of_passing = match certainty {
                 Certainty::Certainly => Certainty::Possibly,
                 Certainty::Possibly => Certainty::Certainly,

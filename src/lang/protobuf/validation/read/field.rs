@@ -11,7 +11,8 @@ use crate::lang::protobuf::validation::constraint::{Check, Constraint, Exemption
 use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
 use crate::lang::protobuf::validation::family::Family;
 
-/// How many rules of one family are compared for one value. More count as one malformed rule.
+/// The maximum number of rules per library and value. Larger sets are treated as a single malformed
+/// rule.
 const MAX_RULES: usize = 50;
 
 /// All rules for a field.
@@ -19,27 +20,25 @@ const MAX_RULES: usize = 50;
 pub struct FieldRules {
     /// The rules for the field as a whole.
     pub whole: ValueRules,
-    /// Those for the items of a list, or for the keys and the values of a map.
+    /// The rules for list items, or for map keys and values.
     pub parts: Vec<ValueRules>,
-    /// The library that is told not to validate the messages in the field, if there is one.
+    /// The library configured to skip the messages in this field, if any.
     pub skipped_by: Option<Family>,
 }
 
 /// The rules for a field as a whole, or for one of its parts.
 #[derive(Clone, Debug)]
 pub struct ValueRules {
-    /// What they are for.
     pub part: FieldPart,
-    /// The type of the values.
     pub value_type: ValidatedType,
-    /// Whether a value that is not set differs from zero.
+    /// Whether an unset value is distinguishable from zero.
     pub has_presence: bool,
-    /// The rules of both families.
+    /// The rules from both libraries.
     pub constraints: Vec<Constraint>,
 }
 
 impl ValueRules {
-    /// Returns the check that the value is populated.
+    /// Returns a check that requires the value to be populated.
     pub fn presence_check(&self) -> Check {
         if self.has_presence {
             Check::IsSet
@@ -49,7 +48,7 @@ impl ValueRules {
     }
 }
 
-/// What rules can be for.
+/// The part of a field that a rule applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum FieldPart {
@@ -60,14 +59,14 @@ pub enum FieldPart {
 }
 
 impl FieldPart {
-    /// The field of the option that has the rules for this part.
+    /// The option field that holds the rules for this part.
     pub fn name(self) -> &'static str {
         self.into()
     }
 }
 
 impl FieldRules {
-    /// Returns the rules of a field that has no options.
+    /// Creates an empty rule set for `field`.
     pub fn none(pool: &Pool, field: &Field) -> Self {
         let rules_for = |part, field: &Field| ValueRules {
             part,
@@ -99,7 +98,6 @@ impl FieldRules {
         }
     }
 
-    /// Reads the rules of a field in a message.
     pub fn read(pool: &Pool, message: &MessageRules<'_>, field: &Field) -> Self {
         let mut rules = Self::none(pool, field);
         let options = field.options().read();
@@ -126,19 +124,19 @@ impl FieldRules {
     }
 }
 
-/// When the rules for a value do not apply.
+/// The conditions under which a value's rules are skipped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Ignoring {
-    /// Only if a field with presence is not set.
+    /// Skip only an unset field with presence.
     Normal,
-    /// Also if a field without presence is zero.
+    /// Also skip a zero-valued field without presence.
     IfUnpopulated,
-    /// Also if a field with presence is set to zero.
+    /// Also skip a field with presence that is set to zero.
     IfZero,
     Always,
 }
 
-/// Reads the rules of one family for one field.
+/// Parses one library's rules for a field.
 struct RuleReader<'a> {
     pool: &'a Pool,
     message: &'a MessageRules<'a>,
@@ -146,14 +144,14 @@ struct RuleReader<'a> {
     family: Family,
 }
 
-/// A check, and the rule that it comes from: `max_len = 10`.
+/// A check and its source text, such as `max_len = 10`.
 struct NamedCheck {
     text: String,
     check: Check,
 }
 
 impl RuleReader<'_> {
-    /// Adds the rules in the `option` of a field: those for the whole field, and for its parts.
+    /// Adds the rules in `option` to the field and its parts.
     fn add_to_field(&self, option: &OptionValue, rules: &mut FieldRules) {
         if self.skips_messages(option) {
             rules.skipped_by = Some(self.family);
@@ -177,7 +175,7 @@ impl RuleReader<'_> {
         self.ignoring(option) == Some(Ignoring::Always) || option.get("message").is_on("skip")
     }
 
-    /// Reads `ignore` and its older spellings. `None` if it is not understood.
+    /// Parses `ignore` and its legacy spellings. Returns `None` for unsupported values.
     fn ignoring(&self, option: &OptionValue) -> Option<Ignoring> {
         if option.is_on("skipped") {
             return Some(Ignoring::Always);
@@ -185,7 +183,7 @@ impl RuleReader<'_> {
         if option.is_on("ignore_empty") {
             return Some(Ignoring::IfUnpopulated);
         }
-        // protoc-gen-validate has it among the rules for a type: `string.ignore_empty`.
+        // protoc-gen-validate nests this setting in the type-specific rules: `string.ignore_empty`.
         let mut typed_rules = option.fields().map(|(_, typed)| typed);
         if typed_rules.any(|typed| typed.is_on("ignore_empty")) {
             return Some(Ignoring::IfZero);
@@ -209,8 +207,8 @@ impl RuleReader<'_> {
         }
     }
 
-    /// Reads the `option` for one value, which is the whole field or its items, keys or values, and
-    /// adds a constraint to its `rules` for each check.
+    /// Adds a constraint to `rules` for each check in `option`, which applies to the whole field or
+    /// to its items, keys or values.
     fn add_to_value(&self, option: &OptionValue, rules: &mut ValueRules) {
         self.recognize_unknown_enum(option, rules);
         if self.is_switched_off(option) {
@@ -234,17 +232,17 @@ impl RuleReader<'_> {
         }
     }
 
-    /// Whether an option says that its rules never apply. One that is marked as `malformed` is not
-    /// trusted in that.
+    /// Whether an option disables its rules entirely. A `malformed` option is never considered
+    /// disabled.
     fn is_switched_off(&self, option: &OptionValue) -> bool {
         self.ignoring(option) == Some(Ignoring::Always) && !option.get("malformed").is_set()
     }
 
-    /// Returns when the rules in an option do not apply, given the rules of the message, too.
+    /// Returns the effective `ignore` setting, taking message-level rules into account.
     fn effective_ignoring(&self, option: &OptionValue, part: FieldPart) -> Ignoring {
         let written = self.ignoring(option).unwrap_or(Ignoring::Normal);
 
-        // A field that a `oneof` rule of its message names is only validated if it is populated.
+        // A field listed in a message-level `oneof` rule is only validated when populated.
         let is_in_oneof_rule = part == FieldPart::Whole
             && self.family == Family::Protovalidate
             && self.message.is_in_choice(self.field);
@@ -254,7 +252,7 @@ impl RuleReader<'_> {
         written
     }
 
-    /// A type from a missing import counts as a message, but rules can show that it is an enum.
+    /// Treats a type from a missing import as an enum, rather than a message, if it has enum rules.
     fn recognize_unknown_enum(&self, option: &OptionValue, rules: &mut ValueRules) {
         let Target::Message(id) = rules.value_type.target else {
             return;
@@ -269,8 +267,8 @@ impl RuleReader<'_> {
         }
     }
 
-    /// Like [`Self::checks`], but all count as one malformed rule if they are too many, or if
-    /// nobody knows when they apply.
+    /// Like [`Self::checks`], but returns a single malformed rule if there are too many rules or
+    /// the `ignore` setting is unsupported.
     fn comparable_checks(&self, option: &OptionValue, rules: &ValueRules) -> Vec<NamedCheck> {
         if self.ignoring(option).is_some() {
             let checks = self.checks(option, rules);
@@ -281,7 +279,7 @@ impl RuleReader<'_> {
         vec![malformed("rules", &[option])]
     }
 
-    /// Reads the rules that any type can have, and those for the type of the value.
+    /// Parses both the generic and the type-specific rules.
     fn checks(&self, option: &OptionValue, rules: &ValueRules) -> Vec<NamedCheck> {
         let mut checks = Vec::new();
         for name in field_names(option) {
@@ -289,12 +287,12 @@ impl RuleReader<'_> {
             let is_typed = name == rules.value_type.rules_name
                 || name == "message" && rules.value_type.target.message().is_some();
             match name {
-                // These say when the other rules apply, and are read by `ignoring`.
+                // These control when the other rules apply, and are handled by `ignoring`.
                 "ignore" | "ignore_empty" | "skipped" => {}
                 "required" => checks.extend(self.required(option.get(name), rules)),
                 "cel" | "cel_expression" => checks.extend(values.into_iter().map(expression)),
                 _ if is_typed => self.add_typed_checks(option.get(name), rules, &mut checks),
-                // An extension is a rule that the user has defined.
+                // An extension is a user-defined rule.
                 _ if name.starts_with('(') => checks.push(opaque(name, &values)),
                 _ => checks.push(malformed(name, &values)),
             }
@@ -302,7 +300,7 @@ impl RuleReader<'_> {
         checks
     }
 
-    /// Reads the rules for one type, such as those in `string { … }`.
+    /// Parses type-specific rules, such as the contents of `string { … }`.
     fn add_typed_checks(
         &self,
         typed: &OptionValue,
@@ -315,7 +313,7 @@ impl RuleReader<'_> {
             match name {
                 // These reject nothing by themselves.
                 "example" | "ignore_empty" | "skip" | "strict" => {}
-                // These have the rules for the parts, which `add_to_field` reads.
+                // Rules for items, keys and values are handled by `add_to_field`.
                 "items" | "keys" | "values" if is_container => {}
                 "required" => checks.extend(self.required(typed.get(name), rules)),
                 _ if name.starts_with('(') => checks.push(opaque(name, &values)),
@@ -330,7 +328,7 @@ impl RuleReader<'_> {
         }
     }
 
-    /// Reads `required`. `None` if it has no effect.
+    /// Parses `required`. Returns `None` if it has no effect.
     fn required(&self, value: &OptionValue, rules: &ValueRules) -> Option<NamedCheck> {
         match value.word() {
             "true" => {}
@@ -345,7 +343,7 @@ impl RuleReader<'_> {
                 _ => Some(opaque("required", &[value])),
             };
         }
-        // protoc-gen-validate only looks at the member of a oneof that is set.
+        // protoc-gen-validate only validates the active member of a oneof.
         if self.family == Family::ProtocGenValidate && self.field.oneof.is_some() {
             return None;
         }
@@ -356,7 +354,7 @@ impl RuleReader<'_> {
     }
 }
 
-/// Returns the values that a check does not look at.
+/// Returns the values that `check` skips.
 fn exempt_values(check: &Check, ignoring: Ignoring, rules: &ValueRules) -> Exemption {
     let zero = match ignoring {
         Ignoring::Normal => false,
@@ -373,12 +371,12 @@ fn exempt_values(check: &Check, ignoring: Ignoring, rules: &ValueRules) -> Exemp
     }
 }
 
-/// The names of the fields of a message, each only once.
+/// Returns the distinct field names in `message`.
 fn field_names(message: &OptionValue) -> impl Iterator<Item = &str> {
     message.fields().map(|(name, _)| name).dedup()
 }
 
-/// Writes a rule as in `max_len = 10` or `in = [1, 2]`.
+/// Formats a rule, such as `max_len = 10` or `in = [1, 2]`.
 fn rule_text(name: &str, values: &[&OptionValue]) -> String {
     let joined = values.iter().join(", ");
     if values.len() > 1 || matches!(name, "in" | "not_in") {

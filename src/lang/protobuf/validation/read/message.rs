@@ -1,4 +1,4 @@
-//! What the options of a message and of its oneofs say about validation.
+//! Parses the validation options on a message and its oneofs.
 
 use std::collections::BTreeSet;
 
@@ -10,33 +10,32 @@ use crate::lang::protobuf::options::OptionValue;
 use crate::lang::protobuf::schema::{Field, Message, Oneof};
 use crate::lang::protobuf::validation::family::{Family, MESSAGE_RULES};
 
-/// The rules of a message, apart from those of its fields.
+/// The message-level and oneof rules of a message.
 pub struct MessageRules<'p> {
-    /// The message.
     pub declaration: &'p Message,
-    /// Its CEL expressions and predefined rules, as text.
+    /// The text of the CEL expressions and predefined rules.
     pub expressions: BTreeSet<String>,
-    /// The options and rules that cannot be read, as text.
+    /// The text of unparsable options and rules.
     pub malformed: BTreeSet<String>,
-    /// The oneofs of the message, in their order, and then its `oneof` rules.
+    /// The message's oneofs in declaration order, followed by its `oneof` rules.
     groups: Vec<FieldGroup>,
-    /// For each field number, the indices of the groups that have it.
+    /// Maps each field number to the indices of the groups that contain it.
     groups_by_field: HashMap<i32, Vec<usize>>,
-    /// The words in the expressions. Only fields with these names can matter to them.
+    /// The identifiers in the expressions. An expression can only constrain fields that it
+    /// mentions.
     mentioned: HashSet<String>,
-    /// The libraries that do not validate the message, each with the option that says so.
+    /// The libraries disabled for this message, each with the option that disables it.
     disabled: Vec<(Family, &'static str)>,
 }
 
-/// Fields of which at most one may be set: a oneof, or a `oneof` rule of the message. The latter is
-/// called a *choice* here.
+/// A set of mutually exclusive fields: either a oneof or a message-level `oneof` rule, which we
+/// call a *choice*.
 #[derive(Debug)]
 pub struct FieldGroup {
-    /// The numbers of the fields.
     pub numbers: BTreeSet<i32>,
-    /// The option that demands one of them, if there is one.
+    /// The option that requires one of the fields to be set, if any.
     pub required_by: Option<&'static str>,
-    /// Whether its options cannot be read.
+    /// Whether the group's options failed to parse.
     pub is_malformed: bool,
 }
 
@@ -109,8 +108,8 @@ impl<'p> MessageRules<'p> {
         group
     }
 
-    /// Reads the rules in `(buf.validate.message)`: CEL expressions, `oneof` rules, and extensions.
-    /// Whatever else it has is kept as malformed.
+    /// Parses the CEL expressions, `oneof` rules and extensions in `(buf.validate.message)`.
+    /// Anything else is recorded as malformed.
     fn read_rules(&mut self, option: &OptionValue) {
         // Only `oneof` rules name fields, and most messages have none.
         let mut numbers_by_name = HashMap::default();
@@ -146,19 +145,18 @@ impl<'p> MessageRules<'p> {
         self.groups.push(group);
     }
 
-    /// Whether a library does not validate the message.
     pub fn is_disabled(&self, family: Family) -> bool {
         self.disabled_by(family).is_some()
     }
 
-    /// The option that tells a library not to validate the message.
+    /// Returns the option that disables `family` for this message, if any.
     pub fn disabled_by(&self, family: Family) -> Option<&'static str> {
         let mut switches = self.disabled.iter();
         let (_, option) = switches.find(|(disabled, _)| *disabled == family)?;
         Some(option)
     }
 
-    /// The oneofs, and then the choices.
+    /// Returns the oneofs, followed by the choices.
     pub fn groups(&self) -> &[FieldGroup] {
         &self.groups
     }
@@ -168,23 +166,24 @@ impl<'p> MessageRules<'p> {
         &self.groups[self.declaration.oneofs.len()..]
     }
 
-    /// The indices in [`Self::groups`] of those that have the field with this number, ascending.
+    /// Returns the indices into [`Self::groups`] of the groups containing field `number`, in
+    /// ascending order.
     pub fn groups_of(&self, number: i32) -> &[usize] {
         self.groups_by_field.get(&number).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether a field is in a choice. Then it is only validated if it is set.
+    /// Whether `field` is part of a choice, and is therefore only validated when set.
     pub fn is_in_choice(&self, field: &Field) -> bool {
         let last = self.groups_of(field.number).last();
         last.is_some_and(|index| *index >= self.declaration.oneofs.len())
     }
 
-    /// Whether a rule that is not understood may demand something of a field.
+    /// Whether an opaque or malformed rule might constrain `field`.
     pub fn may_constrain(&self, field: &Field) -> bool {
         !self.malformed.is_empty() || self.mentioned.contains(field.name.as_str())
     }
 
-    /// The option that demands a field, because it is alone in a required group.
+    /// If `field` is the only member of a required group, returns the option that requires it.
     pub fn demands(&self, field: &Field) -> Option<&'static str> {
         let indices = self.groups_of(field.number).iter();
         let groups = indices.map(|index| &self.groups[*index]);
@@ -192,7 +191,7 @@ impl<'p> MessageRules<'p> {
         alone.find_map(|group| group.required_by)
     }
 
-    /// Writes the names of the fields in a group: `a, b`.
+    /// Formats the field names in a group: `a, b`.
     pub fn names(&self, group: &FieldGroup) -> String {
         let numbers = group.numbers.iter();
         let fields = numbers.filter_map(|number| self.declaration.field(*number));
@@ -200,7 +199,7 @@ impl<'p> MessageRules<'p> {
     }
 }
 
-/// Reads a boolean that is off unless it is set. `None` if it is something else.
+/// Parses a boolean that defaults to `false`. Returns `None` if the value is not a boolean.
 fn read_switch(value: &OptionValue) -> Option<bool> {
     if value.is_set() {
         value.word().parse().ok()
@@ -209,7 +208,7 @@ fn read_switch(value: &OptionValue) -> Option<bool> {
     }
 }
 
-/// Reads a `oneof` rule. `None` if it is malformed, or names a field that does not exist.
+/// Parses a `oneof` rule. Returns `None` if it is malformed or refers to an unknown field.
 fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Option<FieldGroup> {
     let mut numbers = BTreeSet::new();
     for (name, value) in rule.fields() {
@@ -238,7 +237,8 @@ fn read_choice(rule: &OptionValue, numbers_by_name: &HashMap<&str, i32>) -> Opti
     })
 }
 
-/// Returns the expression of a `cel` or `cel_expression` rule. Its id and message reject nothing.
+/// Returns the expression of a `cel` or `cel_expression` rule. The `id` and `message` do not affect
+/// validation.
 pub(super) fn cel_source(rule: &OptionValue) -> Option<&OptionValue> {
     let source = match rule {
         OptionValue::Message(_) => rule.get("expression"),

@@ -1,10 +1,10 @@
-//! Reads the rules in the options of a declaration.
+//! Parses validation rules from a declaration's options.
 //!
-//! Nothing here fails. What cannot be read is kept as text, so that it is still noticed if it
-//! changes.
+//! Parsing is infallible. Malformed rules are kept as text, so that changes to them are still
+//! detected.
 //!
-//! Start at [`FieldRules::read`] in `field`. `typed` knows the rules for each type, and `message`
-//! those of messages and oneofs.
+//! The entry point is [`FieldRules::read`] in `field`. `typed` handles type-specific rules, and
+//! `message` handles rules on messages and oneofs.
 
 mod typed;
 mod message;

@@ -1,4 +1,4 @@
-//! What the rules for each type mean: `max_len` for strings, `gt` for numbers, and so on.
+//! Parses type-specific rules, such as `max_len` for strings and `gt` for numbers.
 
 use std::collections::BTreeSet;
 
@@ -10,18 +10,18 @@ use crate::lang::protobuf::validation::mask::MaskCheck;
 use crate::lang::protobuf::validation::number::{NumberCheck, Scale, UNLIMITED};
 use crate::lang::protobuf::validation::text::{TextCheck, TextFormat};
 
-/// The length of the longest path in a field mask that is compared.
+/// The maximum supported length of a field mask path.
 const MAX_PATH_LENGTH: usize = 1_000;
 
-/// Returns what the rule `name` demands, or `None` if it is not understood. `typed` are all rules
-/// for the type, such as those in `string { … }`.
+/// Returns the checks for rule `name`, or `None` if it is unsupported. `typed` holds all rules for
+/// the type, such as the contents of `string { … }`.
 pub fn typed_checks(
     pool: &Pool,
     value_type: ValidatedType,
     typed: &OptionValue,
     name: &str,
 ) -> Option<Vec<Check>> {
-    // `email = false` is switched off, but `const = false` demands that value of a bool.
+    // `email = false` disables the rule, but `const = false` requires a bool to be false.
     let value = typed.get(name);
     if value.word() == "false" && name != "const" {
         return Some(Vec::new());
@@ -49,7 +49,8 @@ pub fn typed_checks(
     Some(vec![check])
 }
 
-/// Returns the limits of the rule `name`. One such as `len` is both a lower and an upper limit.
+/// Returns the size checks for rule `name`. Exact rules such as `len` set both a lower and an upper
+/// bound.
 fn size_checks(name: &str, measure: Measure, size: u64) -> Vec<Check> {
     let at_least = Check::Size(measure, SizeLimit::AtLeast(size));
     let at_most = Check::Size(measure, SizeLimit::AtMost(size));
@@ -62,7 +63,7 @@ fn size_checks(name: &str, measure: Measure, size: u64) -> Vec<Check> {
     }
 }
 
-/// Returns what the rule `name` counts, if it limits a size.
+/// Returns the unit of rule `name`, if it is a size limit.
 fn measure_of(domain: Domain, name: &str) -> Option<Measure> {
     match (domain, name) {
         (Domain::String, "len" | "min_len" | "max_len") => Some(Measure::Characters),
@@ -75,7 +76,8 @@ fn measure_of(domain: Domain, name: &str) -> Option<Measure> {
     }
 }
 
-/// Returns the check that a number is one of the values of an enum. `None` for other types.
+/// Returns a check that allows only an enum's declared values, or `None` if `target` is not an
+/// enum.
 pub fn defined_values(pool: &Pool, target: Target) -> Option<Check> {
     let Target::Enum(id) = target else {
         return None;
@@ -84,7 +86,7 @@ pub fn defined_values(pool: &Pool, target: Target) -> Option<Check> {
     Some(Check::Number(NumberCheck::In(numbers.collect())))
 }
 
-/// Reads the rule `name` among those for a type of numbers. `None` if it is not understood.
+/// Parses the numeric rule `name`. Returns `None` if it is unsupported.
 fn number_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCheck> {
     let value = typed.get(name);
     let listed = || typed.all(name).map(|item| scale.read(item));
@@ -112,17 +114,17 @@ fn number_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberC
 
 /// One end of a range of numbers.
 struct RangeEnd {
-    /// The number in the rule.
+    /// The bound as written in the rule.
     named: i128,
-    /// The last number that passes.
+    /// The equivalent inclusive bound.
     allowed: i128,
 }
 
-/// Reads the rule `name`, which is `gt`, `gte`, `lt` or `lte`. Returns `None` if any limit is no
-/// number of this type, or if there are two lower or two upper ones.
+/// Parses a `gt`, `gte`, `lt` or `lte` rule. Returns `None` if a bound is invalid for the type, or
+/// if there are two lower or two upper bounds.
 ///
-/// If the lower limit is above the upper one, numbers must lie outside the range, and each of the
-/// two rules stands for both.
+/// If the lower bound exceeds the upper bound, values must lie outside the range, and both rules
+/// produce the same combined check.
 fn range_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCheck> {
     let mut lower = None;
     let mut upper = None;
@@ -152,7 +154,7 @@ fn range_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberCh
     Some(check)
 }
 
-/// Reads the rule `name` among those for strings or bytes. `None` if it is not understood.
+/// Parses the string or bytes rule `name`. Returns `None` if it is unsupported.
 fn text_check(domain: Domain, typed: &OptionValue, name: &str) -> Option<TextCheck> {
     let bytes_of = |value: &OptionValue| match value {
         OptionValue::Text(bytes) => Some(bytes.clone()),
@@ -170,7 +172,7 @@ fn text_check(domain: Domain, typed: &OptionValue, name: &str) -> Option<TextChe
         "not_contains" => TextCheck::NotContains(bytes_of(value)?),
         "pattern" => TextCheck::Pattern(value.text()?.to_owned()),
         "well_known_regex" => return header_check(typed),
-        // Any other rule is a format that is switched on: `email = true`.
+        // Any other rule enables a format, such as `email = true`.
         _ if !typed.is_on(name) => return None,
         _ if domain == Domain::Bytes => TextCheck::Format(TextFormat::of_bytes(name)?),
         _ => TextCheck::Format(name.parse().ok()?),

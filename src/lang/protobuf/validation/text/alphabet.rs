@@ -1,6 +1,7 @@
-//! Chooses the few characters that a search has to try.
+//! Reduces the alphabet to the few characters that a search needs to try.
 //!
-//! Characters that no rule tells apart form a group, and the most readable one stands for all.
+//! Characters that no rule distinguishes form an equivalence class, represented by its most
+//! readable member.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -11,37 +12,37 @@ use regex_syntax::hir::{Class, Hir, HirKind};
 use super::Encoding;
 use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
 
-/// The characters that examples prefer, best first.
+/// The preferred characters for examples, best first.
 const PREFERRED: &str = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ\
                          -_.!#$%&*+,/:;<=>?@^|~()[]{}'`\"\\ é€😀\n\t";
 
-/// The characters that `\b` counts as part of a word.
+/// The word characters, as defined by `\b`.
 const WORD: [(char, char); 4] = [('0', '9'), ('A', 'Z'), ('_', '_'), ('a', 'z')];
 
-/// The code points at which the length in UTF-8 changes, and the ends of the surrogates.
+/// The code points at which the UTF-8 length changes, plus the bounds of the surrogate range.
 const UTF8_BOUNDARIES: [u32; 7] = [0, 0x80, 0x800, 0xD800, 0xE000, 0x1_0000, 0x11_0000];
 
-/// Looking a character up in so many sets is one step of work.
+/// The number of set lookups that cost one step.
 const SETS_PER_STEP: usize = 4;
 
-/// Ranges of characters in ascending order, each with its first and last one.
+/// Inclusive character ranges, in ascending order.
 type CharacterSet = Vec<(char, char)>;
 
-/// A character that stands for all those that the rules treat alike.
+/// An equivalence class of characters.
 #[derive(Clone, Copy, Debug)]
 pub struct Letter {
-    /// The most readable one of them.
+    /// The most readable character in the class.
     pub character: char,
-    /// How many bytes each of them has.
+    /// The encoded length of each character, in bytes.
     pub width: u64,
-    /// How many there are.
+    /// The number of characters in the class.
     pub group_size: u64,
 }
 
-/// Returns the letters for a search with these patterns, the most readable ones first.
+/// Returns the alphabet for searching `patterns`, most readable letter first.
 ///
-/// There is one for each group of characters that have the same number of bytes, and that are in
-/// the same classes of the patterns.
+/// Characters share a letter if they have the same encoded length and belong to the same character
+/// classes.
 pub fn letters<'h>(
     patterns: impl Iterator<Item = &'h Hir>,
     encoding: Encoding,
@@ -56,7 +57,7 @@ pub fn letters<'h>(
 
     let mut groups = BTreeMap::new();
     for (&start, &next) in boundaries.iter().tuple_windows() {
-        // Surrogates are no characters.
+        // Surrogates are not valid characters.
         let (Some(first), Some(last)) = (char::from_u32(start), char::from_u32(next - 1)) else {
             continue;
         };
@@ -80,9 +81,8 @@ pub fn letters<'h>(
     Ok(letters)
 }
 
-/// Cuts all characters of an encoding into ranges in which neither the width changes, nor the
-/// membership in any set. Returns the code point at which each range starts, and the one after the
-/// last range.
+/// Partitions an encoding's characters into ranges with uniform width and set membership. Returns
+/// the first code point of each range, followed by the exclusive end of the last range.
 fn boundaries(sets: &BTreeSet<CharacterSet>, encoding: Encoding) -> BTreeSet<u32> {
     let mut boundaries = match encoding {
         Encoding::Utf8 => BTreeSet::from(UTF8_BOUNDARIES),
@@ -97,7 +97,7 @@ fn boundaries(sets: &BTreeSet<CharacterSet>, encoding: Encoding) -> BTreeSet<u32
     boundaries
 }
 
-/// Adds the sets of characters that a pattern tells from others. The parser limits its depth.
+/// Collects the character sets that `pattern` distinguishes. The parser bounds the recursion depth.
 fn collect_sets(pattern: &Hir, sets: &mut BTreeSet<CharacterSet>) {
     match pattern.kind() {
         HirKind::Literal(literal) => {
@@ -117,7 +117,8 @@ fn collect_sets(pattern: &Hir, sets: &mut BTreeSet<CharacterSet>) {
                 sets.insert(vec![('\n', '\n')]);
             }
         }
-        // A class of bytes adds nothing: all patterns are about characters, so it is the empty one.
+        // Byte classes can be ignored: all patterns match characters, so only the empty class
+        // occurs.
         other => {
             for inner in other.subs() {
                 collect_sets(inner, sets);

@@ -1,7 +1,6 @@
-//! Runs a pattern one character at a time, so that several patterns can be followed together.
+//! Matches a pattern one character at a time, so that several patterns can run in lockstep.
 //!
-//! The automaton is deterministic. Its states are only built when they are reached, and within a
-//! fixed amount of memory.
+//! The automaton is a lazy DFA with a fixed memory limit.
 
 use regex_automata::hybrid::LazyStateID;
 use regex_automata::hybrid::dfa::{Cache, DFA};
@@ -11,18 +10,18 @@ use regex_syntax::hir::Hir;
 
 use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
 
-/// The memory for a compiled pattern, and again for the states that are built from it.
+/// The memory limit for a compiled pattern and, separately, for its state cache.
 const MAX_BYTES: usize = 2 << 20;
 
-/// How many bytes of a compiled pattern are one step of work.
+/// The number of bytes of compiled pattern that cost one step.
 const BYTES_PER_STEP: usize = 16;
 
-/// What is known about a match after the start of a string.
+/// The state of a match after consuming a prefix of the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum MatchState {
-    /// It depends on the rest.
+    /// The result depends on the remaining input.
     Open(LazyStateID),
-    /// Whether the pattern matches, whatever follows.
+    /// The result is known regardless of the remaining input.
     Settled(bool),
 }
 
@@ -47,7 +46,7 @@ impl Automaton {
             .map_or(max_size, thompson::NFA::memory_usage);
         budget.spend(size / BYTES_PER_STEP)?;
 
-        // A full cache must be an error. Clearing it would give the ids of states new meanings.
+        // A full cache must be an error, because clearing it would invalidate the state ids.
         let config = DFA::config()
             .cache_capacity(MAX_BYTES)
             .minimum_cache_clear_count(Some(0));
@@ -91,7 +90,7 @@ impl Automaton {
         }
     }
 
-    /// The memory of the states that were built so far.
+    /// Returns the size of the state cache, in bytes.
     pub fn memory_usage(&self) -> usize {
         self.cache.memory_usage()
     }

@@ -1,8 +1,8 @@
-//! Formats such as `email`, described by patterns.
+//! Approximates formats such as `email` with patterns.
 //!
-//! The libraries check most formats with code, and their versions disagree about odd values. So a
-//! format has two patterns: what matches the first is certainly valid, and what does not match the
-//! second is certainly not. Nothing is handled about the values in between.
+//! The libraries implement most formats in code, and their versions disagree on edge cases. Each
+//! format therefore has two patterns: a string that matches the first is certainly valid, and a
+//! string that does not match the second is certainly invalid. Strings in between are undecided.
 
 use super::Certainty;
 use crate::lang::protobuf::validation::answer::Answer;
@@ -12,7 +12,7 @@ const IPV4_LENGTH: &str = r"/(3[0-2]|[12]?\d)";
 const UUID: &str = "[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}";
 const FULL_NAME: &str = r"[A-Za-z_]\w*(\.[A-Za-z_]\w*)*";
 
-/// A format of strings or bytes. Those that can be parsed have the name of their rule.
+/// A well-known string or bytes format. Variants are parsed from their rule names, unless disabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString)]
 #[strum(serialize_all = "snake_case")]
 pub enum TextFormat {
@@ -56,7 +56,7 @@ pub enum TextFormat {
 }
 
 impl TextFormat {
-    /// Returns the format that the rule `name` demands of bytes.
+    /// Returns the format required by the bytes rule `name`.
     pub fn of_bytes(name: &str) -> Option<Self> {
         match name {
             "ip" => Some(Self::IpBytes),
@@ -66,12 +66,12 @@ impl TextFormat {
         }
     }
 
-    /// Whether its pattern counts bytes instead of characters.
+    /// Whether the format's pattern matches bytes instead of characters.
     pub fn is_binary(self) -> bool {
         matches!(self, Self::FourBytes | Self::SixteenBytes | Self::IpBytes)
     }
 
-    /// Whether the empty string has this format.
+    /// Whether the empty string is valid in this format.
     pub fn allows_empty(self) -> Answer {
         match self {
             Self::UriRef | Self::HeaderValue | Self::LooseHeaderValue => Answer::Yes,
@@ -81,7 +81,7 @@ impl TextFormat {
         }
     }
 
-    /// Whether each value of this format also has another one.
+    /// Whether every valid value of this format is also valid for `other`.
     pub fn implies(self, other: Self) -> bool {
         let wider: &[Self] = match self {
             Self::Ipv4 | Self::Ipv6 => &[Self::Ip],
@@ -97,13 +97,13 @@ impl TextFormat {
         self == other || wider.iter().any(|format| format.implies(other))
     }
 
-    /// Returns a pattern of RE2 for the values that are certainly, or possibly, valid.
+    /// Returns an RE2 pattern for the values that are valid with the given `certainty`.
     pub fn pattern(self, certainty: Certainty) -> String {
         format!("(?s)^({})$", self.body(certainty))
     }
 
-    /// Returns the pattern without its anchors. Where a format is only partly known, `choose` gets
-    /// one pattern for the values that are certainly valid, and one for those that possibly are.
+    /// Returns the unanchored pattern. For approximated formats, `choose` selects between the
+    /// certainly valid and the possibly valid pattern.
     fn body(self, certainty: Certainty) -> String {
         let of = |format: Self| format.body(certainty);
         let either = |one, other| format!("({}|{})", of(one), of(other));

@@ -1,7 +1,8 @@
-//! The rules for strings and bytes, and the search for a string that passes some and fails others.
+//! String and bytes rules, and the search for a string that passes some rules and fails others.
 //!
-//! Start at [`TextCheck`]. Each one becomes a `pattern`, also if it names a `format`. `search` runs
-//! an `automaton` for each pattern on the letters of an `alphabet`, until it has a `witness`.
+//! The entry point is [`TextCheck`]. Every check, including a `format`, is converted to a
+//! `pattern`. `search` runs one `automaton` per pattern over a reduced `alphabet` until it finds a
+//! `witness`.
 
 mod format;
 mod pattern;
@@ -21,7 +22,7 @@ pub use self::search::TextQuery;
 use super::answer::Answer;
 use super::budget::{Budget, Undecidable};
 
-/// What a rule demands of a string or of bytes, apart from their size.
+/// A constraint on the contents of a string or bytes value. Size limits are separate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextCheck {
     /// `const` and `in`.
@@ -31,21 +32,21 @@ pub enum TextCheck {
     Suffix(Vec<u8>),
     Contains(Vec<u8>),
     NotContains(Vec<u8>),
-    /// A pattern in the syntax of RE2.
+    /// A regular expression in RE2 syntax.
     Pattern(String),
     Format(TextFormat),
 }
 
-/// Which way to err about a rule that is only partly known.
+/// How to approximate a rule that cannot be modeled exactly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Certainty {
-    /// Leave out the doubtful strings.
+    /// Under-approximate: exclude doubtful strings.
     Certainly,
-    /// Include them.
+    /// Over-approximate: include doubtful strings.
     Possibly,
 }
 
-/// How the characters of a search become the bytes of a value.
+/// How the characters produced by a search are encoded as bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
     Utf8,
@@ -79,7 +80,7 @@ impl Encoding {
 }
 
 impl TextCheck {
-    /// Whether it is plain to see that each string that passes also passes another check.
+    /// Whether this check trivially implies `other`.
     pub fn implies(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::In(few), Self::In(many)) | (Self::NotIn(many), Self::NotIn(few)) => {
@@ -106,7 +107,7 @@ impl TextCheck {
         }
     }
 
-    /// The number of bytes in the strings that it names.
+    /// Returns the total size of the check's literals, in bytes.
     fn literal_size(&self) -> usize {
         match self {
             Self::In(listed) | Self::NotIn(listed) => listed.iter().map(Vec::len).sum(),
@@ -118,7 +119,7 @@ impl TextCheck {
         }
     }
 
-    /// Returns the condition under which a string certainly, or possibly, passes.
+    /// Returns the condition for passing this check with the given `certainty`.
     pub fn condition(
         &self,
         certainty: Certainty,

@@ -1,29 +1,29 @@
-//! Reads patterns in the syntax of RE2, which both libraries use.
+//! Parses patterns in RE2 syntax, which both libraries use.
 //!
-//! `regex-syntax` has nearly the same syntax, but some of it means something else: its `\d` and
-//! `\b` know Unicode, `\<` is an assertion, and classes can be nested and intersected. So a pattern
-//! is first rewritten. What RE2 rejects, or what is not known to mean the same, is not compared.
+//! `regex-syntax` accepts nearly the same syntax, but the semantics differ: `\d` and `\b` are
+//! Unicode-aware, `\<` is an assertion, and classes can be nested and intersected. Patterns are
+//! therefore rewritten first. A pattern is not compared if RE2 rejects it or if it cannot be
+//! translated reliably.
 
 use regex_syntax::hir::Hir;
 
 use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
 
-/// The length of the longest pattern that is compared, in bytes.
+/// The maximum supported pattern length, in bytes.
 const MAX_LENGTH: usize = 4_000;
 
-/// The greatest count that RE2 allows in `{…}`.
+/// The maximum repetition count that RE2 allows in `{…}`.
 const MAX_REPETITIONS: u32 = 1_000;
 
-/// The work of parsing one byte of a pattern.
+/// The cost of parsing one byte of a pattern.
 const STEPS_PER_BYTE: usize = 4;
 
-/// The work of looking up a class such as `\pL`, or of finding the other cases of its letters.
+/// The cost of looking up or case folding a class such as `\pL`.
 const STEPS_PER_LARGE_CLASS: usize = 2_000;
 
-/// How much more work a large class is in a pattern that ignores case.
+/// The cost multiplier for large classes in case-insensitive patterns.
 const CASE_FOLDING_FACTOR: usize = 50;
 
-/// Parses a pattern.
 pub fn parse(pattern: &str, budget: &mut Budget) -> Result<Hir, Undecidable> {
     if pattern.len() > MAX_LENGTH {
         return Err(Undecidable);
@@ -46,13 +46,13 @@ pub fn parse(pattern: &str, budget: &mut Budget) -> Result<Hir, Undecidable> {
     regex_syntax::parse(&rewriter.output).map_err(|_| Undecidable)
 }
 
-/// Translates a pattern of RE2 for `regex-syntax`. Its methods return `None` if they cannot.
+/// Translates an RE2 pattern for `regex-syntax`. Methods return `None` on unsupported input.
 struct PatternRewriter<'a> {
     rest: &'a str,
     output: String,
-    /// Whether the flag `i` occurs.
+    /// Whether the `i` flag appears anywhere in the pattern.
     ignores_case: bool,
-    /// How many classes may have thousands of characters.
+    /// The number of classes that could contain thousands of characters.
     large_classes: usize,
 }
 
@@ -75,7 +75,7 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
-    /// Takes an operator such as `*`, `+?` or `{1,3}`. Other braces are ordinary characters.
+    /// Consumes a repetition operator such as `*`, `+?` or `{1,3}`. Any other braces are literals.
     fn repetition(&mut self) -> Option<&'a str> {
         let mut length = match self.rest.bytes().next()? {
             b'*' | b'+' | b'?' => 1,
@@ -98,8 +98,8 @@ impl<'a> PatternRewriter<'a> {
         Some(self.take(length))
     }
 
-    /// Rewrites the next part of the pattern, which is no repetition: the start of a group, a
-    /// class, quoted text, an assertion, an operator, or a character.
+    /// Rewrites the next element other than a repetition: a group opener, class, quoted text,
+    /// assertion, operator or literal.
     fn element(&mut self) -> Option<()> {
         if self.eat("(?") {
             return self.group_start();
@@ -113,7 +113,7 @@ impl<'a> PatternRewriter<'a> {
             self.output.push_str(&regex_syntax::escape(quoted));
             return Some(());
         }
-        // In RE2, only ASCII characters are part of a word.
+        // Word boundaries are ASCII-only in RE2.
         for assertion in [r"\b", r"\B", r"\A", r"\z"] {
             if self.eat(assertion) {
                 self.output.extend(["(?-u:", assertion, ")"]);
@@ -135,7 +135,7 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
-    /// Rewrites what follows `(?`: the name of a group, or flags.
+    /// Rewrites the group name or flags after `(?`.
     fn group_start(&mut self) -> Option<()> {
         if self.eat("P<") || self.eat("<") {
             let (name, rest) = self.rest.split_once('>')?;
@@ -157,14 +157,14 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
-    /// Rewrites what follows the `[` of a class.
+    /// Rewrites a character class, starting after the `[`.
     fn class(&mut self) -> Option<()> {
         self.output.push('[');
         if self.eat("^") {
             self.output.push('^');
         }
 
-        // A `]` at the start is an ordinary character.
+        // A leading `]` is a literal.
         self.class_item()?;
         while !self.eat("]") {
             self.class_item()?;
@@ -180,7 +180,7 @@ impl<'a> PatternRewriter<'a> {
         {
             let class = self.take(name_length + "[::]".len());
             let name = class.trim_matches(['[', ':', '^', ']']);
-            // RE2 rejects a name that it does not know.
+            // RE2 rejects unknown class names.
             regex_syntax::ast::ClassAsciiKind::from_name(name)?;
             self.large_classes += usize::from(class.contains('^'));
             self.output.push_str(class);
@@ -192,7 +192,7 @@ impl<'a> PatternRewriter<'a> {
 
         let first = self.character()?;
         self.write_literal(first);
-        // A `-` at the end of the class is an ordinary character.
+        // A trailing `-` is a literal.
         if !self.rest.starts_with("-]") && self.eat("-") {
             let last = self.character()?;
             self.output.push('-');
@@ -202,7 +202,7 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
-    /// Rewrites a class such as `\d` or `\p{Greek}`. Takes nothing if there is none.
+    /// Rewrites a class such as `\d` or `\p{Greek}`. Consumes nothing if there is none.
     fn named_class(&mut self) -> Option<()> {
         let name = self.rest.strip_prefix('\\')?.chars().next()?;
         let members = match name.to_ascii_lowercase() {
@@ -234,7 +234,7 @@ impl<'a> PatternRewriter<'a> {
         Some(())
     }
 
-    /// Takes one character, which may be escaped.
+    /// Consumes one character, which may be escaped.
     fn character(&mut self) -> Option<char> {
         let first = self.take_char()?;
         if first != '\\' {
@@ -253,7 +253,7 @@ impl<'a> PatternRewriter<'a> {
         }
     }
 
-    /// Takes what follows `\x`: two digits, or any number of them in braces.
+    /// Consumes the digits after `\x`: exactly two, or any number in braces.
     fn hexadecimal_character(&mut self) -> Option<char> {
         let (digits, rest) = if self.eat("{") {
             self.rest.split_once('}')?
@@ -293,7 +293,7 @@ impl<'a> PatternRewriter<'a> {
     }
 }
 
-/// Whether RE2 reads a text as a count. It allows no leading zeros.
+/// Whether `text` is a valid repetition count. RE2 does not allow leading zeros.
 fn is_count(text: &str) -> bool {
     let is_number = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     is_number && (text == "0" || !text.starts_with('0'))

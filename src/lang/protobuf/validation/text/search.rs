@@ -1,7 +1,8 @@
-//! Finds a short string that matches some patterns, does not match others, and has a given size.
+//! Finds a short string within given size limits that matches some patterns but not others.
 //!
-//! The search is breadth-first, and follows the automata of all patterns at once. Two strings that
-//! lead to the same states have the same future, so it ends even though there is no longest string.
+//! The search is breadth-first and runs the automata for all patterns in lockstep. Strings that
+//! reach the same states accept the same suffixes, so the search terminates even though there are
+//! infinitely many strings.
 
 use std::ops::RangeInclusive;
 
@@ -14,43 +15,41 @@ use super::automaton::{Automaton, MatchState};
 use super::witness::Witness;
 use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
 
-/// The most bytes that a character has in UTF-8.
+/// The maximum length of a UTF-8 character, in bytes.
 const MAX_WIDTH: u64 = 4;
 
-/// The size of the largest message. No string is longer.
+/// The maximum message size, which also bounds the length of a string.
 const MAX_BYTES: u64 = 1 << 31;
 
-/// How many characters before the least size a leap ends. They leave room for a suffix.
+/// A leap stops this many characters short of the minimum size, to leave room for a suffix.
 const LEAP_MARGIN: u64 = 32;
 
-/// The work of remembering a string.
+/// The cost of recording a string.
 const STEPS_PER_STRING: usize = 4;
 
-/// How many bytes of a new state of an automaton make each letter one step more expensive.
+/// The number of bytes of new automaton states that add one step to the cost of each letter.
 const STATE_BYTES_PER_STEP: usize = 64;
 
-/// What a string must be like.
+/// The constraints for a string search.
 pub struct TextQuery {
-    /// How its characters become bytes.
     pub encoding: Encoding,
-    /// The patterns that it must match, or must not match.
     pub conditions: Vec<TextCondition>,
-    /// How many characters it may have.
+    /// The allowed length in characters.
     pub characters: RangeInclusive<u64>,
-    /// How many bytes it may have.
+    /// The allowed length in bytes.
     pub bytes: RangeInclusive<u64>,
 }
 
 /// A pattern, and whether it has to match.
 pub struct TextCondition {
-    /// It may match anywhere, unless it is anchored.
+    /// Matches anywhere in the string, unless anchored.
     pub pattern: Hir,
-    /// If not, it must match nowhere.
+    /// If `false`, the pattern must not match.
     pub must_match: bool,
 }
 
 impl TextQuery {
-    /// Returns the query for any string but the empty one.
+    /// Creates a query for any non-empty string.
     pub fn not_empty(encoding: Encoding) -> Self {
         Self {
             encoding,
@@ -60,12 +59,12 @@ impl TextQuery {
         }
     }
 
-    /// Returns such a string, or `None` if there certainly is none.
+    /// Returns a string that satisfies the query, or `None` if there provably is none.
     pub fn find(&self, budget: &mut Budget) -> Result<Option<Witness>, Undecidable> {
         self.find_among(|_| true, budget)
     }
 
-    /// Like [`Self::find`], but it prefers a longer string to one with odd characters.
+    /// Like [`Self::find`], but prefers printable characters, even if the result is longer.
     pub fn find_readable(&self, budget: &mut Budget) -> Result<Option<Witness>, Undecidable> {
         let Some(shortest) = self.find(budget)? else {
             return Ok(None);
@@ -84,21 +83,20 @@ impl TextQuery {
         Ok(Some(shortest))
     }
 
-    /// Like [`Self::find`], but it only tries the characters for which `is_allowed` is true.
+    /// Like [`Self::find`], but only tries characters accepted by `is_allowed`.
     fn find_among(
         &self,
         is_allowed: fn(char) -> bool,
         budget: &mut Budget,
     ) -> Result<Option<Witness>, Undecidable> {
-        // If no characters at all can meet both limits for the size, the answer costs no budget.
+        // Reject contradictory size limits without spending any budget.
         if !self.has_possible_size(MAX_WIDTH) {
             return Ok(None);
         }
         budget.with_limit_of_one_search(|budget| self.search(is_allowed, budget))
     }
 
-    /// Chooses one allowed character for each group that the patterns treat alike, and tries the
-    /// strings that are made of these.
+    /// Runs the search using one allowed character from each equivalence class.
     fn search(
         &self,
         is_allowed: fn(char) -> bool,
@@ -108,7 +106,7 @@ impl TextQuery {
         let mut letters = alphabet::letters(patterns.clone(), self.encoding, budget)?;
         letters.retain(|letter| is_allowed(letter.character));
 
-        // The allowed characters may be too narrow to make enough bytes.
+        // The allowed characters may be too narrow to reach the minimum byte length.
         let widest = letters.iter().map(|letter| letter.width).max();
         if !self.has_possible_size(widest.unwrap_or(0)) {
             return Ok(None);
@@ -124,8 +122,8 @@ impl TextQuery {
         search.run(&letters, budget)
     }
 
-    /// Whether some string has both an allowed number of characters and an allowed number of bytes,
-    /// if each character has from one to `widest` bytes.
+    /// Whether the character and byte limits can both be met using characters of at most `widest`
+    /// bytes.
     fn has_possible_size(&self, widest: u64) -> bool {
         !self.characters.is_empty()
             && !self.bytes.is_empty()
@@ -134,7 +132,6 @@ impl TextQuery {
     }
 }
 
-/// The two sizes of a string.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 struct TextSize {
     characters: u64,
@@ -149,14 +146,14 @@ impl TextSize {
 
 /// A string that the search has reached.
 struct ReachedText {
-    /// How it was made. `None` for the empty string.
+    /// The step that produced this string, or `None` for the empty string.
     origin: Option<Appended>,
     size: TextSize,
     /// The state of each automaton.
     states: Vec<MatchState>,
 }
 
-/// An earlier string, and what was added to its end.
+/// A search step that appends `count` copies of `letter` to an earlier string.
 #[derive(Clone, Copy)]
 struct Appended {
     /// The index in [`TextSearch::strings`].
@@ -165,28 +162,27 @@ struct Appended {
     count: u64,
 }
 
-/// What decides which endings make a string acceptable, apart from the greatest sizes.
+/// The search state that determines which suffixes complete a string, ignoring maximum sizes.
 #[derive(PartialEq, Eq, Hash)]
 struct Prospect {
     states: Vec<MatchState>,
-    /// How much it lacks to the least sizes.
+    /// The additional length needed to reach the minimum sizes.
     missing: TextSize,
 }
 
-/// One search in progress.
 struct TextSearch<'q> {
     query: &'q TextQuery,
-    /// One for each condition.
+    /// One automaton per condition.
     automata: Vec<Automaton>,
-    /// The strings that were reached. This is also the queue of those to continue.
+    /// The strings reached so far. Doubles as the work queue.
     strings: Vec<ReachedText>,
-    /// The sizes of these strings. Among those with the same prospect, only smaller ones help.
+    /// The sizes seen for each prospect. A prospect is only worth revisiting with a smaller string.
     seen: HashMap<Prospect, Vec<TextSize>>,
 }
 
 impl TextSearch<'_> {
-    /// Starts with the empty string, and appends each letter to each string that it has reached.
-    /// Returns the first one that meets the query, or `None` if no new string is left.
+    /// Starting from the empty string, appends every letter to every string reached. Returns the
+    /// first string that satisfies the query, or `None` once the search space is exhausted.
     fn run(
         mut self,
         letters: &[Letter],
@@ -205,7 +201,7 @@ impl TextSearch<'_> {
                 return Ok(Some(self.witness(current)));
             }
 
-            // Large states take long to build, and every letter is tried on each of them.
+            // Large states are slow to build, and every letter is tried on each state.
             let memory_before = self.memory_usage();
             for &letter in letters {
                 self.continue_with(current, letter, budget)?;
@@ -245,7 +241,7 @@ impl TextSearch<'_> {
         Ok(true)
     }
 
-    /// Adds a letter to the string with the index `parent`, unless that violates a condition.
+    /// Appends `letter` to the string at index `parent`, unless doing so violates a condition.
     fn continue_with(
         &mut self,
         parent: usize,
@@ -262,8 +258,8 @@ impl TextSearch<'_> {
             states.push(state);
         }
 
-        // The least size may be in the millions. A letter that changes no state can be repeated at
-        // will, so the search also adds it many times at once, up to nearly that size.
+        // The minimum size can be in the millions. A letter that leaves all states unchanged can be
+        // repeated freely, so also leap to just below the minimum in a single step.
         let missing = self.missing(string.size);
         let needed = missing.characters.max(missing.bytes.div_ceil(letter.width));
         let appended = Appended {
@@ -281,7 +277,7 @@ impl TextSearch<'_> {
         self.add(appended, states, budget)
     }
 
-    /// Remembers a string, unless it is too long or an earlier one is at least as good.
+    /// Enqueues a string, unless it is too long or an earlier string is at least as good.
     fn add(
         &mut self,
         appended: Appended,
@@ -301,8 +297,8 @@ impl TextSearch<'_> {
             states: states.clone(),
             missing: self.missing(size),
         };
-        // An earlier string with the same prospect that is no larger can take every ending that
-        // this one can take.
+        // An earlier string of equal or smaller size with the same prospect accepts all the same
+        // suffixes.
         let earlier_sizes = self.seen.entry(prospect).or_default();
         budget.spend(1 + earlier_sizes.len())?;
         if earlier_sizes.iter().any(|earlier| earlier.fits_in(size)) {

@@ -1,4 +1,4 @@
-//! A string that a search has found, and how an example shows it.
+//! Represents and formats the strings found by a search.
 
 use itertools::Itertools;
 
@@ -7,17 +7,16 @@ use super::alphabet::Letter;
 use crate::lang::protobuf::options::OptionValue;
 use crate::lang::protobuf::validation::domain::Domain;
 
-/// How often an example repeats a character before it counts it instead.
+/// The longest run of one character to print in full. Longer runs are printed as a count.
 const MAX_REPEATED: u64 = 24;
 
-/// A string. It may have millions of characters, so equal ones in a row are only counted.
+/// A string found by a search. Run-length encoded, because it can be millions of characters long.
 #[derive(Debug)]
 pub struct Witness {
     encoding: Encoding,
     runs: Vec<LetterRun>,
 }
 
-/// One letter, several times.
 #[derive(Debug)]
 struct LetterRun {
     letter: Letter,
@@ -25,7 +24,6 @@ struct LetterRun {
 }
 
 impl Witness {
-    /// Returns the empty string.
     pub fn new(encoding: Encoding) -> Self {
         Self {
             encoding,
@@ -33,7 +31,7 @@ impl Witness {
         }
     }
 
-    /// Adds a letter to the end, `count` times.
+    /// Appends `count` copies of `letter`.
     pub fn push(&mut self, letter: Letter, count: u64) {
         match self.runs.last_mut() {
             Some(last) if last.letter.character == letter.character => last.count += count,
@@ -41,12 +39,12 @@ impl Witness {
         }
     }
 
-    /// The characters that occur in it.
+    /// Iterates over the characters, once per run.
     pub fn characters(&self) -> impl Iterator<Item = char> {
         self.runs.iter().map(|run| run.letter.character)
     }
 
-    /// How many strings the rules cannot tell from this one, including itself.
+    /// Returns the number of strings that are equivalent under the rules, including this one.
     pub fn variant_count(&self) -> u64 {
         let mut variants: u64 = 1;
         for run in &self.runs {
@@ -56,7 +54,7 @@ impl Witness {
         variants
     }
 
-    /// Its bytes, unless it has a run that is too long to write out.
+    /// Returns the encoded string, or `None` if a run is too long to expand.
     pub fn bytes(&self) -> Option<Vec<u8>> {
         if self.runs.iter().any(|run| run.count > MAX_REPEATED) {
             return None;
@@ -64,7 +62,8 @@ impl Witness {
         Some(self.encode(&self.runs))
     }
 
-    /// Writes it for an example: `"ab"`, `a string of 81 characters`, or `"ab" + 79 × "c"`.
+    /// Formats the string for an example: `"ab"`, `a string of 81 characters`, or `"ab" + 79 ×
+    /// "c"`.
     pub fn show(&self, domain: Domain) -> String {
         if let [run] = &self.runs[..]
             && run.count > MAX_REPEATED
@@ -82,7 +81,7 @@ impl Witness {
         pieces.map(|piece| self.show_piece(piece)).join(" + ")
     }
 
-    /// Writes one long run, or several short ones.
+    /// Formats one long run or a sequence of short runs.
     fn show_piece(&self, runs: &[LetterRun]) -> String {
         match runs {
             [run] if run.count > MAX_REPEATED => {

@@ -1,4 +1,4 @@
-//! Compares the rules of messages and oneofs, which are about several fields at once.
+//! Compares message-level and oneof rules, which span several fields.
 
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -15,7 +15,7 @@ use crate::lang::protobuf::validation::{Proof, Strictness};
 use crate::model::{OldNew, to_u32};
 
 impl<'p> Validator<'p> {
-    /// Compares the options of a message itself, including what they mean for its fields.
+    /// Compares a message's own options, including their effect on its fields.
     pub fn message(&mut self, messages: OldNew<MessageId>) -> Strictness {
         let old = self.versions.old.message(messages.old);
         let new = self.versions.new.message(messages.new);
@@ -35,8 +35,8 @@ impl<'p> Validator<'p> {
         strictness
     }
 
-    /// Whether a oneof of the new message is required, although old messages may have none of its
-    /// fields. The oneof itself may be new.
+    /// Checks whether the new message requires a oneof that valid old messages could leave unset.
+    /// The oneof itself may be new.
     pub fn oneof(&mut self, messages: OldNew<MessageId>, new_oneof: u32) -> Strictness {
         let new = self.versions.new.message(messages.new);
         let Some(oneof) = new.declaration.oneofs.get(new_oneof as usize) else {
@@ -54,7 +54,7 @@ impl<'p> Validator<'p> {
         let Some(option) = group.required_by else {
             return Strictness::NotTighter;
         };
-        let example = format!("a message without a field of `{}`", oneof.name);
+        let example = format!("a message without any field of `{}`", oneof.name);
         let inclusion = self.compare_required(messages, group, example);
         Strictness::of(
             inclusion.unwrap_or(Inclusion::Unknown),
@@ -63,7 +63,7 @@ impl<'p> Validator<'p> {
         )
     }
 
-    /// Compares all members of a message whose `option` no longer turns validation off.
+    /// Compares all members of a message whose validation is no longer disabled by `option`.
     fn compare_enabled(&mut self, messages: OldNew<MessageId>, option: &'static str) -> Strictness {
         let new = &self.versions.new.pool[messages.new];
         let mut strictness = Strictness::NotTighter;
@@ -83,7 +83,7 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Compares the fields that have left their choice, and are now validated even if not set.
+    /// Compares the fields that were removed from a choice and are now validated even when unset.
     fn compare_former_choices(&mut self, messages: OldNew<MessageId>) -> Strictness {
         let old = self.versions.old.message(messages.old);
         let new = self.versions.new.message(messages.new);
@@ -114,7 +114,7 @@ impl<'p> Validator<'p> {
         compared.unwrap_or(Strictness::Undecided)
     }
 
-    /// Compares a `oneof` rule of the new message with all that the old message demands.
+    /// Compares a new `oneof` rule with all constraints on the old message.
     fn compare_choice(&mut self, messages: OldNew<MessageId>, choice: &FieldGroup) -> Strictness {
         let names = self.versions.new.message(messages.new).names(choice);
         let rule = format!("oneof = [{names}]");
@@ -134,7 +134,7 @@ impl<'p> Validator<'p> {
         strictness
     }
 
-    /// Whether old messages have at most one of the fields of a new group.
+    /// Whether the fields in a new group were already mutually exclusive.
     fn compare_exclusive(
         &mut self,
         old_message: MessageId,
@@ -177,8 +177,8 @@ impl<'p> Validator<'p> {
         Ok(self.old_values(&rules).can_be_populated())
     }
 
-    /// Whether all valid old messages have at least one of the fields of a new group. If some have
-    /// none, the result has the `example`, which describes such a message.
+    /// Whether every valid old message sets at least one field in a new group. `example` describes
+    /// the counterexample to return otherwise.
     fn compare_required(
         &mut self,
         messages: OldNew<MessageId>,
@@ -206,14 +206,14 @@ impl<'p> Validator<'p> {
 
         Ok(match may_all_be_unset {
             Answer::Yes => Inclusion::Fails(example),
-            // A field that was set to zero no longer counts as set if it has lost its presence.
+            // Once a field loses presence, an explicit zero no longer counts as set.
             Answer::No if !loses_presence => Inclusion::Holds,
             _ => Inclusion::Unknown,
         })
     }
 }
 
-/// Returns the option that turned a library off for the old message, if it is on for the new one.
+/// If a library was re-enabled for this message, returns the option that used to disable it.
 fn dropped_off_switch(old: &MessageRules<'_>, new: &MessageRules<'_>) -> Option<&'static str> {
     let mut enabled = Family::VARIANTS
         .iter()
@@ -221,7 +221,7 @@ fn dropped_off_switch(old: &MessageRules<'_>, new: &MessageRules<'_>) -> Option<
     enabled.find_map(|family| old.disabled_by(*family))
 }
 
-/// Whether the oneofs and choices of the `old` message let it lack all fields of a new `group`.
+/// Whether the `old` message's oneofs and choices allow every field in `group` to be unset.
 fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
     let mut shared_counts: HashMap<usize, usize> = HashMap::default();
     for &number in &group.numbers {
@@ -232,7 +232,7 @@ fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
 
     let mut answer = Answer::Yes;
     for (index, shared_count) in shared_counts {
-        // If a required group has further fields, a message can have one of those instead.
+        // A required group with additional fields can be satisfied by one of those instead.
         let old_group = &old.groups()[index];
         if old_group.required_by.is_some() && shared_count == old_group.numbers.len() {
             return Answer::No;
@@ -244,7 +244,8 @@ fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
     answer
 }
 
-/// Whether the old message has a oneof with the same options as a new one, and no further fields.
+/// Whether the old message has a corresponding oneof with the same options and no additional
+/// fields.
 fn has_same_oneof(old: &Message, oneof: &Oneof, group: &FieldGroup) -> bool {
     let mut members = group.numbers.iter().filter_map(|number| old.field(*number));
     let Some(former) = members.find_map(|field| old.oneofs.get(field.oneof? as usize)) else {

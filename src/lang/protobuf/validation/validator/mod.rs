@@ -1,5 +1,5 @@
-//! The questions that can be asked about two versions of a schema. Those about fields are here, and
-//! those about messages and oneofs in `messages`.
+//! Entry points for comparing validation between two schema versions. Fields are handled here, and
+//! messages and oneofs in `messages`.
 
 mod messages;
 
@@ -16,7 +16,7 @@ use super::{Proof, Strictness, has_rules};
 use crate::lang::protobuf::schema::{ElementId, Field, Message, MessageId, Pool, Target};
 use crate::model::OldNew;
 
-/// How many bytes of an option are one step of work to read.
+/// The number of option bytes that cost one step to parse.
 const OPTION_BYTES_PER_STEP: usize = 4;
 
 /// Compares the validation of two versions of a schema.
@@ -25,7 +25,7 @@ pub struct Validator<'p> {
     budget: Budget,
 }
 
-/// One version of a schema, with the rules of the messages that were asked about.
+/// One schema version, with a cache of parsed message rules.
 struct ValidatedSchema<'p> {
     pool: &'p Pool,
     messages: HashMap<MessageId, Rc<MessageRules<'p>>>,
@@ -45,7 +45,7 @@ impl<'p> ValidatedSchema<'p> {
         Rc::clone(self.messages.entry(id).or_insert_with(read))
     }
 
-    /// Returns a field, or `None` if the id is that of something else.
+    /// Looks up a field. Returns `None` if `id` does not refer to a field.
     fn field(&mut self, id: ElementId) -> Option<ValidatedField<'p>> {
         let ElementId::Field(message, ..) = id else {
             return None;
@@ -63,9 +63,10 @@ impl<'p> ValidatedSchema<'p> {
 }
 
 impl ValidatedField<'_> {
-    /// Reads the rules in the options of the field.
+    /// Parses the rules in the field's options.
     fn rules(&self, budget: &mut Budget) -> Result<FieldRules, Undecidable> {
-        // A field can be read many times, and many fields can use one large enum.
+        // Charge for parsing, since a field can be parsed repeatedly and many fields can share a
+        // large enum.
         let option_size = self.field.options().as_written().map_or(0, <[u8]>::len);
         budget.spend(1 + option_size / OPTION_BYTES_PER_STEP)?;
         if let Target::Enum(id) = self.pool.used_type(self.field) {
@@ -74,8 +75,8 @@ impl ValidatedField<'_> {
         Ok(FieldRules::read(self.pool, &self.message, self.field))
     }
 
-    /// Returns all that limits the values of the field in valid messages: the rules in its options,
-    /// and those that follow from its label, its message and its enum.
+    /// Returns all constraints on the field: its explicit rules, plus those implied by its label,
+    /// message and enum.
     fn all_limits(&self, budget: &mut Budget) -> Result<FieldRules, Undecidable> {
         let mut rules = self.rules(budget)?;
         let no_exemption = Exemption::default();
@@ -93,7 +94,7 @@ impl ValidatedField<'_> {
             whole.constraints.push(rule);
         }
 
-        // A field with a closed enum can only have the numbers of its values.
+        // A closed enum field can only hold declared values.
         for value in rules.parts.iter_mut().chain([&mut rules.whole]) {
             let target = value.value_type.target;
             if matches!(target, Target::Enum(id) if self.pool[id].closed)
@@ -111,7 +112,7 @@ impl ValidatedField<'_> {
 }
 
 impl<'p> Validator<'p> {
-    /// Prepares to compare two versions. Nothing is read until it is asked about.
+    /// Creates a validator. Options are parsed lazily.
     pub fn new(pools: OldNew<&'p Pool>) -> Self {
         Self {
             versions: pools.map(|pool| ValidatedSchema {
@@ -124,8 +125,8 @@ impl<'p> Validator<'p> {
 
     /// Compares two versions of a field.
     ///
-    /// Its options need not have changed. The same rules can reject more if its enum has lost
-    /// values, if it has lost its presence, or if the rules of its message are different.
+    /// Even unchanged options can become stricter if the field's enum lost values, the field lost
+    /// presence, or the message-level rules changed.
     pub fn field(&mut self, fields: OldNew<ElementId>) -> Strictness {
         let fields = OldNew {
             old: self.versions.old.field(fields.old),
@@ -141,7 +142,7 @@ impl<'p> Validator<'p> {
         compared.unwrap_or(Strictness::Undecided)
     }
 
-    /// Whether the rules of a field that `old_message` lacks reject old messages.
+    /// Checks whether the rules on an added field reject instances of `old_message`.
     pub fn added_field(&mut self, old_message: MessageId, field: ElementId) -> Strictness {
         let Some(field) = self.versions.new.field(field) else {
             return Strictness::NotTighter;
@@ -156,10 +157,10 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Whether the *old* rules reject a message without a field that the new version lacks. Such
-    /// messages reach old servers from new clients.
+    /// Checks whether the *old* rules reject a message without a removed field, as sent by new
+    /// clients to old servers.
     ///
-    /// A proof has the rules that reject it as its old ones, and no new ones.
+    /// The proof lists the rejecting rules as old rules, and has no new rules.
     pub fn removed_field(&mut self, field: ElementId) -> Strictness {
         let Some(old) = self.versions.old.field(field) else {
             return Strictness::NotTighter;
@@ -181,7 +182,7 @@ impl<'p> Validator<'p> {
         strictness
     }
 
-    /// Whether the options of a field reject a message without it.
+    /// Checks whether a field's options reject a message that omits the field.
     fn without_field(&mut self, field: &ValidatedField<'p>) -> Strictness {
         if !has_rules(field.field.options()) {
             return Strictness::NotTighter;
@@ -226,8 +227,8 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Compares the field `name`, whose messages were not validated under its `old` rules, but are
-    /// now. `inner` is the type of these messages in the new version.
+    /// Compares field `name`, whose nested messages were skipped by the `old` rules but are now
+    /// validated. `inner` is their type in the new version.
     fn compare_no_longer_skipped(
         &mut self,
         old: &FieldRules,
@@ -245,8 +246,8 @@ impl<'p> Validator<'p> {
         Ok(Inclusion::Holds)
     }
 
-    /// Returns an example of any value that a field of the new message `inner` rejects. The example
-    /// names that field as part of the field `outer_name`.
+    /// Returns an example of a value rejected by any field of the new message `inner`. The example
+    /// qualifies the field name with `outer_name`.
     fn rejected_value_inside(
         &mut self,
         inner: MessageId,
@@ -296,7 +297,7 @@ fn may_reach_rules(
     Ok(false)
 }
 
-/// Whether a message, or any of its fields or oneofs, has an option about validation.
+/// Whether a message or any of its fields or oneofs has a validation option.
 fn has_any_rules(message: &Message) -> bool {
     has_rules(&message.options)
         || message
