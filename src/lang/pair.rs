@@ -11,6 +11,7 @@ use crate::model::{
 /// Changes that restrict the upgrade order, even if they pass the check or their rules are
 /// disabled.
 #[derive(Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Rollout {
     /// Whether a declaration was removed. Old programs may rely on it, so no order is safe.
     pub has_removals: bool,

@@ -262,7 +262,7 @@ impl<'a> Suppressor<'a> {
                 && has_only_properties(group, &allow_entry.properties)
                 && (allow_entry.paths.is_empty()
                     || self.has_only_paths(
-                        &self.files_to_match(allow_entry, group, suppression_key),
+                        &Self::files_to_match(allow_entry, group, suppression_key),
                         paths,
                     ))
         })?;
@@ -271,7 +271,6 @@ impl<'a> Suppressor<'a> {
 
     /// Returns the files that the entry's `path` patterns must match.
     fn files_to_match(
-        &self,
         allow_entry: &AllowEntry,
         group: &ViolationGroup<'_>,
         suppression_key: &SuppressionKey,

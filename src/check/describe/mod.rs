@@ -178,7 +178,7 @@ impl<'a> Describer<'a> {
         let mut description = shown.violation.node.describe(shown.violation);
         match remedy {
             Remedy::FromRule { alternative } => {
-                description.help = self.help(group, &description.help);
+                description = self.adapt_help(group, description);
                 description.alternatives.extend(alternative);
                 description
                     .alternatives
@@ -198,7 +198,7 @@ impl<'a> Describer<'a> {
 
     /// Returns the help text. The rule's own help explains how to fix the proposed version, which
     /// is no use if an existing version is at fault or the branch is merely out of date.
-    fn help(&self, group: &ViolationGroup<'_>, help_of_rule: &str) -> String {
+    fn adapt_help(&self, group: &ViolationGroup<'_>, description: Description) -> Description {
         let affects_latest = group
             .shown_violations()
             .any(|leveled| leveled.pair.existing.is_none() || leveled.pair.is_latest());
@@ -215,7 +215,11 @@ impl<'a> Describer<'a> {
             } else {
                 "only older versions are affected: use a strategy without `_TRANSITIVE`"
             };
-            return help.to_owned();
+            return Description {
+                help: help.to_owned(),
+                alternatives: Vec::new(),
+                ..description
+            };
         }
 
         let main = group.main();
@@ -230,15 +234,19 @@ impl<'a> Describer<'a> {
             })
         {
             let other = self.context.version(existing).name();
-            return format!(
-                "if {other} added this after your branch diverged, merge or rebase; otherwise, \
-                 {help_of_rule}"
+            let help = format!(
+                "if {other} added this after your branch diverged, merge or rebase; otherwise, {}",
+                description.help
             );
+            return Description {
+                help,
+                ..description
+            };
         }
 
         // File-level violations already have version-specific help.
         if affects_latest || main.violation.node.element().is_file_level {
-            return help_of_rule.to_owned();
+            return description;
         }
 
         // Only older versions are affected, so reverting the change may break the latest version.
@@ -249,7 +257,9 @@ impl<'a> Describer<'a> {
         } else {
             "accept it"
         };
-        format!("{help_of_rule}; if {latest} already has this change, {way_out} instead")
+        description.or(format!(
+            "if {latest} already has this change, {way_out} instead"
+        ))
     }
 
     /// Describes where and how a violation affects one existing version.

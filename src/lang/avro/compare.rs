@@ -104,7 +104,10 @@ impl<'a> AvroReadingViolations<'a> {
             .any(|violation| violation.node.is_rejected_by_avro())
             && let Some(old) = &self.matching.apply_renames()
         {
-            let reported: HashSet<_> = found.iter().map(|it| it.element.clone()).collect();
+            let reported: HashSet<_> = found
+                .iter()
+                .map(|violation| violation.element.clone())
+                .collect();
             let mut reading = self.read(OldNew { old, ..schemas }, direction);
             reading
                 .problems

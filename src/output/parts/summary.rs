@@ -288,7 +288,7 @@ fn count_problems<'a>(
     [
         (breaks, "breaking change"),
         (undecided, "undecided finding"),
-        (rejected, "refusal"),
+        (rejected, "rejection"),
         (errors, "error"),
     ]
 }
@@ -377,7 +377,7 @@ pub fn describe_summary(summary: Summary) -> &'static str {
     match summary {
         Summary::BrokerRejects => "the broker still rejects it",
         Summary::RegistryRejects => "the registry still rejects it",
-        Summary::ConsumerRejected => "only for producers: consumers are refused",
+        Summary::ConsumerRejected => "only for producers: consumers are rejected",
         Summary::RegistryAcceptsAll => "the registry accepts everything: set `--strategy`",
         Summary::NothingCompared => "nothing was compared",
         Summary::Unchanged => "no schema changes",

@@ -7,13 +7,15 @@ existing: history/v2.proto:5:3
 lost: {&quot;id&quot;: 500} written in v2.proto reads as {} here
 lost: {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
 also affects: v1.proto
-help: keep `id`, and add a new field, for example `string id_text = 7;`</failure>
+help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
     </testcase>
     <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="files" file="order, next.proto">
-      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
+      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` must now be valid UTF-8">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
-help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it</failure>
+help: check that all stored text is valid UTF-8, then accept the change
+help: or turn off UTF-8 validation (editions only)
+help: or if v2.proto already has this change, accept it instead</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
       <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
@@ -22,7 +24,7 @@ help: make sure that all stored text is valid UTF-8, and accept the change; or t
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
-help: keep existing fields outside the oneof, and add new ones to it</failure>
+help: keep existing fields outside the oneof and add only new fields to it</failure>
     </testcase>
     <system-out>files: 3 breaking changes, 1 accepted break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
 
@@ -33,7 +35,8 @@ help: add `reserved 6; reserved &quot;old&quot;;`
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3
 impact: a zero or empty value written in v2.proto is not set here
-help: keep `invoice` as it was, and add a new field; or make sure that readers treat a missing `invoice` like zero, and accept the change</system-out>
+help: keep `invoice` unchanged and add a new field
+help: or accept the change if readers treat a missing `invoice` as zero</system-out>
   </testsuite>
   <testsuite name="topic: shop.Order" tests="5" failures="4" errors="1" skipped="0">
     <testcase name="UNSUPPORTED_FEATURE: shop.Order" classname="topic: shop.Order" file="order, next.proto">
@@ -49,14 +52,16 @@ lost: {&quot;id&quot;: 500} written in v2.proto reads as {} here
 lost: {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
 also affects: v1.proto
 path: shop.Order.id, field 1
-help: keep `id`, and add a new field, for example `string id_text = 7;`</failure>
+help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
     </testcase>
     <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="topic: shop.Order" file="order, next.proto">
-      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
+      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` must now be valid UTF-8">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: make sure that all stored text is valid UTF-8, and accept the change; or turn validation off (possible in editions); but if v2.proto already has this change, use a strategy without `_TRANSITIVE` instead of undoing it</failure>
+help: check that all stored text is valid UTF-8, then accept the change
+help: or turn off UTF-8 validation (editions only)
+help: or if v2.proto already has this change, use a strategy without `_TRANSITIVE` instead</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string
@@ -64,21 +69,22 @@ existing: history/v2.proto:7:3
 refused: {&quot;note&quot;: &quot;/w==&quot;} written in v2.proto cannot be parsed here
 also affects: v1.proto
 path: shop.Order.note, field 3
-help: keep `note`, and add a new field, for example `string note_text = 8;`</failure>
+help: keep `note` and add a new field, for example `string note_text = 8;`</failure>
     </testcase>
     <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="topic: shop.Order" file="order, next.proto">
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 path: shop.Order.payment, field 5
-help: keep existing fields outside the oneof, and add new ones to it</failure>
+help: keep existing fields outside the oneof and add only new fields to it</failure>
     </testcase>
     <system-out>topic, shop.Order: 4 breaking changes, 1 undecided finding and 2 warnings against 2 versions (FULL_TRANSITIVE, pulsar profile); 1 fixable with `--fix`
 
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3
 impact: a zero or empty value written in v2.proto is not set here
-help: keep `invoice` as it was, and add a new field; or make sure that readers treat a missing `invoice` like zero, and accept the change
+help: keep `invoice` unchanged and add a new field
+help: or accept the change if readers treat a missing `invoice` as zero
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3

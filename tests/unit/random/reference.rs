@@ -8,7 +8,7 @@ use crate::tests::random::file::{ROOT, random_file};
 use crate::tests::random::relative::spread;
 use crate::tests::random::repeat;
 use crate::tests::reference::compare::{both, compare};
-use crate::tests::reference::decisions::{AcceptFile, Stored, decide};
+use crate::tests::reference::decisions::{Decision, Stored, decide};
 use crate::tests::reference::{Reading, side};
 use crate::tests::schemas::{envelope, schema, strategy, subject};
 use crate::{Level, check};
@@ -137,7 +137,7 @@ fn on_the_order_of_decisions() {
                 version.zip(occurrence.direction.map(|it| it.to_string())),
             )
         });
-        let wanted = decisions.first().map(|AcceptFile { of, finding }| {
+        let wanted = decisions.first().map(|Decision { of, finding }| {
             (
                 finding.rule,
                 of.map(|(at, direction)| (format!("v{at}"), direction.to_owned())),

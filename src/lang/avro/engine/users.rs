@@ -12,11 +12,13 @@ use crate::model::{UsedBy, UserKind};
 /// The maximum number of references to follow, across all findings.
 const MAX_STEPS: usize = 10_000_000;
 
+type UsersByType = HashMap<String, Vec<Arc<str>>>;
+
 /// Reverse dependencies of every type in one version, keyed by full name.
 pub(super) struct TypeUsers {
     index: Arc<AvroIndex>,
     /// Built lazily from the outlines.
-    direct: OnceLock<HashMap<String, Vec<Arc<str>>>>,
+    direct: OnceLock<UsersByType>,
     steps: AtomicUsize,
 }
 
@@ -69,7 +71,7 @@ impl TypeUsers {
     }
 }
 
-fn direct_users(index: &AvroIndex) -> HashMap<String, Vec<Arc<str>>> {
+fn direct_users(index: &AvroIndex) -> UsersByType {
     let mut users: HashMap<_, Vec<_>> = HashMap::default();
     for entry in index.files.values() {
         for (name, shape) in &entry.text.outline().types {

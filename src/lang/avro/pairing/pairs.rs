@@ -98,11 +98,11 @@ impl<'a> AvroPairing<'a> {
 
     /// Pairs types that kept their simple name and followed other types to a new namespace.
     fn pair_in_renamed_namespaces(&mut self) {
-        let moved = self
+        let namespaces = self
             .pairs
             .iter()
             .map(|pair| pair.map(VersionedType::namespace));
-        let moves: HashSet<_> = moved.filter(|names| names.old != names.new).collect();
+        let moves: HashSet<_> = namespaces.filter(|names| names.old != names.new).collect();
         for group in self.groups(|avro_type| top_level(avro_type)?.simple_name()) {
             for pair in ranked_pairs(&group) {
                 if moves.contains(&pair.map(VersionedType::namespace)) {

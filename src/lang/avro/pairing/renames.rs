@@ -34,9 +34,12 @@ type TypeRef<'a> = &'a VersionedType<'a>;
 
 /// Returns the full names that are unique to each version.
 pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
-    let names: OldNew<HashSet<_>> = types
-        .as_ref()
-        .map(|types| types.iter().filter_map(|it| it.name).collect());
+    let names: OldNew<HashSet<_>> = types.as_ref().map(|types| {
+        types
+            .iter()
+            .filter_map(|avro_type| avro_type.name)
+            .collect()
+    });
     OldNew {
         old: &names.old - &names.new,
         new: &names.new - &names.old,
@@ -55,7 +58,7 @@ pub fn keeps_most_fields(fields: OldNew<&[FieldKey]>) -> bool {
     if kept == 2 {
         is_distinctive && fields.new.len() <= 3
     } else {
-        is_distinctive || fields.old == fields.new
+        is_distinctive || 2 * kept > fields.new.len()
     }
 }
 
@@ -85,7 +88,7 @@ pub(super) fn find<'a>(
             types
                 .iter()
                 .copied()
-                .filter(move |it| !it.is_nested && is_among(it, names))
+                .filter(move |avro_type| !avro_type.is_nested && is_among(avro_type, names))
         });
     let mut search = RenameSearch {
         added: candidates.new.collect(),
@@ -155,7 +158,7 @@ impl<'a> RenameSearch<'a> {
         if !keeps_most_fields(fields) {
             return false;
         }
-        let is_test = pair.map(|it| it.to_source_file().is_test_or_third_party());
+        let is_test = pair.map(|avro_type| avro_type.to_source_file().is_test_or_third_party());
         let shared: Vec<_> = shared_fields(fields).collect();
         is_test.old == is_test.new && (shared == fields.old || !self.is_boilerplate(&shared))
     }

@@ -8,19 +8,19 @@ use crate::model::Description;
 
 #[derive(Clone, Debug)]
 pub(super) enum RenameHelp {
-    RestoreName(String),
-    RestoreNameOrAddAlias(String),
-    RestoreNameAndType { name: String, old_type: String },
+    Restore(String),
+    RestoreOrAddAlias(String),
+    RevertNameAndType { name: String, old_type: String },
 }
 
 impl RenameHelp {
     pub(super) fn new(rename: &AvroFieldRename, encoding: AvroEncoding) -> Self {
         let name = rename.names.old.clone();
         match rename.old_type.clone() {
-            Some(old_type) => Self::RestoreNameAndType { name, old_type },
+            Some(old_type) => Self::RevertNameAndType { name, old_type },
             // JSON readers ignore aliases.
-            None if rename.has_alias() || encoding == AvroEncoding::Json => Self::RestoreName(name),
-            None => Self::RestoreNameOrAddAlias(name),
+            None if rename.has_alias() || encoding == AvroEncoding::Json => Self::Restore(name),
+            None => Self::RestoreOrAddAlias(name),
         }
     }
 
@@ -28,15 +28,15 @@ impl RenameHelp {
     pub(super) fn apply(&self, mut description: Description) -> Description {
         description.alternatives.clear();
         description.help = match self {
-            Self::RestoreName(name) | Self::RestoreNameOrAddAlias(name) => {
+            Self::Restore(name) | Self::RestoreOrAddAlias(name) => {
                 format!("restore the name `{name}`")
             }
-            Self::RestoreNameAndType { name, old_type } => {
+            Self::RevertNameAndType { name, old_type } => {
                 format!("restore the name `{name}` and the type {old_type}")
             }
         };
         match self {
-Self::RestoreNameOrAddAlias(name) => description.or(format!("add `[\"{name}\"]` as the field's `aliases`, upgrade all readers first, and use `--strategy BACKWARD`")),
+Self::RestoreOrAddAlias(name) => description.or(format!("add `\"{name}\"` to the field's `aliases`, upgrade all readers first, and use `--strategy BACKWARD`")),
 _ => description,
 }
     }

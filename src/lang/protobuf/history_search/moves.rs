@@ -65,7 +65,11 @@ pub(super) fn find(
             found.insert(place, counterpart);
         }
     }
-    if chosen.is_truncated && missing.iter().any(|it| !found.contains_key(&it.place)) {
+    if chosen.is_truncated
+        && missing
+            .iter()
+            .any(|wanted| !found.contains_key(&wanted.place))
+    {
         archive.note_limit();
     }
     let pool = Arc::clone(searched_files.pool());

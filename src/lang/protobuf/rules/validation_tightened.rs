@@ -208,7 +208,7 @@ fn same_rules_violation(pools: OldNew<&Pool>, node: NodePair, proof: Proof) -> P
     let example = wording::shorten_value(proof.example.clone());
     let values = OldNew {
         old: format!("accepts {example}"),
-        new: format!("refuses {example}"),
+        new: format!("rejects {example}"),
     };
     let change = Change::new(Property::option(proof.option), values);
 

@@ -27,7 +27,7 @@ pub fn violation_at_path(
     }
 
     // We don't know which property was rejected, so use the reason's name instead.
-    let property = Property::option(reason.name.as_deref().unwrap_or("refusal"));
+    let property = Property::option(reason.name.as_deref().unwrap_or("rejection"));
     let sides = pools.zip(node.declarations);
     let values = sides.map(|(pool, declaration)| Some(summary(pool, declaration?)));
     let changes = vec![Change::optional(property, values)];

@@ -32,6 +32,7 @@ pub(super) enum ConfluentReason {
 
 impl ConfluentReason {
     /// Describes the rejection of `change` to `element`.
+    #[expect(clippy::too_many_lines, reason = "a table with one arm per reason")]
     pub(super) fn describe(
         self,
         element: &str,

@@ -61,7 +61,7 @@ pub(super) fn find_reused_names(
         && let Origin::Commit { revision, .. } = &options.versions[job.indices.old].origin
     {
         let repository = Repositories::new(&options.environment).open(directory);
-        match repository.and_then(|it| git::search(it, revision, records, &mut reused)) {
+        match repository.and_then(|opened| git::search(opened, revision, records, &mut reused)) {
             Ok(incomplete) => diagnostics.extend(incomplete),
             Err(error) => diagnostics.push(error),
         }

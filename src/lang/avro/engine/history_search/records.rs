@@ -126,11 +126,11 @@ impl<'a> EarlierSchema<'a> {
             .types
             .iter()
             .enumerate()
-            .filter(|(_, it)| !it.is_unresolved());
+            .filter(|(_, avro_type)| !avro_type.is_unresolved());
         Self {
             schema,
             by_name: defined
-                .filter_map(|(id, it)| Some((it.full_name()?, id)))
+                .filter_map(|(id, avro_type)| Some((avro_type.full_name()?, id)))
                 .collect(),
             when,
         }
