@@ -1,7 +1,7 @@
-//! Reports the parts of a history that were not compared.
+//! Reports the files and versions that were not compared.
 //!
-//! A check must not pass because it skipped something. Each skipped part becomes an error if the
-//! user can fix it, and a finding otherwise. A note is enough if it cannot hide a break.
+//! A check must not pass because it skipped an input. Each skipped input becomes an error if the
+//! user can fix it, and a finding otherwise. A note is enough if skipping it cannot hide a break.
 
 use std::sync::Arc;
 
@@ -58,7 +58,8 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
 pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnostics {
     let mut diagnostics = of_history(context, request.compared().start);
     match context.history.baseline() {
-        // A registry operation is meaningful even for the first version.
+        // A missing baseline is an error, unless a broker operation is emulated: that is meaningful
+        // even for the first version.
         Baseline::Missing if request.broker.operation.is_none() && !diagnostics.has_errors() => {
             let error = error(
                 context,
@@ -167,7 +168,8 @@ pub fn enforce_denied_rules(
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
-        // Fetching cannot lift the limit, so an error would block every later addition to the type.
+        // Fetching more history does not lift the search limit, so an error here would block every
+        // later addition to the type.
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }
@@ -276,7 +278,8 @@ fn counts_without_existing(
         return false;
     }
     match &violation.node.existing {
-        // This version was omitted from the history, so it cannot be the latest.
+        // The violation's version was omitted from the history, so it is not the latest. It only
+        // matters to audits and transitive strategies.
         Some(version) if version != context.version(request.proposed) => {
             context.options.mode == Mode::Audit || request.strategy.is_transitive()
         }

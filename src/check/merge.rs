@@ -53,9 +53,9 @@ pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<
 /// Violations with the same key belong to one finding.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct GroupKey<'a> {
-    /// Two languages may declare the same name.
+    /// The schema language, since Protobuf and Avro files can declare the same name.
     pub language: Option<Language>,
-    /// The part of a `KEY_VALUE` schema.
+    /// Whether the violation is in the key or the value of a `KEY_VALUE` schema.
     pub component: Option<Component>,
     pub dedup_key: &'a DedupKey,
     /// `None` if the violations are grouped regardless of element.
@@ -179,8 +179,9 @@ impl<'a> ViolationGroup<'a> {
         self.violations().any(|leveled| leveled.blocks_deployment)
     }
 
-    /// Returns the class that all errors and warnings share. A registry's rejection has none, so
-    /// that allowing a class never changes the registry's verdict.
+    /// Returns the change class shared by all of the group's errors and warnings, if any. Registry
+    /// rejections have no class, so an `[[allow]]` entry for a class never overrides the registry's
+    /// verdict.
     pub fn change_class(&self) -> Option<ChangeClass> {
         if self
             .violations()

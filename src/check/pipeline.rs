@@ -313,7 +313,8 @@ fn findings(
     if let Some(worst) = omitted.first() {
         let message = format!("there are {} more findings", omitted.len());
         if worst.level() == Level::Error {
-            // The check must fail even if all listed findings are accepted.
+            // An error was omitted from the report, so the check must fail even if all listed
+            // findings are accepted.
             diagnostics.push(
                 coverage::error(context, ErrorKind::TooLarge, &message)
                     .help("check one directory at a time"),

@@ -17,7 +17,8 @@ use crate::model::{ChangeKind, DedupKey, Level, Origin, Profile};
 use crate::source::{self, Source};
 use crate::vfs::{GitPath, Repositories, Revision};
 
-/// Limits the cost: each file is loaded two more times, with its imports.
+/// The maximum number of files to compare with the release. Each is loaded two more times, along
+/// with its imports.
 const MAX_FILES: usize = 10;
 
 /// The differences between the latest release and some proposed files.
@@ -78,10 +79,11 @@ impl LatestRelease {
 }
 
 impl Differences {
-    /// Returns `None` unless both versions could be compared.
+    /// Finds the declarations that differ between the release and the proposed file. Returns `None`
+    /// if the two could not be compared.
     fn find(subject: &Subject) -> Option<Self> {
         let loaded = source::load(&subject.inputs, subject.load_options());
-        // Unlike a check, an audit does not search the git history.
+        // Use audit mode to avoid the git history search that a check performs.
         let context = CheckContext::new(
             subject,
             &loaded,

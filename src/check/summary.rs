@@ -19,7 +19,8 @@ pub fn for_check(
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    // The settings can make a check pass, but cannot change the server's response.
+    // The settings can make a check pass even though the broker or registry rejects the schema, so
+    // report rejections first.
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
@@ -61,7 +62,7 @@ fn for_clean_check(
     if operation == Operation::Consume {
         return None;
     }
-    // The missing data may contain a break.
+    // An incomplete check may have missed a break, so it cannot promise an upgrade order.
     if diagnostics.is_incomplete() {
         return None;
     }
@@ -74,7 +75,7 @@ fn for_clean_check(
     Some(Summary::Order(order))
 }
 
-/// Returns the order that both the strategy and the changes allow, if there is one.
+/// Returns the upgrade order that both the strategy and the changes allow, if there is one.
 fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<UpgradeOrder> {
     if rollout.has_removals {
         return None;

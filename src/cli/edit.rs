@@ -54,7 +54,8 @@ fn fix_file(file: &Path, fixes: Vec<&Fix>) -> anyhow::Result<bool> {
     let path = first.location.file.path();
     let edited = apply(&first.original, fixes);
 
-    // Only Protobuf sources are fixed regardless of their extension.
+    // A file with an unknown extension must be Protobuf, the only language that gets fixes
+    // regardless of the extension.
     let language = Language::of(Path::new(path)).unwrap_or(Language::Protobuf);
     if let Some(objection) = language.error_after_fixes(Path::new(path), &first.original, &edited) {
         print_note(&format!(

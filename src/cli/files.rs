@@ -51,7 +51,7 @@ fn with_real_directory(path: &Path) -> Option<PathBuf> {
 
 /// Whether writing to `output` could overwrite an input.
 fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
-    // Most outputs do not exist yet.
+    // An output file that does not exist yet cannot be an input.
     let Ok(output) = dunce::canonicalize(output) else {
         return false;
     };

@@ -34,7 +34,7 @@ pub fn main() -> ExitCode {
     let verdict = match run_command(cli.command) {
         Ok(verdict) => verdict,
         Err(error) => {
-            // `:#` includes the causes.
+            // The `:#` format includes the error's chain of causes.
             let message = format!("{error:#}");
             print_details(&format!("error: {}\n", output::escape(&message)));
             Verdict::Invalid

@@ -44,7 +44,7 @@ pub struct InvalidFile {
     /// The index of the version containing the file.
     pub version: usize,
     pub name: String,
-    /// Never empty.
+    /// The errors in the file. Never empty.
     pub errors: Vec<InputError>,
     /// Whether the file is in a test or vendor directory and no production file depends on it.
     pub is_test_only: bool,
@@ -53,7 +53,7 @@ pub struct InvalidFile {
 /// Settings shared by all comparisons in a history.
 #[derive(Clone)]
 pub struct EngineOptions {
-    /// Oldest first.
+    /// The versions in the history, oldest first.
     pub versions: Vec<Arc<Version>>,
     pub levels: LevelPolicy,
     pub strategy: Strategy,

@@ -33,9 +33,9 @@ pub struct FileOptions {
 /// A single file that has been read.
 pub struct FileInput<'a> {
     pub version: &'a Arc<Version>,
-    /// The tree to import from.
+    /// The file tree in which imports are resolved.
     pub tree: &'a FileTree,
-    /// `None` for standard input.
+    /// The file's path, or `None` for standard input.
     pub path: Option<&'a Path>,
     pub bytes: Vec<u8>,
 }
@@ -44,9 +44,10 @@ pub struct FileInput<'a> {
 pub struct DirectoryInput<'a> {
     pub version: &'a Arc<Version>,
     pub tree: &'a FileTree,
-    /// With [`SearchScope::Repository`], this can also be a file or a nonexistent path.
+    /// The directory's path. With [`SearchScope::Repository`], this can also be a file or a
+    /// nonexistent path.
     pub path: &'a Path,
-    /// Sorted by name.
+    /// The files to load, sorted by name.
     pub files: Vec<&'a DirectoryFile>,
     pub scope: SearchScope,
     pub selection: Option<&'a LoadSelection>,

@@ -27,7 +27,7 @@ pub trait Node: Any + Send + Sync {
         None
     }
 
-    /// Returns `None` for a file-level violation.
+    /// Returns the declaration's schema language, or `None` for a file-level violation.
     fn language(&self) -> Option<Language> {
         None
     }
@@ -81,7 +81,8 @@ pub trait Fixable {
     /// Whether the same edit also fixes the violation at `other`.
     fn also_fixes(&self, other: &dyn Node) -> bool;
 
-    /// Whether the baseline may have added the member that the branch seems to remove.
+    /// Whether a member that appears to be removed may instead have been added to the baseline
+    /// after this branch diverged.
     fn may_be_from_other_branch(&self) -> bool;
 }
 

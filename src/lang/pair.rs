@@ -51,14 +51,15 @@ pub struct Pair {
     pub proposed: usize,
     /// The `KEY_VALUE` component that was compared, if any.
     pub component: Option<Component>,
-    /// `None` if the violations did not come from a comparison.
+    /// The strategy used for the comparison. `None` if the violations did not come from a
+    /// comparison.
     pub strategy: Option<Strategy>,
     /// Whether the schemas are identical, making a full comparison unnecessary.
     pub is_identical: bool,
     /// Whether some declarations could not be compared.
     pub is_incomplete: bool,
     pub diagnostics: Diagnostics,
-    /// The broker's work for each direction it completes.
+    /// The work units that the broker's checker spends in each direction that it finishes checking.
     pub work: Vec<(Direction, Work)>,
     /// The violations that apply under the strategy, in the broker's order.
     pub violations: Vec<AnyViolation>,
@@ -103,7 +104,8 @@ impl Pair {
         self.diagnostics.push(error);
     }
 
-    /// Returns the directions of the comparison. A rejection has none.
+    /// Returns the directions that were compared. Empty if the version was rejected without a
+    /// comparison.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.map_or(&[], Strategy::directions)
     }
@@ -137,8 +139,8 @@ impl Pair {
 
     /// Returns the compatibility verdict for `direction`, based only on the profile.
     pub fn cell(&self, levels: &LevelPolicy, direction: Direction) -> Cell {
-        // Pick the violation that best explains the verdict: prefer definite harm, then data over
-        // calls.
+        // Pick the violation that best explains the verdict. Prefer violations that are known to be
+        // harmful, and then violations about data over those about RPCs.
         let worst = self
             .incompatibilities(levels, direction)
             .min_by_key(|violation| {
@@ -197,7 +199,8 @@ impl Pair {
             .filter(move |violation| violation.counts_for(direction))
     }
 
-    /// Returns the broker's work in `direction`, if it ran to completion.
+    /// Returns the work units that the broker's checker spends in `direction`, if it ran to
+    /// completion.
     pub fn work_in(&self, direction: Direction) -> Option<Work> {
         let (_, work) = self.work.iter().find(|(known, _)| *known == direction)?;
         Some(*work)

@@ -7,7 +7,7 @@ use super::{Language, SchemaSet};
 use crate::model::{DeclaredNames, InputError, OldNew, Origin, Result};
 use crate::vfs::FileTreeId;
 
-/// The parts of a [`SchemaSet`] needed before comparison.
+/// Information about a [`SchemaSet`] that the pipeline needs before comparing it.
 pub trait SetContents {
     /// Returns the origins of all files that were read, including imports.
     fn file_origins(&self) -> Vec<&Origin>;

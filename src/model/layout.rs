@@ -65,7 +65,7 @@ fn last_parts(path: &Path) -> Vec<&OsStr> {
     path.iter().rev().take(MAX_COMPARED_PARTS).collect()
 }
 
-/// A schema file, as seen by the policy for test and vendor directories.
+/// A schema file's path and package, which determine whether it is test or third-party code.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(
     unnameable_types,

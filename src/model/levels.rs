@@ -35,7 +35,8 @@ impl LevelPolicy {
 
     /// Returns the level of a violation that applies to the checked directions.
     pub fn level_for<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
-        // An unfinished comparison is never lowered to a pass.
+        // No setting can lower the level of an incomplete comparison or a violation that blocks a
+        // deployment.
         if violation.is_undecided || self.blocks_deployment(violation, asked) {
             return Level::Error;
         }

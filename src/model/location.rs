@@ -129,7 +129,7 @@ impl Lines {
 
     /// Returns the position of `offset`, scanning from the nearest preceding checkpoint.
     fn position(&self, text: &[u8], offset: usize) -> Position {
-        // This is never zero, because the first checkpoint is at offset 0.
+        // The count is never zero, because the first checkpoint is at offset 0.
         let checkpoints_up_to_offset = self
             .checkpoints
             .partition_point(|checkpoint| checkpoint.offset <= offset);

@@ -145,9 +145,10 @@ impl Version {
         digit_runs.any(|digits| digits.parse() == Ok(number))
     }
 
-    /// Returns a phrase for use in a sentence: `on main`, `in v3.proto`.
+    /// Returns a phrase that refers to this version in a message, such as `on main` or `in
+    /// v3.proto`.
     ///
-    /// Returns `None` if the name includes directories, which would make the sentence too long.
+    /// Returns `None` if the name includes directories, which would make the message too long.
     pub fn place(&self) -> Option<String> {
         let name = self.name();
         match self.origin {

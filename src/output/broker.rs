@@ -28,7 +28,7 @@ pub(super) fn print_details(out: &mut Printer, report: ReportView<'_>) {
     text::print_findings(out, &unlogged);
     text::print_notes(out, report);
 
-    // The broker's lines do not name their topics.
+    // The broker's log lines do not name their topics, so add a summary if there are several.
     if report.results().len() > 1 {
         summary::print(out, report);
     }

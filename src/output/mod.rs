@@ -182,7 +182,8 @@ pub fn render_details(
     destination: Destination,
     style: Style,
 ) -> String {
-    // These formats include input errors, but the user only sees them if the output goes to stdout.
+    // The `short` and `github` formats include input errors, but the user only sees them if the
+    // output goes to stdout.
     let result_shows_errors =
         matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
 

@@ -39,7 +39,7 @@ pub(super) fn print_without_position(out: &mut Printer, entry: &Entry<'_>) {
         .put(": ")
         .put(entry.sentence());
 
-    // Include the help for errors, which unlike rules have no documentation page.
+    // Include the help text for input errors, because they have no rule page to look up.
     if let (None, Some(help)) = (entry.finding(), entry.help) {
         out.put("; ").put(help);
     }

@@ -159,11 +159,11 @@ fn has_open_error(findings: &[Finding]) -> bool {
     severities.any(|severity| severity == Severity::Error)
 }
 
-/// Whether `--fix` applies to any error. It only edits files on disk, not staged files.
+/// Whether an error has a fix but still needs accepting. `--fix` only edits files on disk.
 fn has_error_with_fix(subject: &SubjectResult) -> bool {
     let is_on_disk = matches!(subject.proposed.origin, Origin::Path(_));
     let mut errors = subject.findings.iter().filter(|finding| finding.fails());
-    is_on_disk && errors.any(|finding| finding.fix.is_some())
+    is_on_disk && errors.any(|finding| finding.fix.as_ref().is_some_and(|fix| !fix.is_complete))
 }
 
 /// Prints the input log and the result of each comparison.

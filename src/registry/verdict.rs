@@ -3,7 +3,7 @@
 use crate::lang::Pair;
 use crate::model::{Diagnostics, Rejection};
 
-/// Ordered from best to worst.
+/// Whether a registry accepts a proposed schema. Variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RegistryVerdict {
     Accepted,
@@ -38,7 +38,7 @@ impl RegistryVerdict {
     }
 }
 
-/// A verdict with its reasons.
+/// A registry's verdict, with the rejections and warnings behind it.
 pub struct Evaluation {
     pub verdict: RegistryVerdict,
     /// The rejections that are not already part of the comparisons.

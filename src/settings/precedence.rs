@@ -88,7 +88,7 @@ impl SubjectLayers<'_> {
         Ok(None)
     }
 
-    /// Returns each layer's request, in order of precedence.
+    /// Returns each settings layer's profile and broker emulation choice, in order of precedence.
     fn profile_requests(&self) -> [ProfileRequest; 3] {
         let mut command_line = ProfileRequest {
             profile: self.command_line.profile,

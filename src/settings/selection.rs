@@ -247,7 +247,8 @@ impl Selection {
             return Some(Selected::Part);
         }
 
-        // The whole subject is read from the working tree, so it cannot replace a path in a commit.
+        // A whole subject is read from the working tree, so an argument that names a path in a
+        // commit cannot select it.
         let is_in_work_tree = argument.path().is_some();
         if !is_in_work_tree {
             return None;
@@ -256,7 +257,8 @@ impl Selection {
             return Some(Selected::Whole);
         }
 
-        // A history such as `--against old/` corresponds to the argument, not to a nested subject.
+        // Select a subject inside the argument's directory only if the baselines are whole commits.
+        // A baseline such as `--against old/` mirrors the argument, not the nested subject.
         let mut paths = subject.proposed.iter().filter_map(Source::path);
         if Source::are_bare_revisions(&self.command_line.against)
             && paths.any(|path| is_within(path, &place))
@@ -277,7 +279,8 @@ impl Selection {
 
     /// Whether a file or directory in a subject can be checked without the rest.
     fn can_check_part_of(&self, subject: &Settings) -> bool {
-        // The user supplied a baseline for just this part.
+        // If `--against` is not a whole commit, it is the baseline for exactly this file or
+        // directory.
         let against = &self.command_line.against;
         if !Source::are_bare_revisions(against) {
             return true;
@@ -289,7 +292,7 @@ impl Selection {
             return false;
         }
 
-        // Only a history of whole commits has a version of each path.
+        // An arbitrary path can only be looked up in the baselines if they are whole commits.
         let has_commits_on_command_line = !against.is_empty();
         has_commits_on_command_line || Source::are_bare_revisions(&subject.against)
     }
@@ -302,8 +305,8 @@ impl Selection {
             return proposed.any(|proposed| is_same_source(proposed, source));
         }
 
-        // A history such as `--against old/` may need a proposed path. This subject has none, so
-        // treat the argument as a part of the subject.
+        // A baseline such as `--against old/` may need a proposed path to compare with. This
+        // subject has no `proposed`, so treat the argument as a path within the subject.
         if !self.command_line.against.is_empty() {
             return false;
         }

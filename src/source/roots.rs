@@ -58,7 +58,8 @@ impl RootOptions<'_> {
     pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
         let inputs = self.with_avro_roots(history);
 
-        // A single Avro schema needs no root, so any mention of Pulsar makes it a topic's schema.
+        // A single Avro schema is its own root, so any Pulsar option is enough to treat it as a
+        // topic's schema.
         let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
         if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
             let (schemas, errors): (Vec<_>, _) =
@@ -126,18 +127,13 @@ impl RootOptions<'_> {
         let has_registry = self.live.is_some()
             || self.broker.is_some()
             || inputs.iter().any(|input| input.stored().is_some());
-        let is_single = |input: &Input| {
-            input.schemas().is_some_and(|schemas| {
-                let has_many_types = schemas.directory.is_some()
-                    || schemas.avro().is_some_and(|set| set.files().is_some());
-                !input.is_empty() && !has_many_types
-            })
-        };
-        if self.name.is_some() || !(has_registry || inputs.iter().any(is_single)) {
+
+        if self.name.is_some() || !(has_registry || inputs.iter().any(is_single_schema)) {
             return Cow::Borrowed(inputs);
         }
 
-        // The unreadable version may have determined the type, so avoid a follow-on error.
+        // An unreadable version may be the one that identifies the root type. Leave the inputs
+        // unchanged to avoid a follow-on error.
         let latest_schema = inputs
             .iter()
             .rfind(|input| input.is_avro() && !input.is_avro_collection());
@@ -155,6 +151,14 @@ impl RootOptions<'_> {
         };
         inputs.iter().map(narrow).collect()
     }
+}
+
+fn is_single_schema(input: &Input) -> bool {
+    input.schemas().is_some_and(|schemas| {
+        let has_many_types =
+            schemas.directory.is_some() || schemas.avro().is_some_and(|set| set.files().is_some());
+        !input.is_empty() && !has_many_types
+    })
 }
 
 fn is_one_avro_schema(input: &Input) -> bool {
@@ -196,10 +200,10 @@ fn schemas(
 
 /// The root message to look for in each version.
 struct RootSearch<'a> {
-    /// If `None`, each version must have exactly one candidate root.
+    /// The name of the root. If `None`, each version must have exactly one candidate root.
     name: Option<String>,
-    /// The starting point for following renames. `None` if no version declares the requested root,
-    /// in which case the name is a typo and there must be no fallback.
+    /// The version from which to follow renames of the root. `None` if no version declares the
+    /// requested root, in which case its name is a typo and no other message may be substituted.
     start: Option<&'a Input>,
 }
 
@@ -259,7 +263,7 @@ fn implied_root(inputs: &[Input]) -> Option<String> {
     let latest_files = inputs.iter().rfind(|input| input.files().is_some())?;
 
     if has_avro_values(proposed) {
-        // Any message is enough to show that the schema types differ.
+        // The schema changes from Protobuf to Avro, and any root message is enough to report that.
         return latest_files.roots().into_iter().next();
     }
     if let Some(root) = only_root(proposed) {

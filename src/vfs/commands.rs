@@ -21,7 +21,7 @@ pub struct Reply {
     pub stderr: String,
 }
 
-/// Empty while the command runs.
+/// The cached result of a command. Empty while the command is running.
 type Slot = Arc<OnceLock<Result<Arc<Reply>>>>;
 
 /// A command's arguments, followed by its working directory.

@@ -55,8 +55,8 @@ pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Fails if a file is untracked and has no input extension. Repository contents must not be able to
-/// select arbitrary files, because findings reveal their names and values.
+/// Fails if a file is untracked and has no input extension. A pull request must not be able to make
+/// us read arbitrary files, because findings would reveal names and values from them.
 pub fn reject_secret(path: &Path, is_input: FileFilter) -> Result<()> {
     let Some(real) = disk::real(path)? else {
         return Ok(());

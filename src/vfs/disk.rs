@@ -29,7 +29,7 @@ pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         .read_to_end(&mut bytes)
         .map_err(|why| failure(&why, path))?;
 
-    // A pipe has no size, and a file may have grown.
+    // Check the size again after reading, because a pipe reports no size and a file may have grown.
     max_size.check(bytes.len() as u64, &origin)?;
     Ok(bytes)
 }
@@ -89,7 +89,7 @@ pub fn is_dir(path: &Path) -> Result<bool> {
     Ok(found(fs::metadata(path), path)?.is_some_and(|metadata| metadata.is_dir()))
 }
 
-/// Does not follow symlinks.
+/// Returns the file type of `path` without following symlinks, or `None` if it does not exist.
 pub fn file_type(path: &Path) -> Result<Option<FileType>> {
     Ok(found(fs::symlink_metadata(path), path)?.map(|metadata| metadata.file_type()))
 }

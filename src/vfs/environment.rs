@@ -84,7 +84,7 @@ impl Environment {
     }
 }
 
-/// Omits the variables, which may contain secrets.
+/// Omits the environment variables from debug output, because they may contain secrets.
 impl fmt::Debug for Environment {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Environment").finish_non_exhaustive()

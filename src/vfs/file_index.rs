@@ -10,9 +10,9 @@ use crate::model::is_for_tests;
 /// The source files of a repository. All paths are relative to the repository root.
 #[derive(Debug)]
 pub struct FileIndex {
-    /// Sorted by reversed path, so that files with the same name are adjacent.
+    /// The regular files, sorted by reversed path so that files with the same name are adjacent.
     files: Vec<String>,
-    /// Sorted by path.
+    /// The symlinks, sorted by path.
     symlinks: Vec<IndexedSymlink>,
     /// Files that exist only in the git index because of a sparse checkout.
     pub left_out: HashSet<String>,
@@ -36,8 +36,8 @@ pub struct IndexedFile<'i> {
     pub path: &'i str,
 }
 
-/// Maps each directory to the indices of the two best matches under it. The runner-up is used when
-/// a file imports its own name.
+/// Maps each directory to the indices of the two files under it that best match an import. The
+/// second is used when the best match is the importing file itself.
 type NearestFiles = HashMap<String, Vec<usize>>;
 
 /// The file that an import resolves to.
@@ -51,7 +51,7 @@ pub struct ImportMatch<'i> {
 pub enum MatchCertainty {
     Only,
     Nearest,
-    /// Another candidate is equally near.
+    /// A different matching file is equally close to the importer.
     Tied,
 }
 
@@ -160,7 +160,8 @@ impl FileIndex {
             return Some(ImportMatch { path, certainty });
         }
 
-        // The import may include directories above the repository root.
+        // The import may start with directories above the repository root, so retry without its
+        // leading components.
         let shorter = import
             .match_indices('/')
             .map(|(slash, _)| &import[slash + 1..]);
@@ -206,7 +207,8 @@ impl FileIndex {
         for index in candidates {
             let path = &self.files[index];
             for directory in directories(path) {
-                // Non-test directories only reach a fixture through the root, which is tried last.
+                // Register a test fixture only under test directories and the repository root, so
+                // that other importers use it as a last resort.
                 if is_fixture(path, import) && !is_for_tests(directory) && !directory.is_empty() {
                     continue;
                 }

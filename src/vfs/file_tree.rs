@@ -12,9 +12,9 @@ use crate::model::{Origin, Result};
 /// Where files are read from.
 #[derive(Clone, Debug)]
 pub enum FileTree {
-    /// Paths are absolute or relative to the working directory.
+    /// The file system. Paths are absolute or relative to the working directory.
     Disk,
-    /// Paths are as supplied by the caller.
+    /// In-memory files, with the paths supplied by the caller.
     Memory(MemoryFiles),
     /// A commit or the index. Paths are relative to the repository root.
     Git(Snapshot),
@@ -73,7 +73,7 @@ impl FileTree {
         }
     }
 
-    /// Follows symlinks.
+    /// Whether `path` is a directory, following symlinks.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
         match self {
             Self::Disk => disk::is_dir(path),

@@ -15,7 +15,7 @@ pub struct Child {
     /// The last component of `path`, lossily converted to UTF-8.
     pub name: String,
     pub path: PathBuf,
-    /// Whether it is a directory, or a symlink to one.
+    /// Whether the entry is a directory or a symlink to a directory.
     pub is_dir: bool,
 }
 

@@ -66,7 +66,8 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
             if !filter(&path) {
                 continue;
             }
-            // A mismatch means that lossy conversion mangled a non-UTF-8 name.
+            // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
+            // converted lossily.
             if !path.ends_with(&relative) {
                 return Err(disk::not_utf8(&tree.origin(&path)));
             }

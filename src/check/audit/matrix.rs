@@ -51,7 +51,7 @@ pub fn is_affordable(context: &CheckContext<'_>) -> bool {
 pub struct MatrixRow {
     /// One entry per later version, oldest first.
     cells: Vec<BothWays>,
-    /// The reasons for the verdicts, keyed by writer and reader index.
+    /// The incompatibilities behind each cell's verdict, keyed by writer and reader index.
     incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
@@ -63,7 +63,7 @@ struct BothWays {
 }
 
 impl MatrixRow {
-    /// Appends the next version. `pairs` must cover both directions.
+    /// Appends the cells for the next later version. `pairs` must cover both directions.
     pub fn add(&mut self, context: &CheckContext<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
         let rejections = context
             .registry
@@ -86,7 +86,8 @@ impl MatrixRow {
         }
     }
 
-    /// Appends the next version when either side failed to load.
+    /// Appends placeholder cells for two versions that cannot be compared because one failed to
+    /// load.
     pub fn add_unread(&mut self) {
         self.cells.push(BothWays {
             backward: UNREAD,
@@ -140,13 +141,14 @@ fn cell(
         return compared;
     }
 
-    // Two versions are not known to be compatible if something between them was not compared.
+    // Two versions are not known to be compatible if a change between them, such as a submodule
+    // update, could not be checked.
     let between = &undecided[writer.min(reader)..writer.max(reader)];
     between.iter().flatten().next().copied().unwrap_or(compared)
 }
 
-/// Returns an undecided cell if something cannot be compared between a version and the next one,
-/// such as a submodule.
+/// Returns an undecided cell if a change between version `index` and the next version cannot be
+/// checked, such as a submodule update.
 fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
     let version = context.version(index);
     let violation = context.history.violations.iter().find(|violation| {
@@ -173,7 +175,8 @@ fn combined_cell(
         return ours;
     }
 
-    // A rejection does not indicate the impact on values.
+    // A registry's rejection does not say how values are affected, so keep the impact from our own
+    // comparison.
     Cell {
         impact: ours.impact,
         ..of_registry

@@ -26,9 +26,9 @@ pub struct Audit {
     /// For each version, the pairs selected by the strategy, with only the violations that the
     /// version introduced.
     pub rounds: Vec<Vec<Pair>>,
-    /// Summaries of the same pairs, based on all their violations.
+    /// Summaries of the pairs in `rounds`, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
-    /// `None` if the history is too large.
+    /// The compatibility matrix, or `None` if the history is too large.
     pub matrix: Option<Matrix>,
 }
 

@@ -17,7 +17,7 @@ use crate::registry::CheckRequest;
 pub struct AuditRow {
     /// The pairs selected by the strategy, with only newly introduced violations.
     pub pairs: Vec<Pair>,
-    /// Summaries of the same pairs, based on all their violations.
+    /// Summaries of the compared pairs, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// `None` if the audit has no matrix.
     pub matrix_row: Option<MatrixRow>,
@@ -44,7 +44,8 @@ impl AuditRow {
                 add_to_matrix(matrix_row, context, indices, &pairs);
             }
 
-            // An unreadable version does not revert anything, so keep the known changes.
+            // Keep `known` unchanged across an unreadable version, so that its changes are not
+            // reported again afterwards.
             let made_earlier = if context.are_readable(indices) {
                 mem::replace(&mut known, signatures(context, &pairs))
             } else {

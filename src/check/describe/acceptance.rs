@@ -28,7 +28,7 @@ pub type AcceptFileLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<AcceptFile
 /// Finds the suppressions that apply to findings.
 pub struct Suppressor<'a> {
     subject: &'a Subject,
-    /// Empty for run-level findings.
+    /// The versions of the history. Empty for findings that apply to the whole run.
     versions: &'a [Input],
     accept_files: AcceptFileLookup<'a>,
     /// The compiled paths of each `[[allow]]` entry.
@@ -107,7 +107,7 @@ impl<'a> Suppressor<'a> {
 
     /// Whether only files in test and vendor directories declare and use the element.
     fn affects_only_tests(&self, group: &ViolationGroup<'_>) -> bool {
-        // If there are no other schemas, the user wants the tests checked.
+        // If the input contains only test schemas, the user wants them checked.
         if self
             .versions
             .get(group.main().pair.proposed)
@@ -173,7 +173,8 @@ impl<'a> Suppressor<'a> {
         leveled: LeveledViolation<'_>,
         group: &ViolationGroup<'_>,
     ) -> Option<&'a AcceptFile> {
-        // Explicitly denying this rule means that the branch is untrusted.
+        // Explicitly denying `SETTINGS_CHANGED` means that the branch is untrusted, so its accept
+        // files cannot suppress that rule.
         let rule = leveled.violation.rule;
         if *rule == settings_changed::RULE
             && self.subject.levels.iter().any(|(named, _)| *named == rule)

@@ -15,7 +15,8 @@ pub struct Advice<'a> {
     context: &'a CheckContext<'a>,
     /// Directional violations, plus all other errors.
     violations_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyViolation>>,
-    /// For each fully compatible direction, the step that makes the check pass.
+    /// Help text explaining how to make the check pass, such as by changing the strategy, for each
+    /// direction that is safe.
     steps: HashMap<Direction, String>,
     /// The directions that are safe for responses when requests flow the opposite way.
     safe_for_responses: Vec<Direction>,
@@ -38,7 +39,8 @@ impl<'a> Advice<'a> {
 
         let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
         let rollout = Rollout::from_pairs(pairs);
-        // If the removal is itself the error, the suggested order applies to it.
+        // A removal normally makes every upgrade order unsafe. The exception is a removal that is
+        // among these violations, since the suggested order accounts for it.
         let has_passing_removal =
             rollout.has_removals && !all.iter().any(|violation| is_removal(violation));
         let mut steps = HashMap::default();
@@ -104,7 +106,8 @@ impl<'a> Advice<'a> {
     }
 }
 
-/// Returns the step that makes the check pass if data is only read in the `safe` direction.
+/// Returns help text explaining how to make the check pass, assuming that data is only read in the
+/// `safe` direction.
 fn how_to_pass(
     context: &CheckContext<'_>,
     violations: &[&AnyViolation],
@@ -131,7 +134,7 @@ fn how_to_pass(
         return None;
     }
 
-    // Only conservative rules still fail.
+    // The remaining errors do not affect any values, so the `wire` profile may allow them.
     let wire = LevelPolicy {
         profile: Profile::Wire,
         ..levels.clone()
@@ -166,7 +169,8 @@ fn errors_in<'v>(
         .collect()
 }
 
-/// Whether an error remains if requests are read in one direction, and responses in the other.
+/// Whether RPCs still break if one side is upgraded first, so that requests are read in the
+/// `requests` direction and responses in the opposite direction.
 fn breaks_calls(levels: &LevelPolicy, violations: &[&AnyViolation], requests: Direction) -> bool {
     let errors = errors_in(levels, violations, requests);
     harmful(&errors).any(|error| error.direction != Some(requests) || !is_only_in_responses(error))

@@ -120,14 +120,15 @@ impl<'a> Describer<'a> {
         let SuppressionStatus { status, unaccepted } =
             self.suppressor.status(group, &suppression_key);
 
-        // If the finding is partially accepted, point to the unaccepted part.
+        // If only some of the finding's violations are accepted, point at the first unaccepted
+        // violation.
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
         let description = self.description(group, unaccepted.unwrap_or(main), remedy);
 
-        // An example could contradict a description that covers a different violation or already
-        // states the consequence.
+        // Omit example values if the description is for a different violation or already states the
+        // consequence, since they could contradict it.
         let examples = if unaccepted.is_none() && description.consequence.is_none() {
             Examples::Shown
         } else {
@@ -314,8 +315,8 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// A fix only removes a finding if it resolves all violations at that level. For example, in `api`
-/// a removed field fails even if it is reserved.
+/// Determines whether a fix removes the finding, which requires resolving every violation at the
+/// finding's level. For example, the `api` profile rejects a removed field even if it is reserved.
 fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect {
     let mut violations = group
         .errors_and_warnings()
@@ -328,7 +329,7 @@ fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect
     }
 }
 
-/// Builds a finding that belongs to no history.
+/// Builds a finding that applies to the whole run, such as a settings change.
 pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup<'_>) -> Finding {
     let LeveledViolation {
         violation, level, ..

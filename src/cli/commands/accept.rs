@@ -31,7 +31,8 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 
-    // If invalid inputs prevented any findings, report that rather than unknown elements.
+    // If there are no findings because the inputs are invalid, report the input errors instead of
+    // rejecting the element names as unknown.
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
         return check::finish(&args, run);
     }
@@ -76,7 +77,8 @@ fn why_nothing_is_accepted(report: &CheckReport) -> String {
     )
 }
 
-/// Fails if an option would ignore the new file.
+/// Fails if a command-line option, such as `--no-config`, would make the new accept file
+/// ineffective.
 fn ensure_accept_files_count(args: &CheckArgs) -> anyhow::Result<()> {
     if args.comparison.no_config {
         bail!("`--no-config` ignores accepted breaks, so `accept` would have no effect");
@@ -95,7 +97,8 @@ fn ensure_accept_files_count(args: &CheckArgs) -> anyhow::Result<()> {
 /// Removes the elements to accept from the positional arguments, and checks the remaining
 /// arguments. Returns the elements and the check result.
 fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>, Run)> {
-    // Some elements look like paths or topics. Only a check without arguments can tell them apart.
+    // An element name can look like a path or topic. Run a check without arguments first, so that
+    // its findings show which arguments are elements.
     let arguments = mem::take(&mut args.proposed);
     let mut run = run::check(args, Purpose::Edit)?;
 

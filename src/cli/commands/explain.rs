@@ -51,7 +51,8 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
         return Ok(explain_buf_rule(rule, style));
     }
 
-    // This error quotes both schemas, so a symbol such as `ADDED` could pass for a rule name.
+    // Match Pulsar's Avro error first. It quotes both schemas, so a symbol such as `ADDED` could be
+    // mistaken for a rule name.
     if AVRO_PHRASES.iter().any(|phrase| query.contains(phrase)) {
         return Ok(AVRO_CAUSES.to_owned());
     }

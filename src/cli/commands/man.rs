@@ -34,7 +34,7 @@ pub fn page(name: Option<&str>) -> anyhow::Result<String> {
         see_also_section().to_writer(&mut page)?;
     }
 
-    // Each section starts with the same preamble, which is only needed once.
+    // Each rendered section starts with the same roff preamble, which the page only needs once.
     let preamble = Roff::default().render();
     let sections = String::from_utf8(page)?.replace(&preamble, "");
     Ok(preamble + &sections)

@@ -94,7 +94,7 @@ fn ensure_nothing_overwritten<F>(
     files::reject_overwrite(&outputs, &report.inputs().files)
 }
 
-/// Prints the details that `format` omits to standard error.
+/// Prints the diagnostics that `format` omits, and the `--verbose` log, to standard error.
 pub fn print_report_details(report: ReportView<'_>, format: Format, args: &OutputArgs) {
     let style = args.style(Stream::Stderr);
     let destination = match args.file {

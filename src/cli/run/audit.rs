@@ -1,4 +1,4 @@
-//! Runs `audit` on a single history, or on several topics or subjects for an overview.
+//! Runs `audit`, either on a single history or on several registry topics or subjects.
 
 use anyhow::Error;
 use itertools::Itertools;
@@ -32,7 +32,8 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<AuditReport> {
     Ok(report)
 }
 
-/// Chooses the overview if the arguments name several topics or subjects, or a pattern.
+/// Chooses the layout of the audit report: an overview table if the arguments name several topics
+/// or subjects or contain a wildcard, and the detailed layout otherwise.
 pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
     match separate_histories(&args.history) {
         Some(_) => AuditLayout::Overview,
@@ -71,8 +72,9 @@ fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<Au
     Ok(check::audit(&subject))
 }
 
-/// Returns the topics or subjects to audit one by one, if the sources are several of them or a
-/// pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single history.
+/// Returns the registry topics or subjects to audit separately, if `sources` lists several or
+/// contains a pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single
+/// history.
 fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
     let mut locators = Vec::new();
     for source in sources {
@@ -85,13 +87,15 @@ fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
     }
 }
 
-/// Audits every topic or subject that the locators match, for an overview.
+/// Expands patterns such as `pulsar:shop/prod/*`, audits each matching topic or subject separately,
+/// and merges the results into one report.
 fn audit_each(
     locators: &[&Locator],
     selection: &Selection,
     verbosity: Verbosity,
 ) -> anyhow::Result<AuditReport> {
-    // If a pattern fails to expand, still audit the others.
+    // If a pattern fails to expand, record the error and still audit the remaining topics or
+    // subjects.
     let mut histories = Vec::new();
     let mut errors = Vec::new();
     for locator in locators {

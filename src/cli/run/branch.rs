@@ -22,7 +22,7 @@ pub(super) fn check_outside_subjects(
     let first = subjects.first().unwrap_or(&selection.template);
 
     // Even if no settings file was found, the branch may have deleted it or added one elsewhere.
-    // Only look for that on request, or if the check runs git anyway.
+    // Finding out requires git, so only check with `--deny SETTINGS_CHANGED` or if git runs anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
     let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
     if !settings_matter && !runs_git_anyway {
@@ -57,7 +57,8 @@ fn denies_changed_settings(selection: &Selection) -> bool {
 
 /// Decides whether to compare only this project's settings file or all in the repository.
 fn settings_scope(selection: &Selection, subjects: &[Subject]) -> SettingsScope {
-    // Other projects are irrelevant when comparing against files or a registry.
+    // The settings of other projects are irrelevant when comparing against files or a registry
+    // instead of git history.
     let is_about_branch = subjects
         .iter()
         .any(|subject| Source::are_bare_revisions(&subject.inputs.against));
@@ -70,7 +71,7 @@ fn settings_scope(selection: &Selection, subjects: &[Subject]) -> SettingsScope 
 
 /// Whether a changed schema could unintentionally fall outside all subjects.
 fn may_miss_schemas(selection: &Selection, subjects: &[Subject]) -> bool {
-    // Selecting specific subjects skips the rest on purpose.
+    // If the user selected specific subjects, all other schemas are skipped on purpose.
     if !selection.selects_all_subjects() {
         return false;
     }

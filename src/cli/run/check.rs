@@ -127,8 +127,8 @@ impl ProjectChecker<'_> {
         })
     }
 
-    /// With `--staged`, reads accepted breaks from the index, except for `accept`, which must see
-    /// the file it just wrote.
+    /// Returns the source to read accept files from. With `--staged` this is the git index, except
+    /// in `protoward accept`, which must see the file it just wrote.
     fn as_committed(&self, directory: Source) -> Source {
         let is_in_repository = directory.path().and_then(repository_top).is_some();
         if self.args.staged && self.purpose == Purpose::Report && is_in_repository {
@@ -178,7 +178,8 @@ impl ProjectChecker<'_> {
 
 /// Fails for `check old.proto new.proto`, which would compare each file with itself in git.
 fn ensure_separate_schemas(inputs: &Inputs, arguments: &[Source]) -> anyhow::Result<()> {
-    // pre-commit can pass all changed files, which may include copies.
+    // Hooks are exempt, because pre-commit passes all changed files, which may include copies of
+    // one schema.
     if inputs.proposed != arguments
         || !inputs.against.is_empty()
         || inputs.environment.is_hook()

@@ -102,7 +102,8 @@ fn split_range(source: &Source) -> Option<OldNew<Source>> {
         _ => return None,
     };
 
-    // Omit the old path so that it is derived from the new path, which may be added or moved.
+    // Omit the old path so that it is derived from the new path, which may have been added or moved
+    // within the range.
     Some(OldNew {
         old: Source::Git {
             revision: old,
@@ -117,7 +118,8 @@ fn split_range(source: &Source) -> Option<OldNew<Source>> {
     })
 }
 
-/// Returns the default for NEW. `None` selects all subjects, or the whole repository.
+/// Returns the default for the `NEW` argument of `diff`. `None` selects all subjects, or the whole
+/// repository.
 fn in_working_tree(old: &Source) -> Result<Option<Source>> {
     if old.bare_revision().is_some() {
         return Ok(None);

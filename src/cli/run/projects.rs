@@ -1,7 +1,7 @@
 //! Groups the arguments of `check` by the settings file that applies to them.
 //!
-//! Settings are looked up from each path, so its result does not depend on the working directory or
-//! the other arguments.
+//! The search for settings starts at each checked path, so the result for a path does not depend on
+//! the working directory or the other arguments.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
@@ -126,7 +126,8 @@ fn accept_directory(settings: Option<&Path>, place: &Path) -> PathBuf {
 /// The settings of the working directory.
 struct LocalSettings<'a> {
     path: Option<PathBuf>,
-    /// Parsed lazily, only if an argument's nearest settings file is not `path`.
+    /// The contents of the settings file at `path`. Parsed lazily, only if an argument has a
+    /// different nearest settings file.
     top_level: OnceCell<Settings>,
     inputs: &'a Inputs,
 }
@@ -148,9 +149,11 @@ impl LocalSettings<'_> {
         Ok(nearest)
     }
 
-    /// Whether the local settings apply to an outside path that has no settings of its own.
+    /// Whether the working directory's settings apply to `place`, which is outside their directory
+    /// and has no settings of its own.
     fn apply_outside(&self, place: &Path) -> bool {
-        // A pipe or a temporary file belongs to no other project.
+        // A path outside any repository, such as a pipe or temporary file, belongs to no other
+        // project.
         if repository_top(place).is_none() {
             return true;
         }

@@ -8,7 +8,8 @@ use crate::model::InputError;
 use crate::source::NameResolver;
 use crate::vfs::{Revision, name_or_head, shell_quote};
 
-/// Replaces each path that names a revision. Fails if a name is ambiguous.
+/// Converts each path argument that names a git revision to a git source. Fails if a name is
+/// ambiguous.
 pub fn resolve_revisions(command: &mut Command) -> anyhow::Result<()> {
     match command {
         Command::Check(args) => {
@@ -33,7 +34,8 @@ fn resolve_against(args: &mut CheckArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Paths and subjects take precedence here, so that `check proto` works on a branch named `proto`.
+/// Resolves revisions among the positional arguments of `check`. Paths and subject names take
+/// precedence, so that `check proto` works even if a branch is named `proto`.
 fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
     let inputs = args.comparison.reading.inputs();
     let resolver = NameResolver::new(&inputs, &[]);

@@ -8,7 +8,8 @@ use crate::settings::{self, Selection, Settings};
 use crate::source::{Inputs, SettingsFile, Source, is_input_name};
 use crate::vfs::{reject_secret, repository_top};
 
-/// Access to the run-level parts of a report, for recording the settings file and its errors.
+/// Access to the diagnostics and input log of a check or audit report, for recording the settings
+/// file and its errors.
 pub(super) trait RunReport: Default {
     fn diagnostics_mut(&mut self) -> &mut Diagnostics;
 

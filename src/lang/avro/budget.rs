@@ -8,7 +8,7 @@ const MAX_COST: usize = 200_000_000;
 /// The cost of visiting one type, field, symbol or alias.
 const COST_PER_STEP: usize = 25;
 
-/// Tracks the work done so far.
+/// Tracks the work spent on matching and diffing.
 #[derive(Default)]
 pub(super) struct AvroBudget {
     cost: usize,
@@ -25,7 +25,8 @@ impl AvroBudget {
         self.cost = self.cost.saturating_add(count);
     }
 
-    /// Returns whether the caller must stop, leaving its result incomplete.
+    /// Returns whether the budget has run out. If so, the caller must stop and leave its result
+    /// incomplete.
     pub(super) fn is_exhausted(&self) -> bool {
         self.cost > MAX_COST
     }

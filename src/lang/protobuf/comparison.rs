@@ -13,7 +13,7 @@ use crate::model::{Direction, Work};
 /// The result of a comparison.
 #[derive(Default)]
 pub struct Compared {
-    /// Readability violations come first, ordered by direction.
+    /// The violations found. Violations of the reading rules come first, ordered by direction.
     pub violations: Vec<ProtobufViolation>,
     /// The number of additions not reported because `ADDED` was not requested.
     pub unlisted_additions: usize,
@@ -23,7 +23,7 @@ pub struct Compared {
     pub skips_options: bool,
     /// Set if some declarations could not be matched.
     pub incomplete: Option<IncompleteMatching>,
-    /// The work counted by the broker's checker, for each direction it completed.
+    /// The amount of work that the broker's checker performed in each direction it completed.
     pub work: Vec<(Direction, Work)>,
 }
 
@@ -37,7 +37,8 @@ impl Compared {
         Self::with_reading_violations(diff, violations)
     }
 
-    /// Completes a comparison, given its readability `violations`.
+    /// Runs the remaining rules on `diff`. `violations` must already contain the results of the
+    /// reading rules.
     pub fn with_reading_violations(diff: &Diff<'_>, mut violations: Collector<'_>) -> Self {
         let request = violations.request();
         let audience = Audience::new(diff.matching, &request);

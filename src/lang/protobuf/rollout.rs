@@ -10,7 +10,7 @@ use super::schema::ElementId;
 use crate::lang::pair::Rollout;
 use crate::model::Direction;
 
-/// Returns the restrictions for a strategy with these directions.
+/// Returns the restrictions on the upgrade order for a strategy that checks `directions`.
 pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
     Rollout {
         has_removals: has_removals(diff),
@@ -24,7 +24,8 @@ fn has_removals(diff: &Diff<'_>) -> bool {
     let in_types = diff.types_and_substitutes().flat_map(|types| &types.edits);
     let mut removed = in_types.chain(&diff.other_edits).filter_map(Edit::removed);
 
-    // Files and oneofs only group declarations, which have their own edits.
+    // Ignore removed files and oneofs. They only group other declarations, whose removal is listed
+    // separately.
     removed.any(|id| !matches!(id, ElementId::File(_) | ElementId::Oneof(..)))
 }
 
@@ -35,7 +36,8 @@ fn adds_endpoints(diff: &Diff<'_>) -> bool {
 }
 
 fn adds_json_names(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> bool {
-    // Even if servers are upgraded first, old clients read their responses.
+    // Old readers exist under a forward strategy. Responses always have old readers, because old
+    // clients read them even if servers are upgraded first.
     let has_old_readers = directions.contains(&Direction::Forward);
     diff.types_and_substitutes().any(|types| {
         types.edits.iter().any(adds_member)

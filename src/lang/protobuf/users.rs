@@ -44,7 +44,7 @@ struct MethodUses {
 
 /// The result of a search for the messages that contain a type.
 struct ContainingMessages {
-    /// Nearest first.
+    /// The containing messages, nearest first.
     messages: Vec<MessageId>,
     /// The cost of the search, charged against [`MAX_STEPS`].
     steps: usize,
@@ -141,7 +141,7 @@ impl Users {
             self.visited.insert(id);
         }
 
-        // The result doubles as the work queue.
+        // `found` doubles as the queue for the breadth-first search.
         let mut next = 0;
         let mut steps = 0;
         while next < found.len() && found.len() < MAX_USERS {

@@ -64,7 +64,8 @@ impl AcceptFile {
     }
 }
 
-/// The details that an [`AcceptedBreak`] must match, in addition to a finding's rule and element.
+/// The changes and files that an [`AcceptedBreak`] must match, in addition to a finding's rule and
+/// element.
 #[derive(Clone, Debug, Default)]
 pub struct SuppressionKey {
     /// The changes behind the finding's errors and warnings in all versions, deduplicated by new

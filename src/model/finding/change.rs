@@ -61,7 +61,8 @@ impl Change {
         Self::optional(property, OldNew::only_old(value))
     }
 
-    /// Attributes this change in `element` to the field or method that uses the enclosing type.
+    /// Qualifies this change's property with `element`, so that the change can be reported on a
+    /// field or method whose type contains `element`.
     pub(crate) fn inside(&self, element: String) -> Self {
         let property = self.property.clone();
         Self {

@@ -36,7 +36,7 @@ pub struct Finding {
     pub(crate) signature: Option<Box<Signature>>,
     /// For a removed method or service, the full names of the first few types it used.
     pub(crate) used_types: Vec<String>,
-    /// The affected part of a `KEY_VALUE` schema.
+    /// Whether the finding affects the key or the value of a `KEY_VALUE` schema.
     pub component: Option<Component>,
     /// The human-readable message and help.
     pub description: Description,
@@ -221,9 +221,9 @@ impl Description {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UsedBy {
-    /// The total number of users.
+    /// The total number of declarations that use the element.
     pub count: usize,
-    /// The full names of the first few users.
+    /// The full names of the first few declarations that use the element.
     pub first: Vec<String>,
     pub(crate) kind: UserKind,
 }
@@ -255,7 +255,7 @@ impl UserKind {
         }
     }
 
-    /// The maximum number of users listed in text output.
+    /// The maximum number of declarations of this kind listed in text output.
     pub fn max_shown(self) -> usize {
         match self {
             Self::Message => 2,
@@ -305,12 +305,14 @@ impl Occurrence {
         evidence.example(self.impact?)
     }
 
-    /// Returns a phrase for each version, for use in a sentence: `on main` and `here`.
+    /// Returns phrases that refer to the old and new versions in a message, such as `on main` and
+    /// `here`.
     pub fn places(&self) -> OldNew<String> {
         Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
     }
 
-    /// Returns a phrase for each version, for use in a sentence: `on main` and `here`.
+    /// Returns phrases that refer to `existing` and `proposed` in a message, such as `on main` and
+    /// `here`.
     ///
     /// `proposed` is only set in an audit. In a check, the new version is always `here`.
     pub(crate) fn places_of(
@@ -353,6 +355,6 @@ pub struct Example {
 pub struct ExampleText {
     pub written: String,
     pub read: Option<String>,
-    /// The readers that cannot parse the message, if others can.
+    /// Names the readers that fail to parse the message, if only some readers do.
     pub readers: Option<&'static str>,
 }

@@ -17,7 +17,7 @@ pub struct Fix {
     pub location: Location,
     /// The insertion point, as a byte offset into the file.
     pub offset: usize,
-    /// The text to insert, split into parts. A part that several fixes share at the same offset
+    /// The fragments of text to insert. A fragment that several fixes share at the same offset
     /// should be inserted only once.
     pub parts: Vec<String>,
     /// The content of the file when it was checked.

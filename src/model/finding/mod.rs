@@ -1,5 +1,5 @@
-//! The path from a difference to a finding: a rule reports a `violation` for a `change`, and
-//! `described` holds the finding that users see.
+//! Types for findings and the data they are built from. A rule reports a `violation` for a
+//! `change`, and `described` defines the finding that users see.
 
 pub mod change;
 pub mod impact;

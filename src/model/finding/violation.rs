@@ -15,8 +15,8 @@ use crate::model::{BrokerFacts, Direction, Levels, Rule};
 pub struct Violation<S> {
     /// The rule that reported the violation.
     pub rule: &'static Rule,
-    /// Usually the rule's levels. They are raised for JSON rules when a method with an HTTP route
-    /// uses the element.
+    /// The violation's level in each profile. These are the rule's levels, except that JSON rules
+    /// are raised when a method with an HTTP route uses the element.
     pub levels: Levels,
     /// The full name of the edited declaration, taken from the proposed schema unless it was
     /// removed.
@@ -33,8 +33,8 @@ pub struct Violation<S> {
     pub blames_existing: bool,
     /// The affected direction. `None` if the rule does not concern reading data.
     pub direction: Option<Direction>,
-    /// Whether the element appears in a method's response. Responses flow the opposite way, so the
-    /// violation then applies in both directions.
+    /// Whether the element appears in a method's response. Responses travel in the opposite
+    /// direction to requests, so the violation then applies in both directions.
     pub is_in_response: bool,
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,

@@ -62,7 +62,7 @@ pub enum Checker {
 impl Choice for Checker {}
 parse_by_name!(Checker);
 
-/// A part of a `KEY_VALUE` schema.
+/// The key or the value of a `KEY_VALUE` schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Display, Serialize)]
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
@@ -73,7 +73,7 @@ pub enum Component {
     Value,
 }
 
-/// A side of a comparison.
+/// The writer's or the reader's side of a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, Serialize)]
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
@@ -115,9 +115,9 @@ pub struct BrokerFacts {
     pub side: Option<Side>,
     /// The unsupported construct.
     pub detail: Option<String>,
-    /// The work that exceeded the limit.
+    /// The number of work units used by a comparison that exceeded the limit.
     pub work: Option<u64>,
-    /// The limit that was exceeded.
+    /// The work limit that the comparison exceeded.
     pub limit: Option<u64>,
     /// The format of the log line.
     #[serde(skip)]
@@ -127,7 +127,8 @@ pub struct BrokerFacts {
 /// The kinds of lines that the broker logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum LineForm {
-    /// The native schema checker logs the rule, the comparison and the facts.
+    /// The native schema checker's line, which contains the rule, the comparison and the values in
+    /// `BrokerFacts`.
     #[default]
     Native,
     /// The Avro checker logs only the strategy.

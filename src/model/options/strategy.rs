@@ -29,7 +29,8 @@ pub enum Strategy {
 }
 
 impl Choice for Strategy {
-    /// Kafka registries use the same names, except for `NONE`.
+    /// Returns `NONE` for `ALWAYS_COMPATIBLE`, the only strategy that Kafka registries name
+    /// differently.
     fn alias(self) -> Option<&'static str> {
         match self {
             Self::AlwaysCompatible => Some("NONE"),

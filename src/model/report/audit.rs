@@ -51,7 +51,8 @@ impl AuditReport {
         self.diagnostics.errors().chain(subject_errors).unique()
     }
 
-    /// Returns the version list if all histories share it, as the roots of one subject do.
+    /// Returns the list of versions if it is the same for all histories, as when one subject has
+    /// several root messages.
     pub(crate) fn shared_versions(&self) -> Option<&[Arc<Version>]> {
         let mut lists = self
             .histories

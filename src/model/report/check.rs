@@ -109,7 +109,8 @@ pub struct CheckResult {
     pub reused_version: Option<u64>,
     /// Whether a declaration was removed, even if no finding reports it.
     pub(crate) has_removals: bool,
-    /// The names in the baseline and in the proposed version. Only set for changelogs and removals.
+    /// The packages and types declared in the baseline and in the proposed version. Only set for
+    /// changelogs and removals.
     pub(crate) declared: OldNew<DeclaredNames>,
 }
 

@@ -17,21 +17,22 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// The first [`Incompatibility::MAX_PER_CELL`] reasons for each cell's verdict, keyed by writer
-    /// and reader index. Only collected on request.
+    /// The first [`Incompatibility::MAX_PER_CELL`] incompatibilities between each pair of versions,
+    /// keyed by writer and reader index. Only collected on request.
     pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
 }
 
 impl Matrix {
-    /// Returns the first few reasons for a cell's verdict. Reasons are collected only for the
-    /// latest versions, up to the number set on the subject.
+    /// Returns the first few incompatibilities between a writer version and a reader version. They
+    /// are only collected for the latest versions, as set by `Subject::explained_versions`.
     pub fn incompatibilities(&self, indices: WriterReader<usize>) -> &[Incompatibility] {
         self.incompatibilities
             .get(&indices)
             .map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the strategies that compare versions.
+    /// Returns the strategies that check at least one direction, unlike `ALWAYS_COMPATIBLE`, for
+    /// example.
     pub fn strategies() -> impl Iterator<Item = Strategy> {
         Strategy::listed().filter(|strategy| !strategy.directions().is_empty())
     }
@@ -60,9 +61,9 @@ impl Matrix {
         worst_pair
     }
 
-    /// Returns the indices of the latest pair, adjacent or not, that is not compatible in a
-    /// direction checked by `strategy`. All versions after the older of the two are compatible with
-    /// each other.
+    /// Returns the indices of the latest two versions, adjacent or not, that are not compatible in
+    /// a direction checked by `strategy`. All versions after the older of the two are compatible
+    /// with each other.
     pub fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let count = self.versions.len();
         for old in (0..count).rev() {
@@ -144,8 +145,8 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// Whether this cell has a worse verdict than `other`. On a tie, it is worse if only `other` is
-    /// known to be harmless.
+    /// Whether this cell has a worse verdict than `other`. If the verdicts are equal, a cell that
+    /// may affect values is worse than a cell that is known not to.
     fn is_worse_than(self, other: Self) -> bool {
         if self.verdict == other.verdict {
             other.is_harmless() && !self.is_harmless()

@@ -68,7 +68,7 @@ impl RejectedClients {
         self.assumes_pip_246().then_some(ASSUMES_PIP_246)
     }
 
-    /// Returns the rejected consumers, followed by the latest version if it is blocked.
+    /// Returns the rejections of consumers, followed by the rejection in `blocked`, if any.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.rejected_consumers.iter().chain(&self.blocked)
     }

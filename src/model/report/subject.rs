@@ -1,4 +1,4 @@
-//! The part of a result that checks and audits share.
+//! Per-subject result types shared by checks and audits.
 
 use std::sync::Arc;
 
@@ -40,7 +40,7 @@ pub struct SubjectResult {
     /// and accepted breaks. `None` if the profile models no registry and none was queried, or if
     /// errors prevented a result.
     pub registry_accepts: Option<bool>,
-    /// Qualifies a compatible verdict, for example with an upgrade order.
+    /// Additional information about a compatible verdict, such as the upgrade order.
     pub summary: Option<Summary>,
 }
 
@@ -128,7 +128,7 @@ pub struct Comparison {
     pub existing: Arc<Version>,
     /// In an audit, the later of the two versions.
     pub proposed: Option<Arc<Version>>,
-    /// The compared part of a `KEY_VALUE` schema.
+    /// Whether the key or the value of a `KEY_VALUE` schema was compared.
     pub component: Option<Component>,
     /// The direction of the comparison.
     pub direction: Direction,
@@ -138,7 +138,7 @@ pub struct Comparison {
     pub verdict: Verdict,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
-    /// The cost to the broker. `None` if the broker does not run or does not finish this
-    /// comparison.
+    /// The comparison's cost in the broker's work units. `None` if the broker does not run or does
+    /// not finish this comparison.
     pub work: Option<Work>,
 }

@@ -1,4 +1,4 @@
-//! A declaration was added.
+//! The rule for added declarations.
 
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};

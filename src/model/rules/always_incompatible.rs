@@ -1,4 +1,4 @@
-//! The strategy rejects every schema.
+//! The rule for a strategy that rejects every schema.
 
 use crate::model::{Description, Rule, rule};
 

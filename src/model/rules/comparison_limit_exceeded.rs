@@ -1,4 +1,4 @@
-//! A comparison exceeds the work limit.
+//! The rule for comparisons that exceed the work limit.
 
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};

@@ -1,4 +1,4 @@
-//! A change is known to be harmless.
+//! The rule for changes that are known to be harmless.
 
 use crate::model::finding::change::Change;
 use crate::model::finding::described::Description;

@@ -1,4 +1,4 @@
-//! An enum value was removed.
+//! The rule for removed enum values.
 
 use crate::model::options::rule::{Rule, rule};
 

@@ -1,4 +1,4 @@
-//! A field was removed.
+//! The rule for removed fields.
 
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};

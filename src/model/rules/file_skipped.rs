@@ -1,4 +1,4 @@
-//! A changed file was not compared.
+//! The rule for changed files that were not compared.
 
 use crate::model::{Description, FileViolation, InputError, Origin, Rule, rule};
 
@@ -38,7 +38,8 @@ pub fn has_no_subject(file: &Origin) -> FileViolation {
     FileViolation::file_level(&RULE, file.path(), description).in_file(file)
 }
 
-/// Reports a changed `.json` file that contains a schema, such as "an Avro schema".
+/// Reports a changed `.json` file that contains a schema. `contents` describes it, as in "an Avro
+/// schema".
 pub fn is_json(file: &Origin, contents: &str, help: &str) -> FileViolation {
     let message = format!("`{file}` contains {contents}, but was not compared");
     FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)

@@ -1,4 +1,4 @@
-//! Generated code changes, but data does not.
+//! The rule for changes that affect generated code but not serialized data.
 
 use crate::model::options::rule::{Rule, rule};
 

@@ -1,4 +1,4 @@
-//! A message was removed or renamed.
+//! The rule for removed or renamed messages.
 
 use crate::model::finding::described::Description;
 use crate::model::options::rule::{Rule, rule};

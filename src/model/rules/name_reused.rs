@@ -1,5 +1,8 @@
-//! A field or enum value reuses a name, either removed or taken on another branch, with a different
-//! number. In Avro, a field reuses the name of a removed field whose values it cannot read.
+//! The rule for a field or enum value that reuses a name with a different number. The name was
+//! either removed earlier or is in use on a different branch.
+//!
+//! In Avro, the rule reports a field that reuses the name of a removed field whose values it cannot
+//! read.
 
 use crate::model::options::rule::{Rule, rule};
 

@@ -1,4 +1,4 @@
-//! Something changed, but cannot be compared.
+//! The rule for changes that cannot be compared, such as an updated submodule.
 
 use crate::model::finding::described::Description;
 use crate::model::finding::file_level::FileViolation;

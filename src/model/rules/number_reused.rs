@@ -1,4 +1,5 @@
-//! A new field or enum value reuses a number that was removed or is taken on another branch.
+//! The rule for a new field or enum value whose number was used before or is in use on a different
+//! branch.
 
 use crate::model::options::rule::{Rule, rule};
 

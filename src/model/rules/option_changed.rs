@@ -1,4 +1,4 @@
-//! An option changed, and its effect is unknown.
+//! The rule for changed options whose effect is unknown.
 
 use crate::model::finding::change::Change;
 use crate::model::finding::described::Description;

@@ -1,4 +1,4 @@
-//! Messages moved to a different package.
+//! The rule for messages that moved to a different package.
 
 use crate::model::finding::described::Description;
 use crate::model::old_new::OldNew;

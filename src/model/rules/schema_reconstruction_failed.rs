@@ -1,4 +1,4 @@
-//! Stored data is not a valid schema.
+//! The rule for stored data that is not a valid schema.
 
 use crate::model::{Description, Rule, Version, rule};
 

@@ -1,4 +1,4 @@
-//! The branch edits the settings.
+//! The rule for settings files that the current branch edits.
 
 use std::ops::Range;
 

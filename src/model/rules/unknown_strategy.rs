@@ -1,4 +1,4 @@
-//! The broker's checker does not recognize the strategy.
+//! The rule for a strategy that the broker's checker does not recognize.
 
 use crate::model::{Description, Rule, rule};
 

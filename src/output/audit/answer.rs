@@ -21,14 +21,15 @@ const MAX_NAMED_PARTS: usize = 3;
 pub struct AuditAnswer<'a> {
     report: &'a AuditReport,
     pub versions: &'a [Arc<Version>],
-    /// `None` if all versions are compatible.
+    /// The most recent incompatible or undecided change, or `None` if all versions are compatible.
     latest_problem: Option<LatestProblem>,
     /// The packages and types with breaks, most recently broken first.
     pub parts: Vec<BrokenPart<'a>>,
 }
 
 impl<'a> AuditAnswer<'a> {
-    /// Returns `None` if nothing was compared, or if the histories have different versions.
+    /// Computes the conclusion of an audit. Returns `None` if nothing was compared, or if the
+    /// histories have different versions.
     pub fn new(report: &'a AuditReport) -> Option<Self> {
         let versions = report.shared_versions()?;
         let mut results = report.histories.iter();
@@ -95,7 +96,8 @@ impl<'a> AuditAnswer<'a> {
             format!("all {total} versions")
         };
 
-        // Errors are not always tied to a version, so they could hide a break anywhere.
+        // Any input error makes the verdict undecided. Errors are not always tied to a version, so
+        // they could hide a break anywhere in the history.
         let (verdict, caveat) = if self.report.all_errors().next().is_some() {
             (Verdict::Undecided, ", as far as they could be read")
         } else {
@@ -138,8 +140,8 @@ impl<'a> AuditAnswer<'a> {
         })
     }
 
-    /// Returns the largest `n`, up to [`MAX_NAMED_PARTS`], such that the first `n` parts broke more
-    /// recently than all the rest. At least one part must remain.
+    /// Returns how many of the leading packages or types broke more recently than all the others.
+    /// The count is at most [`MAX_NAMED_PARTS`], and never includes every package or type.
     fn count_recently_broken(&self) -> Option<usize> {
         let max_count = MAX_NAMED_PARTS.min(self.parts.len().saturating_sub(1));
         (1..=max_count)
@@ -207,7 +209,7 @@ pub struct LatestProblem {
 }
 
 impl LatestProblem {
-    /// Returns `None` if all versions are compatible.
+    /// Finds the latest problem in a history. Returns `None` if all versions are compatible.
     ///
     /// Accepted breaks are included, since they still affect old programs.
     pub fn find(result: &AuditResult) -> Option<Self> {
@@ -223,11 +225,11 @@ impl LatestProblem {
             .max()
     }
 
-    /// Converts an error-level finding.
+    /// Returns the problem that an error-level finding represents.
     fn from_finding(positions: &VersionPositions<'_>, finding: &Finding) -> Self {
         let introduced = positions.introducing(finding);
-        // Compatibility resumes after the newest affected version. If the user listed that version
-        // twice, its position can come after the edit.
+        // The history is compatible again after the newest version that the finding affects. Clamp
+        // to `introduced`, because a version that the user listed twice can have a later position.
         let compatible_since = match &finding.newest().existing {
             Some(existing) => introduced.min(positions.of(existing) + 1),
             None => introduced,

@@ -156,7 +156,7 @@ pub struct TimelineRow<'a> {
     pub result: VerdictSentence,
     /// The listed changes.
     pub entries: Vec<Entry<'a>>,
-    /// The number of changes at the listed levels that did not fit.
+    /// The number of changes that were severe enough to list but did not fit in the row.
     pub omitted: usize,
 }
 
@@ -283,8 +283,9 @@ fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
     step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
 }
 
-/// Returns the per-version limit on listed changes, given each version's change count and the total
-/// budget. Unused shares are redistributed, and the limit is at least one.
+/// Returns the maximum number of changes to list per version, given each version's change count and
+/// the total budget `room`. Budget that one version doesn't need goes to the others. The result is
+/// at least one.
 fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
     counts.sort_unstable();
     for (index, &count) in counts.iter().enumerate() {

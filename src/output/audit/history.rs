@@ -68,7 +68,8 @@ impl<'a> AuditedHistory<'a> {
         ))
     }
 
-    /// Whether a grid adds anything to the timeline and the strategies.
+    /// Whether to show the compatibility grid. With two versions or fewer, it would only repeat the
+    /// timeline.
     pub fn needs_grid(&self) -> bool {
         self.steps.len() > 2
     }

@@ -168,7 +168,7 @@ enum SubjectHealth {
     Affected,
     /// The history has a break, but the broker rejects nothing.
     BrokenEarlier,
-    /// Something could not be read or compared.
+    /// At least one version could not be read or compared.
     Unchecked,
     /// Nothing was compared, because the registry's strategy accepts every schema.
     AcceptsAll,

@@ -131,8 +131,8 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
     out.end_line();
 }
 
-/// Prints the totals. Multiple roots share one line, since the conclusion already names the broken
-/// ones.
+/// Prints the audit's totals. Multiple root messages share one line, since the conclusion already
+/// names the roots with breaks.
 fn print_summary(out: &mut Printer, report: &AuditReport) {
     let view = ReportView::Audit(report, AuditLayout::Detailed);
     if report.histories.len() <= 1 || out.style.is_verbose() {

@@ -10,7 +10,8 @@ use crate::model::{Change, ChangeKind, CheckReport, Level, Property};
 use crate::output::parts::printer::Verbosity;
 use crate::output::parts::words::count;
 
-/// The number of declarations at which changes to the same option collapse into one entry.
+/// The minimum number of declarations with a change to the same option for them to share one
+/// changelog entry.
 const MIN_OPTION_GROUP: usize = 4;
 
 /// One line of a changelog.
@@ -18,7 +19,7 @@ pub struct Entry<'a> {
     pub section: Section,
     /// The name of a declaration, a package or an option.
     pub name: &'a str,
-    /// May be empty. Code is in backticks.
+    /// The description of the change, with code in backticks. May be empty.
     pub description: String,
     pub items: Vec<Item<'a>>,
 }
@@ -59,7 +60,7 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Items with the same key can share an entry.
+/// Key for grouping findings into one changelog entry.
 #[derive(PartialEq, Eq, Hash)]
 enum GroupKey<'a> {
     Package {
@@ -188,7 +189,8 @@ fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a
     else {
         return GroupKey::Ungrouped;
     };
-    // Users need to see each broken route and deprecated field by name.
+    // Don't group these findings, because users need to see each broken route and deprecated field
+    // by name.
     if finding.rule.levels.is_about_reading() || item.section() == Section::Deprecated {
         return GroupKey::Ungrouped;
     }

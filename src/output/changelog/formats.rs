@@ -15,7 +15,7 @@ use crate::output::parts::words::{pad, split_at_backticks};
 
 const FORMAT_VERSION: u32 = 1;
 
-/// Longer names do not widen the first column.
+/// The maximum width of the name column. Longer names overflow it.
 const MAX_NAME_WIDTH: usize = 76;
 
 /// The output formats of `diff`.

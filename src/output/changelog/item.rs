@@ -7,7 +7,8 @@ use crate::model::{
     Change, ChangeKind, DeclaredNames, Finding, Level, Levels, OldNew, Property, Status,
 };
 
-/// Longer values, such as documentation, appear only in JSON.
+/// The maximum length of a value in a description. Longer values, such as documentation, appear
+/// only in JSON output.
 const MAX_VALUE_LENGTH: usize = 80;
 
 /// The sections of a changelog, in order.
@@ -46,8 +47,8 @@ impl<'a> Item<'a> {
         Some(&self.finding.accepted()?.reason)
     }
 
-    /// Whether a schema only started or stopped using a type that both versions declare. The field
-    /// that uses it has its own finding.
+    /// Whether the finding only means that a schema started or stopped using a type that both
+    /// versions declare. The field that refers to the type has its own finding.
     pub fn is_change_of_use(self) -> bool {
         let OldNew { old, new } = self.declared;
         let element = &self.finding.element;

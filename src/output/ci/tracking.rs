@@ -38,7 +38,7 @@ pub fn tracked_entries<'a>(report: ReportView<'a>, notes: &'a [String]) -> Vec<T
 }
 
 /// Returns the entry's subject, root message, component, rule and element, joined with NUL. Missing
-/// parts are empty.
+/// values become empty strings.
 fn tracking_key(entry: &Entry<'_>) -> String {
     let mut subject = "";
     let mut root = "";

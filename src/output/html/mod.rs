@@ -108,7 +108,8 @@ struct HtmlPage<'a> {
 /// The page section for one result.
 struct HtmlSection<'a> {
     result: &'a AuditResult,
-    /// `None` if there is no history, in which case the section only lists findings.
+    /// The compatibility grid. `None` if there is no history, in which case the section only lists
+    /// findings.
     grid: Option<HtmlGrid<'a>>,
 }
 

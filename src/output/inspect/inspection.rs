@@ -64,7 +64,7 @@ impl Inspection {
 
     /// Returns the deduplicated files of all schemas, imported files first.
     pub(super) fn files(&self) -> Vec<&File> {
-        // All files in a directory share a pool.
+        // Schemas from the same directory share a descriptor pool, so visit each pool only once.
         let pools = self
             .schemas
             .iter()
@@ -89,7 +89,7 @@ impl Inspection {
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
         match input.topic(root) {
             Ok(stored) => {
-                // A `KEY_VALUE` schema has two parts, which are shown separately.
+                // Show the key and the value of a `KEY_VALUE` schema separately.
                 for part in stored.parts() {
                     self.add_stored_schema(part.schema);
                 }
@@ -139,7 +139,7 @@ pub(super) struct InspectedSchema {
     pub(super) pool: Arc<Pool>,
     /// The inspected file, or the file that declares the root message.
     pub(super) file: FileId,
-    /// `None` for a whole file.
+    /// The root message, or `None` when inspecting a whole file.
     pub(super) root: Option<MessageId>,
     /// The fingerprint, if a registry stores the schema.
     pub(super) fingerprint: Option<Fingerprint>,

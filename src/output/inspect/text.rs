@@ -150,7 +150,7 @@ fn print_fingerprint_and_size(out: &mut Printer, schema: &InspectedSchema) {
         "{limit} work units for a comparison with a schema of this size"
     ));
 
-    // A comparison reads two schemas.
+    // The broker scans both schemas in a comparison, so double the size.
     let work_to_read_both = size.saturating_mul(2);
     if work_to_read_both >= limit {
         let warning = "too large: reading both schemas already exceeds the limit";

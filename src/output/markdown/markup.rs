@@ -72,7 +72,8 @@ pub fn plain_prose(sentence: &str) -> String {
     let mut markdown = String::new();
     let spans = words::split_at_backticks(&sentence).filter(|span| !span.text.is_empty());
     for span in spans {
-        // After a space, a URL cannot swallow the opening backtick.
+        // Use backticks only at the start or after a space. Elsewhere, a preceding URL could absorb
+        // the opening backtick.
         let part = if !span.is_code {
             escape_markup(span.text)
         } else if markdown.is_empty() || markdown.ends_with(' ') {
@@ -115,7 +116,7 @@ fn escape_markup(text: &str) -> String {
                 escaped.push('\\');
                 escaped.push(c);
             }
-            // A zero-width space prevents an accidental mention.
+            // Insert a zero-width space so that `@name` doesn't mention a user.
             '@' => escaped.push_str("@&#8203;"),
             _ => escaped.push(c),
         }

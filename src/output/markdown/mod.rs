@@ -60,7 +60,8 @@ fn listed_entries(report: ReportView<'_>) -> Vec<Entry<'_>> {
 
 /// Adds a summary line for each result that fits.
 fn add_summaries(comment: &mut MarkdownComment, report: ReportView<'_>, style: Style) {
-    // The audit's conclusion already names the relevant schemas.
+    // Skip the per-schema summaries in an audit, whose conclusion already names the schemas with
+    // breaks.
     if let ReportView::Audit(audit, _) = report
         && audit.histories.len() > 1
     {

@@ -13,7 +13,8 @@ use crate::model::{Finding, Location};
 
 /// The width at which source lines are truncated when the terminal width is unknown.
 const DEFAULT_SOURCE_WIDTH: usize = 140;
-/// Longer source lines are trimmed around the span, regardless of the terminal width.
+/// The maximum width of a source line, even on wider terminals. Longer lines are trimmed around the
+/// span.
 const MAX_SOURCE_WIDTH: usize = 200;
 /// The maximum number of source characters shown after the start of the span.
 const MAX_CHARS_AFTER_MARK: usize = 400;

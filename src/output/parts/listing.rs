@@ -35,7 +35,8 @@ struct Quota {
     in_short: usize,
 }
 
-/// Increasing quotas, granted in turn while space remains. Usually every section reaches the last.
+/// Successively larger quotas. Each section moves up to the next quota while the line budget
+/// allows, and usually reaches the largest.
 const QUOTAS: [Quota; 4] = [
     Quota {
         in_full: 0,
@@ -55,8 +56,8 @@ const QUOTAS: [Quota; 4] = [
     },
 ];
 
-/// `--verbose` lists every finding, but still caps full diagnostics because their examples are slow
-/// to generate.
+/// The quota for `--verbose`. It lists every finding, but still caps full diagnostics because their
+/// examples are slow to generate.
 const VERBOSE_QUOTA: Quota = Quota {
     in_full: 50,
     in_short: usize::MAX,
@@ -64,7 +65,7 @@ const VERBOSE_QUOTA: Quota = Quota {
 
 /// A group of entries with the same severity and the same rule or error kind.
 pub struct ReportSection<'a> {
-    /// Never empty.
+    /// The section's entries. Never empty.
     entries: Vec<Entry<'a>>,
     /// The height in lines of the first few entries when shown in full.
     full_heights: Vec<usize>,

@@ -165,7 +165,8 @@ impl Printer {
 ///
 /// Names, paths and options are never split, so that they can be copied.
 pub fn wrap_options<'a>(width: Option<usize>) -> Options<'a> {
-    /// Below this width, the terminal's own wrapping is easier to read.
+    /// The minimum width for word wrapping. In narrower terminals, the terminal's own wrapping is
+    /// easier to read.
     const MIN_WIDTH: usize = 24;
 
     let width = match width {

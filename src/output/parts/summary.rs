@@ -185,7 +185,7 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
     VerdictSentence {
         verdict: Verdict::Compatible,
         start: describe_summary(Summary::Unchanged).to_owned(),
-        // Other messages in the same files may have changed.
+        // Name the root message, because other messages in the same files may have changed.
         rest: match &result.subject().root {
             Some(root) => format!(" in {root}{since}"),
             None => since,
@@ -397,7 +397,8 @@ fn describe_order(order: UpgradeOrder) -> &'static str {
     }
 }
 
-/// The wording is terse so that the summary fits in 100 columns.
+/// Describes an upgrade order that requires JSON parsers to ignore unknown names. The wording is
+/// terse so that the summary fits in 100 columns.
 fn describe_conditional_order(order: UpgradeOrder) -> &'static str {
     match order {
         UpgradeOrder::Any => "any order if unknown JSON is ignored",

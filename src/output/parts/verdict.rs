@@ -9,7 +9,7 @@ use crate::model::Verdict;
 #[derive(Clone)]
 pub struct VerdictSentence {
     pub verdict: Verdict,
-    /// The colored words.
+    /// The opening words, which are colored by verdict.
     pub start: String,
     /// The uncolored remainder, including any leading space or comma.
     pub rest: String,

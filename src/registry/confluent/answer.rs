@@ -26,11 +26,11 @@ const MAX_REASONS: usize = 1_000;
 /// Prefixes of messages that only echo the old schema or the settings.
 const CONTEXT_STARTS: [&str; 3] = ["{oldSchema", "{validateFields", "{compatibility"];
 
-/// Extracts a reason's name. Before version 7.4, the key was `type`.
+/// Extracts the error type from a rejection message. Before Confluent 7.4, the key was `type`.
 static NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r#"(?:errorType:|type[:=])\s*["']?([A-Z][A-Z_]+)"#).ok());
 
-/// Extracts a reason's description, which can contain unescaped quotes.
+/// Extracts the description from a rejection message. It can contain unescaped quotes.
 static SENTENCE: LazyLock<Option<Regex>> = LazyLock::new(|| {
     Regex::new(r#"description:\s*["'](.*?)["'](?:, additionalInfo:.*)?\}?$"#).ok()
 });
@@ -51,7 +51,8 @@ pub enum LiveResponse {
 #[derive(Clone, Debug)]
 pub struct LiveRejection {
     pub subject: String,
-    /// Can be empty, since some registries give no reasons.
+    /// The registry's reasons for rejecting the schema. Can be empty, since some registries give
+    /// none.
     pub reasons: Vec<LiveReason>,
 }
 
@@ -96,7 +97,7 @@ impl LiveReason {
             .collect()
     }
 
-    /// Creates a reason for a schema that the registry cannot parse.
+    /// Creates the rejection reason for a schema that the registry cannot parse.
     pub fn invalid_schema(why: String) -> Self {
         Self {
             name: Some(INVALID_SCHEMA.to_owned()),

@@ -8,7 +8,8 @@ use crate::lang::avro::{
 use crate::model::{Change, DedupKey, Description, Direction, OldNew, Property, Violation};
 use crate::registry::pulsar::rules::registry_rejects;
 
-/// Returns a violation for each part of a schema that the registry cannot parse.
+/// Returns a violation for each invalid name or default that prevents the registry from parsing a
+/// schema.
 pub fn invalid_parts(schema: &AvroSchema) -> Vec<Violation<AvroNode>> {
     schema
         .invalid_parts()

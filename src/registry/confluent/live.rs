@@ -34,8 +34,9 @@ pub(super) fn rejections(
         ..Pair::default()
     });
 
-    // A rejection must never go unreported. If another violation exists, though, an unnamed reason
-    // probably refers to the same edit.
+    // Fall back to a subject-level violation so that a rejection never goes unreported. If there
+    // already is a violation, rejection reasons without an error type probably describe the same
+    // edit, so they do not need another.
     let is_explained = pairs.iter().any(|pair| !pair.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
         let violation = rejection.violation_about_subject(&unplaced);
@@ -44,7 +45,8 @@ pub(super) fn rejections(
     pairs
 }
 
-/// Returns the rejections on which our copy of the rules and the registry agree.
+/// Returns the violations from our copy of the registry's rules that the live registry also
+/// reported.
 fn confirmed_rejections(
     engines: &Engines,
     request: &CheckRequest,
@@ -58,7 +60,9 @@ fn confirmed_rejections(
     pairs
 }
 
-/// Splits the reasons not covered by `confirmed` into located violations and unlocated reasons.
+/// Handles the registry's rejection reasons that match no violation in `confirmed`. Returns a
+/// violation for each reason whose path resolves to a declaration, followed by the remaining
+/// reasons.
 fn split_unconfirmed<'r>(
     reasons: Vec<PlacedReason<'r>>,
     confirmed: &[Pair],
@@ -78,7 +82,7 @@ fn split_unconfirmed<'r>(
     (at_paths, unplaced)
 }
 
-/// Resolves each reason to a Protobuf declaration.
+/// Resolves the path in each rejection reason to a Protobuf declaration, where possible.
 fn place_reasons<'r>(
     engines: &Engines,
     indices: Option<OldNew<usize>>,
@@ -100,7 +104,7 @@ fn place_reasons<'r>(
         .collect()
 }
 
-/// A reason and the declaration it refers to.
+/// A live registry's rejection reason and the declaration it refers to.
 struct PlacedReason<'r> {
     reason: &'r LiveReason,
     /// The violation at the reason's path, if the path resolves.

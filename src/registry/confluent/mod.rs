@@ -55,7 +55,8 @@ impl<'a> Confluent<'a> {
 
     /// Applies our copy of the rules to the subjects that are not registered yet.
     fn apply_rules(&self, engines: &Engines, request: &CheckRequest) -> Evaluation {
-        // Most edits are accepted anyway, and checking that is faster than searching all versions.
+        // First assume that no subject is already registered. Most edits are accepted anyway, which
+        // avoids searching all versions for identical schemas.
         let mut rejections = subjects::rejections(engines, request, &KnownSubjects::default());
         if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Rejected {
             let known = self.known_subjects(engines, request.proposed);

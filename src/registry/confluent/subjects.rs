@@ -19,7 +19,7 @@ pub(super) struct KnownSubjects {
     /// The JSON of the Avro schemas that match no existing version. `None` treats all schemas as
     /// unknown.
     unknown_schemas: Option<HashSet<String>>,
-    /// The index of the oldest version needed to match all known subjects.
+    /// The index of the oldest version in which one of these subjects was found.
     pub(super) since: Option<usize>,
 }
 

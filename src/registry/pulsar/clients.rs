@@ -84,7 +84,7 @@ pub fn rejected_clients(
         rejection_of(ReturningClient::Consumer, index)
     });
 
-    // A primitive type has no schema to evolve, so there is nothing to block.
+    // A primitive type has no schema definition that a producer could serialize differently.
     let blocked = if topic.stored(last, None)?.is_primitive() {
         None
     } else {
@@ -152,7 +152,8 @@ fn rejected_consumer(
     }
 
     let index = match reused {
-        // Protobuf files have no serialized form, so assume the bytes of the reused version.
+        // We cannot know how a client serializes `.proto` files, so assume that it sends the bytes
+        // of the reused version.
         Some(index) if !proposed.schema_type().is_avro() => index,
         // A backward strategy already covers everything checked for a consumer.
         None if request.strategy.directions().contains(&Direction::Backward) => {
@@ -258,7 +259,8 @@ fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix)
     })
 }
 
-/// Returns the audit verdict for a rejection, which is inherited from the underlying break.
+/// Returns the audit verdict for a rejected client, based on the violation that caused the
+/// rejection.
 fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding]) -> Verdict {
     if is_accepted(violation, findings) || topic.options().levels.level(violation) < Level::Error {
         Verdict::Compatible
@@ -271,8 +273,8 @@ fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding])
 
 /// Whether every break in the violation's declaration has been accepted.
 ///
-/// The violation itself need not be among them, since a consumer with an old version effectively
-/// proposes the reverse change.
+/// The violation itself does not have to match an accepted break, since a consumer with an old
+/// version effectively proposes the reverse change.
 fn is_accepted(violation: &AnyViolation, findings: &[Finding]) -> bool {
     let mut about_it = findings
         .iter()

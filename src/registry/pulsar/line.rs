@@ -82,7 +82,8 @@ impl RuleLine {
         self.items.push(text.to_owned());
     }
 
-    /// Appends the known facts in the broker's order.
+    /// Appends a `key=value` item for each value set in `facts`, in the order that the broker logs
+    /// them.
     pub(super) fn add_facts(&mut self, facts: &BrokerFacts) {
         self.add_if_known("schema", facts.schema);
         self.add_if_known("path", facts.path.as_ref());

@@ -11,7 +11,8 @@ use crate::registry::{Registry, Scope};
 
 /// A topic on a live broker.
 pub struct LiveTopic {
-    /// `None` if it could not be read, in which case the user's strategy is trusted.
+    /// The topic's compatibility strategy. `None` if it could not be read, in which case the user's
+    /// strategy is assumed.
     pub strategy: Option<Strategy>,
 }
 
@@ -39,7 +40,8 @@ impl Registry for LiveTopic {
 }
 
 impl LiveTopic {
-    /// Returns a rejection that the comparisons for `request` cannot have found.
+    /// Returns the reason that the live topic rejects the schema, if the comparisons for `request`
+    /// could not have detected it, for example because they used a different strategy.
     fn missed_rejection(&self, scope: &Scope, request: &CheckRequest) -> Option<RejectionReason> {
         // A topic with no versions has no root message, so whole files were checked.
         let Some(topic) = scope.topic() else {

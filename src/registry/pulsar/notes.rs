@@ -40,7 +40,8 @@ fn has_legacy_part(schema: &StoredSchema) -> bool {
         .any(|part| part.schema.schema_type().is_legacy())
 }
 
-/// The broker misses changes to the key and value types if the bytes stay the same.
+/// Returns a note if the key or value type changed. The broker misses this change if the stored
+/// bytes stay the same.
 fn other_component_types(schemas: OldNew<&StoredSchema>) -> Option<String> {
     let components = schemas.map(StoredSchema::components).both()?;
     let OldNew { old, new } = components.map(|parts| {
@@ -58,7 +59,8 @@ fn other_component_types(schemas: OldNew<&StoredSchema>) -> Option<String> {
     ))
 }
 
-/// Pulsar rejects every registration if any stored version has an invalid default.
+/// Returns a note about the latest version with an invalid Avro default. Pulsar rejects every
+/// registration if any stored version has one.
 fn latest_invalid_default(versions: &[Option<&StoredSchema>]) -> Option<String> {
     for schema in versions.iter().rev().flatten() {
         // For files, the comparison already reports the default, unless there is only one version.

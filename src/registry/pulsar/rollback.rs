@@ -25,7 +25,8 @@ pub(super) fn warnings(topic: &TopicHistory, request: &CheckRequest, reused: usi
         ..CheckRequest::new(strategy, Broker::default(), request.proposed)
     };
 
-    // Without a strategy, the pairs are not listed among the broker's comparisons.
+    // Leave `strategy` unset, so that the report does not list these pairs among the broker's
+    // comparisons.
     let mut warnings = Vec::new();
     for pair in topic.compare(&consumers).pairs {
         warnings.push(Pair {

@@ -17,7 +17,7 @@ use crate::registry::request::{CheckRequest, Comparisons};
 /// The schemas of a topic, oldest first. The key and the value of a `KEY_VALUE` schema can be in
 /// different languages, so each has its own engines.
 pub struct TopicHistory {
-    /// `None` for an unreadable version.
+    /// The schema of each version, or `None` if the version is unreadable.
     schemas: Vec<Option<StoredSchema>>,
     /// Whether versions may be missing because of an error.
     pub may_lack_versions: bool,
@@ -100,7 +100,8 @@ impl TopicHistory {
         line::for_violation(violation, context)
     }
 
-    /// The plan is empty if the proposed version is unreadable.
+    /// Plans the registry's comparisons and rejections for `request`. The plan is empty if the
+    /// proposed version is unreadable.
     pub(super) fn plan(&self, request: &CheckRequest) -> RegistryPlan {
         let Some(proposed) = self.stored(request.proposed, None) else {
             return RegistryPlan::default();

@@ -94,7 +94,8 @@ enum RuleState {
     Named,
 }
 
-/// Maps each counterpart to the buf rules that detect the same changes.
+/// Maps each of our rules, possibly narrowed to a `Counterpart`, to the buf rules that detect the
+/// same changes.
 type RulesByCounterpart<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'m>>>;
 
 impl Policy {
@@ -133,7 +134,7 @@ impl Policy {
         policy
     }
 
-    /// Raises the counterparts of enabled buf rules to errors.
+    /// Raises each of our rules to an error if an equivalent buf rule is enabled.
     fn raise_levels(&mut self, by_counterpart: &RulesByCounterpart<'_, '_>) {
         for (Counterpart { rule, .. }, rules) in by_counterpart {
             let must_fail = match state_of(rules) {

@@ -23,7 +23,7 @@ const MAX_DEPTH: u32 = 5;
 /// The maximum size of each file.
 const MAX_KIB: usize = 64;
 
-/// Each alias can multiply the size of a document.
+/// The maximum number of YAML aliases, each of which can multiply the size of a document.
 const MAX_ALIASES: usize = 12;
 
 /// Keys that do not affect `buf breaking`.
@@ -72,9 +72,9 @@ struct BufFile {
     version: BufVersion,
     /// The modules of a `buf.work.yaml`.
     directories: Vec<PathBuf>,
-    /// The modules in version 2.
+    /// The modules of a v2 `buf.yaml`.
     modules: Vec<ModuleSection>,
-    /// The only module in earlier versions.
+    /// The single module of a v1 or v1beta1 `buf.yaml`.
     build: BuildSection,
     breaking: BreakingSection,
     #[serde(flatten)]
@@ -277,7 +277,7 @@ impl BuildSection {
 
         let mut modules = Vec::new();
         for root in self.roots {
-            // Unlike `excludes`, these paths are relative to the root.
+            // Unlike `excludes`, the paths in `breaking` are relative to the import root.
             let mut breaking = breaking.clone();
             for path in breaking.path_lists().flatten() {
                 *path = root.join(&*path);

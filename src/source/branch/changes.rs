@@ -85,7 +85,8 @@ impl<'a> Branch<'a> {
 
         let old = match new.history(&revision) {
             Ok(mut commits) => commits.snapshots.pop(),
-            // The user specified this revision, so each subject already reports it as missing.
+            // Each subject already reports a missing `--against` revision, so don't report it
+            // again.
             Err(error) if error.kind == ErrorKind::NoRevision => None,
             Err(error) => return Err(error),
         };
@@ -127,13 +128,15 @@ fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Opti
     let here = PathBuf::from(".");
     let beside_settings = here.join(&inputs.base);
 
-    // A repository's settings also apply to its submodules.
+    // Prefer the repository that contains the settings file, even if a checked path is in one of
+    // its submodules.
     let top = repository_top(&here);
     if settings.is_some() && top.is_some() && top == repository_top(&beside_settings) {
         return Some(beside_settings);
     }
 
-    // Several repositories can share a settings file, so prefer the checked paths.
+    // Several repositories can share a settings file, so look for the repository at the checked
+    // paths first.
     let checked = inputs.proposed.iter().filter_map(place_of);
     let mut places = checked.chain([here, beside_settings]);
     places.find(|place| repository_top(place).is_some())
@@ -144,7 +147,8 @@ fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<
     let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
         return Ok(None);
     };
-    // Changes since a release include work from other branches.
+    // A release cannot be the branch's base, because the changes since then include work from other
+    // branches.
     if revision.is_list() || repository.is_tag(&revision.to_string())? {
         return Ok(None);
     }
@@ -172,7 +176,8 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
         return Ok(DefaultBase::Nothing);
     };
 
-    // A release build has no branch: every commit has already been merged.
+    // A tag as the baseline indicates a release build. All of its commits are already merged, so
+    // use `HEAD` as the base.
     if repository.is_tag(&commit)? {
         return Ok(DefaultBase::Commit("HEAD".to_owned()));
     }
@@ -187,8 +192,8 @@ impl Branch<'_> {
         let repository = &self.new.repository;
         let mut paths = self.changed_files_named(name, scope)?;
 
-        // Always compare the active file. It can have any name, or be a symlink to the changed
-        // file.
+        // Always compare the active settings file, because it can have a different name or be a
+        // symlink to the file that changed.
         let followed = self
             .settings
             .and_then(|file| repository.path_from_top(&file.path));
@@ -250,8 +255,8 @@ impl Branch<'_> {
             return read_if_present(&Snapshot::of_index(repository)?, path);
         }
 
-        // The finding quotes a line, so don't follow symlinks. Like git, treat the target path as
-        // the contents.
+        // Don't follow symlinks, because the finding would quote a line of the target. Like git,
+        // treat the target path as the contents.
         if let Some(target) = disk::symlink_target(&on_disk)? {
             return Ok(Some(with_slashes(&target).into_bytes()));
         }
@@ -332,8 +337,8 @@ impl Branch<'_> {
         Ok(paths)
     }
 
-    /// Returns the old paths of files that moved along with `subject`. They are covered as long as
-    /// the subject follows renames.
+    /// Returns the old paths of the files that moved along with `subject`. Empty unless the subject
+    /// is compared with its own git history, which follows renames.
     fn files_moved_with(&self, subject: &Inputs) -> Result<Vec<PathBuf>> {
         let mut files = Vec::new();
         if !Source::are_bare_revisions(&subject.against) {

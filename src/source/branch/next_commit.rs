@@ -83,7 +83,8 @@ impl<'a> NextCommit<'a> {
             || self.named.iter().any(|named| named == path)
     }
 
-    /// Inspects the contents, since most `.json`, `.pb` and `.bin` files are not schemas.
+    /// Whether the old or new contents of a changed file are a schema. The extension is not enough,
+    /// since most `.json`, `.pb` and `.bin` files are not schemas.
     fn has_schema_contents(&self, change: &ChangedPath) -> bool {
         let OldNew { old, new } = change
             .kinds

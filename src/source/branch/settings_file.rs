@@ -67,7 +67,7 @@ impl SettingsFile {
     }
 
     pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
-        // Errors and findings quote lines of the file.
+        // Errors and findings quote lines of the settings file, so a symlink could leak a secret.
         FileTree::Disk.reject_symlinks_to_secrets(path)?;
 
         let staged = if inputs.staged {

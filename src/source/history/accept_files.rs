@@ -21,8 +21,8 @@ pub struct AcceptFiles {
 }
 
 impl AcceptFiles {
-    /// Returns the files that apply when comparing against the version at index `existing`, or
-    /// against the baseline if it is `None`.
+    /// Returns the accept files that apply when comparing against the version at index `existing`,
+    /// or against the baseline if `existing` is `None`.
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {
         let commit = match existing {
             Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,

@@ -19,8 +19,8 @@ pub struct Input {
     /// version is never mistaken for the latest.
     pub content: Result<Content, Vec<InputError>>,
 
-    /// The commit, if this is an earlier revision of the checked path. Accept files already in that
-    /// commit cover earlier changes.
+    /// The commit that this version was read from, if it is an earlier revision of the checked
+    /// path. Accept files already in that commit don't apply, because they cover earlier changes.
     pub commit: Option<SnapshotId>,
 }
 
@@ -96,7 +96,7 @@ impl Input {
             .is_some_and(|schemas| schemas.sets.is_empty())
     }
 
-    /// Returns `None` for unreadable versions and Pulsar registry data.
+    /// Returns the loaded schemas, or `None` for unreadable versions and Pulsar registry data.
     pub fn schemas(&self) -> Option<&Schemas> {
         match &self.content {
             Ok(Content::Schemas(schemas)) => Some(schemas),
@@ -191,7 +191,8 @@ impl Input {
             .is_some_and(|schemas| confluent::avro::are_same(schemas.map(AsRef::as_ref)))
     }
 
-    /// Whether the root is implied, because the input is a single type and its dependencies.
+    /// Whether the input defines its own root type, because it consists of a single type and its
+    /// dependencies.
     pub fn names_root(&self) -> bool {
         self.stored().is_some() || self.avro_document().is_some()
     }

@@ -14,9 +14,9 @@ use crate::vfs::SnapshotId;
 /// The versions of one schema, across all languages.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// Oldest first. In a check, the proposed version comes last.
+    /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<Input>,
-    /// Explains an empty list of existing versions.
+    /// The reason why there are no existing versions, if known.
     pub evidence_of_new: Option<NewSchema>,
     /// Diagnostics not tied to a specific version.
     pub diagnostics: Diagnostics,
@@ -24,8 +24,8 @@ pub struct History {
     pub violations: Vec<FileViolation>,
     /// The repository containing the latest git version.
     pub repository: Option<PathBuf>,
-    /// The latest commit searched for the checked path. `None` if a later version has a different
-    /// source.
+    /// The latest commit in which the checked path was looked up. `None` if a later version came
+    /// from a different source.
     pub base: Option<SnapshotId>,
     /// The automatically chosen baseline, and the reason for choosing it.
     pub compared_with: Option<GitBaseline>,
@@ -38,7 +38,7 @@ pub struct History {
 
 /// The versions that a proposed schema is compared with.
 pub enum Baseline<'h> {
-    /// Oldest first. Never empty.
+    /// At least one existing version, oldest first.
     Versions(&'h [Input]),
     /// No earlier versions exist, for a known reason.
     New(NewSchema),
@@ -55,7 +55,7 @@ pub enum NewSchema {
     NotInGit,
     #[strum(to_string = "the registry has no comparable version")]
     NotRegistered,
-    /// The reason is reported as a finding.
+    /// Earlier versions exist but were skipped. A finding explains why.
     #[strum(to_string = "the existing versions were skipped")]
     Skipped,
 }
@@ -72,7 +72,8 @@ pub struct LiveAnswers {
 }
 
 impl LiveAnswers {
-    /// Describes the registry at `locator` using these responses.
+    /// Returns the response that applies to the registry at `locator`: Pulsar's strategy or
+    /// Confluent's verdict.
     pub fn registry(&self, locator: &Locator) -> LiveRegistry<'_> {
         match locator {
             Locator::Topic(_) => LiveRegistry::Pulsar(self.strategy),

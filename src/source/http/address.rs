@@ -153,7 +153,7 @@ fn percent_decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-/// `user:password` takes precedence over a token.
+/// Builds the value of the `Authorization` header. `user:password` takes precedence over a token.
 fn authorization_header(user_info: Option<&str>, token: Option<&str>) -> Option<String> {
     if let Some(user_info) = user_info {
         return Some(format!("Basic {}", STANDARD.encode(user_info)));
@@ -176,7 +176,7 @@ fn secrets(user_info: Option<&str>, token: Option<&str>) -> Vec<String> {
         secrets.push(token.to_owned());
     }
 
-    // An empty string would match everywhere.
+    // Drop empty secrets, which would match at every position during redaction.
     secrets.retain(|secret| !secret.is_empty());
     secrets
 }

@@ -70,7 +70,7 @@ impl Registries {
     }
 }
 
-/// Omits the address, which may contain a password.
+/// Omits the registry address from debug output, because it may contain a password.
 impl fmt::Debug for Registries {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.debug_struct("Registries").finish_non_exhaustive()

@@ -26,7 +26,7 @@ const MAX_REDIRECTS: usize = 10;
 
 const MAX_BODY_MIB: u64 = 64;
 
-/// Error bodies of this size or larger are not parsed for a reason.
+/// The size at which an error response is too large to parse for the server's message.
 const MAX_ERROR_BODY_BYTES: usize = 1 << 20;
 
 /// The delay before each retry, unless the server sends `Retry-After`.
@@ -87,7 +87,8 @@ impl Server {
         let config = Agent::config_builder()
             .tls_config(tls)
             .timeout_global(Some(timeout))
-            // Error bodies contain the server's reason.
+            // Treat error statuses as ordinary responses, so that we can read the server's message
+            // from the body.
             .http_status_as_error(false)
             // `fetch` follows redirects itself.
             .max_redirects(0)
@@ -168,7 +169,8 @@ impl Server {
     /// `post_body` is set and `GET` otherwise.
     fn fetch(&self, path: &str, post_body: Option<&str>) -> Result<Vec<u8>, RequestFailure> {
         let url = format!("{}{path}", self.address.base_url);
-        // The address is valid and names are percent-encoded, so only the length can be wrong.
+        // The address is valid and names are percent-encoded, so parsing only fails if the URL is
+        // too long.
         let Ok(first_uri) = url.parse::<Uri>() else {
             return Err(self.failure(path, "the name is too long"));
         };
@@ -220,7 +222,7 @@ impl Server {
         path: &str,
         request: &OutgoingRequest<'_>,
     ) -> Result<Response<Vec<u8>>, RequestFailure> {
-        // If the server seems to be down, a thousand topics should not each wait for it.
+        // Fail fast if the server seems to be down, instead of waiting for it again for each topic.
         if self.unavailable_in_a_row.load(Ordering::Relaxed) >= MAX_UNAVAILABLE_IN_A_ROW {
             let failure = self.failure(path, "the server has stopped responding");
             return Err(failure.with_help("try again later"));
@@ -409,7 +411,7 @@ fn tls_help(error: &io::Error) -> Option<&'static str> {
     }
 }
 
-/// Returns `null` if the body is too large or is not JSON.
+/// Parses the body of an error response. Returns `null` if it is too large or is not JSON.
 fn parse_error_body(body: &[u8]) -> Value {
     if body.len() >= MAX_ERROR_BODY_BYTES {
         return Value::Null;

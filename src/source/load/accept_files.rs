@@ -27,7 +27,7 @@ struct AcceptDirectory<'a> {
     files: Vec<Child>,
     /// Parsed files by name. `None` marks a malformed file.
     read: HashMap<String, Option<Arc<AcceptFile>>>,
-    /// The applicable files for each commit seen so far.
+    /// The accept files that apply to each baseline commit seen so far.
     applying: AcceptFiles,
     /// Errors from malformed files.
     errors: Vec<InputError>,
@@ -46,7 +46,8 @@ pub(super) fn load(
         return Ok(());
     };
 
-    // Reject a malformed file even if the branch changes no schemas.
+    // Read the branch's accept files even if it changes no schemas, so that malformed files are
+    // still reported.
     if base.is_some() {
         directory.read_since(base)?;
     }
@@ -147,7 +148,8 @@ impl<'a> AcceptDirectory<'a> {
             return Ok(files.into_iter().map(|file| file.name).collect());
         }
 
-        // The directory may have moved since that commit.
+        // The `.protoward/` directory may have moved since the snapshot, so search the whole
+        // repository for it.
         let mut names = HashSet::default();
         for path in snapshot.repository.files(Some(snapshot))?.paths() {
             if let Some((directory, name)) = path.rsplit_once('/')
@@ -178,7 +180,7 @@ impl<'a> AcceptDirectory<'a> {
     }
 
     fn parse(&self, file: &Child) -> Result<AcceptFile> {
-        // Errors quote a line of the file.
+        // Parse errors quote a line of the accept file, so a symlink could leak a secret.
         self.tree.reject_symlinks_to_secrets(&file.path)?;
         let bytes = self.tree.read(&file.path, self.context.inputs.max_size)?;
         accept_file::parse(&bytes, &self.path.join(&file.name), self.find_rule)

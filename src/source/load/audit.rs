@@ -67,7 +67,8 @@ fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError
     vec![error]
 }
 
-/// Fails if version 0 appears more than once, which indicates several topics.
+/// Fails if version 0 appears more than once, which means that the versions come from several
+/// topics.
 fn reject_several_topics(versions: &[Input]) -> Result<()> {
     let mut firsts = versions
         .iter()

@@ -22,8 +22,8 @@ use crate::vfs::{Revision, SnapshotId, TreePath};
 /// The size above which a file and its existing versions are worth reading in parallel.
 const LARGE_FILE_BYTES: u64 = 100_000;
 
-/// The parallel read threshold for directories. It is higher because the second thread must list
-/// the files again.
+/// Like `LARGE_FILE_BYTES`, but for directories. This threshold is higher because the second thread
+/// must list the files again.
 const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
 /// Loads one history for each proposed source.
@@ -136,23 +136,7 @@ impl CheckLoader<'_> {
         self.base.clone_from(&history.base);
 
         if let Some(followed) = followed {
-            if history.versions.is_empty() {
-                followed.new.ensure_exact_case()?;
-                if proposed.content.is_ok() {
-                    followed.new.ensure_not_ignored()?;
-                }
-            }
-            if !proposed.names_root()
-                && let Some(old) = followed.snapshots.last()
-            {
-                history
-                    .violations
-                    .extend(followed.new.changed_submodules_and_symlinks(
-                        old,
-                        proposed.schemas(),
-                        self.context,
-                    )?);
-            }
+            self.validate_path(followed, &proposed, &mut history)?;
         }
 
         // A hook must not block commits in a repository without schemas, but changed submodules are
@@ -189,6 +173,33 @@ impl CheckLoader<'_> {
         }
 
         self.loaded.histories.push(history);
+        Ok(())
+    }
+
+    /// Rejects a path that git cannot have a baseline for, and reports changed submodules and symlinks.
+    fn validate_path(
+        &self,
+        followed: &FollowedPath,
+        proposed: &Input,
+        history: &mut History,
+    ) -> Result<()> {
+        if history.versions.is_empty() {
+            followed.new.ensure_exact_case()?;
+            if proposed.content.is_ok() {
+                followed.new.ensure_not_ignored()?;
+            }
+        }
+        if !proposed.names_root()
+            && let Some(old) = followed.snapshots.last()
+        {
+            history
+                .violations
+                .extend(followed.new.changed_submodules_and_symlinks(
+                    old,
+                    proposed.schemas(),
+                    self.context,
+                )?);
+        }
         Ok(())
     }
 
@@ -242,7 +253,8 @@ impl CheckLoader<'_> {
 
     /// Describes the baseline commit, unless the user specified it.
     fn describe_baseline(&self, existing: &[Input]) -> Option<GitBaseline> {
-        // `git:main...` doesn't show which commit it resolves to.
+        // Describe the baseline for `git:main...` as well, since that argument doesn't show which
+        // commit it resolves to.
         if let [only] = existing
             && only.content.is_ok()
             && let [against] = &self.plan.against[..]
@@ -321,7 +333,8 @@ impl CheckLoader<'_> {
         Ok(selection)
     }
 
-    /// Lists both sides, provided each is a single readable directory.
+    /// Lists the files of the existing and proposed versions, provided each is a single readable
+    /// directory.
     fn list_directories(&self, source: &Source) -> Option<ListedDirectories> {
         if self.load_options.extent == Extent::Roots {
             return None;
@@ -389,7 +402,8 @@ fn is_large(source: &Source, selection: &LoadSelection) -> bool {
     if let Some(affected) = &selection.affected {
         return affected.size > LARGE_DIRECTORY_BYTES;
     }
-    // Stay on one thread so that the versions can share unchanged files.
+    // A repository-wide search stays on one thread, so that the old and new versions can share
+    // unchanged files.
     if !selection.repository_wide.is_empty() {
         return false;
     }

@@ -35,7 +35,7 @@ pub(super) struct CommitReader<'a> {
     pub(super) history: History,
 }
 
-/// How the path was chosen.
+/// How the path to read from each commit was chosen.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PathChoice {
     /// Specified explicitly with `git:REF:PATH`.
@@ -44,7 +44,7 @@ pub(super) enum PathChoice {
     Followed,
 }
 
-/// A commit's position within its revision.
+/// Whether a commit is the latest of those that a revision resolves to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CommitAge {
     Earlier,
@@ -73,7 +73,8 @@ impl CommitReader<'_> {
         for (index, (snapshot, path)) in snapshots.iter().zip(&paths).enumerate() {
             let origin = snapshot.origin(path);
             match snapshot.contains(path) {
-                // Types may have moved to the path, even if it did not exist.
+                // A repository-wide search reads the commit even if the path is missing, because
+                // its types may have been declared elsewhere.
                 Ok(exists) if exists || searches_repository(self.chosen) => {
                     self.read_commit(snapshots, index, path)?;
                     // Earlier commits without the path simply predate the schema.

@@ -19,7 +19,7 @@ use crate::vfs::{FileTree, GitPath, Revision, TreePath, disk};
 #[derive(Clone, Copy)]
 pub(super) struct ExistingReader<'a> {
     pub(super) context: &'a LoadContext<'a>,
-    /// If `None`, the strategy is fetched from the live registry.
+    /// The configured strategy. If `None`, it is fetched from the live registry.
     pub(super) strategy: Option<Strategy>,
     /// The source of the proposed schema. `None` in an audit.
     pub(super) proposed: Option<&'a Source>,
@@ -125,7 +125,7 @@ impl<'a> ExistingReader<'a> {
 
         let is_checked_path = path.is_none() || self.is_checked(&tracked);
 
-        // As on disk, a directory may contain several versions.
+        // A directory in a commit can contain several versions, just like a directory on disk.
         if let [only] = &commits.snapshots[..]
             && source.may_list_versions()
             && only.is_dir(&tracked.path)?

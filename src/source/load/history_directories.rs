@@ -17,17 +17,21 @@ use crate::source::request::{Extent, LoadOptions, is_input_name};
 use crate::vfs::{absolute_path, shell_quote};
 use crate::wording;
 
+/// How many predecessors a non-transitive check searches for previously used numbers and names.
+const MAX_SEARCHED_VERSIONS: usize = 100;
+
 /// The history directories at or below one proposed source.
 pub(super) struct HistoryLoader<'a> {
     pub(super) context: &'a LoadContext<'a>,
     pub(super) options: LoadOptions<'a>,
     /// The source itself, if the user specified a history directory without a baseline.
     pub(super) named: Option<HistoryDirectory>,
-    /// `None` unless the baseline's files can be listed.
+    /// The files changed since the baseline, or `None` if the baseline's files cannot be listed.
     pub(super) changes: Option<ChangedFiles>,
 }
 
-/// The parts of a source that still have to be compared with the baseline.
+/// The files of a source that must still be compared with the baseline after its history entries
+/// are checked.
 pub(super) enum Remainder {
     /// Everything but these added files, whose paths are relative to the source.
     AllExcept(BTreeSet<PathBuf>),
@@ -106,7 +110,8 @@ impl HistoryLoader<'_> {
         Ok(added)
     }
 
-    /// When checking a whole branch, a subject must not fail again for an old break.
+    /// Whether to check the latest versions in `named` even if the branch did not add them. A
+    /// branch-wide check avoids this where possible, so that an old break does not fail again.
     fn checks_latest(&self, named: &HistoryDirectory) -> Result<bool> {
         Ok(!self.context.inputs.covers_branch
             || self.changes_to_existing_path()?.is_none()
@@ -129,17 +134,27 @@ impl HistoryLoader<'_> {
 
     /// Loads `entry`, preceded by the earlier versions that the check may need.
     fn history(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> History {
-        // A registry can reuse any earlier version, whatever the strategy.
+        // When comparing roots, load every earlier version, since a registry can reuse any of them
+        // regardless of the strategy.
         let needs_all = self.options.extent == Extent::Roots || self.is_transitive();
         let earlier = directory
             .predecessors(entry)
-            .take(if needs_all { usize::MAX } else { 1 })
+            .take(if needs_all {
+                usize::MAX
+            } else {
+                MAX_SEARCHED_VERSIONS
+            })
             .collect_vec();
 
         let mut history = History::default();
-        for entry in earlier.into_iter().rev().chain([entry]) {
-            history.append(directory.load(self.context, entry));
+        for (age, version) in earlier.into_iter().enumerate().rev() {
+            let loaded = directory.load(self.context, version);
+            let is_compared = needs_all || age == 0;
+            if is_compared || loaded.versions.iter().all(|input| input.content.is_ok()) {
+                history.append(loaded);
+            }
         }
+        history.append(directory.load(self.context, entry));
         history
     }
 
@@ -173,8 +188,8 @@ impl HistoryLoader<'_> {
         Ok(Remainder::AllExcept(omitted))
     }
 
-    /// Returns false for descriptor sets, and when comparing roots, since each version would
-    /// redeclare the root.
+    /// Whether a history directory can be loaded as a single schema. False for descriptor sets, and
+    /// when comparing roots, since each version would redeclare the root.
     fn loads_as_one_schema(&self, directory: &HistoryDirectory) -> Result<bool> {
         let listing = self
             .context
@@ -187,7 +202,7 @@ impl HistoryLoader<'_> {
                 .any(|file| is_schema(file.name.as_ref())))
     }
 
-    /// Describes the parts of a named directory that are not checked.
+    /// Returns notes about the entries of the history directory `named` that were not checked.
     fn notes(
         &self,
         named: &HistoryDirectory,

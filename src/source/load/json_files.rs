@@ -1,7 +1,7 @@
 //! Reports changed schemas in `.json` files. Directories are loaded by file extension, so these
 //! schemas would otherwise pass unchecked.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::lang::Schemas;
 use crate::lang::avro::{AvroForm, AvroOutline, is_avro};
@@ -48,10 +48,7 @@ pub(super) fn skipped(
     for name in candidates(context, &trees.new, &directories.new.path, followed)? {
         // Skip deleted and otherwise unreadable files.
         let paths = directories.map(|directory| directory.path.join(&name));
-        let texts = trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
-            tree.reject_escaping_symlinks(path).ok()?;
-            tree.read(path, context.inputs.max_size).ok()
-        });
+        let texts = read_both(context, &trees, &paths);
         let Some(text) = texts.new.as_ref().filter(|_| texts.old != texts.new) else {
             continue;
         };
@@ -79,6 +76,17 @@ pub(super) fn skipped(
         violations.push(violation.affecting([SourceFile::new(name, outline.namespace())]));
     }
     Ok(violations)
+}
+
+fn read_both(
+    context: &LoadContext<'_>,
+    trees: &OldNew<FileTree>,
+    paths: &OldNew<PathBuf>,
+) -> OldNew<Option<Vec<u8>>> {
+    trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
+        tree.reject_escaping_symlinks(path).ok()?;
+        tree.read(path, context.inputs.max_size).ok()
+    })
 }
 
 /// Lists the `.json` files in a directory that may have changed and are not excluded.

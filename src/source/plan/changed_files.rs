@@ -20,7 +20,7 @@ pub struct ChangedFiles {
     checked: PathBuf,
     added: BTreeSet<PathBuf>,
     deleted: BTreeSet<PathBuf>,
-    /// `None` if other changes cannot be ruled out.
+    /// The edited files, or `None` if they are unknown and any file may have changed.
     edited: Option<BTreeSet<PathBuf>>,
 }
 
@@ -91,7 +91,8 @@ impl ChangedFiles {
     }
 
     fn insert(&mut self, file: PathBuf) -> Result<()> {
-        // A source outside the checked path may be imported.
+        // Keep schema sources even if they are outside the checked path, because checked files may
+        // import them.
         if !(is_schema(&file) || (is_input_name(&file) && file.starts_with(&self.checked))) {
             return Ok(());
         }
@@ -149,9 +150,9 @@ impl ChangedFiles {
             && !self.is_moved(context, history, entry)?)
     }
 
-    /// Returns the files of an added version, relative to the checked path, so that the baseline
-    /// comparison doesn't treat them as additions or moves. Empty if the version replaces the
-    /// latest one.
+    /// Returns the files of an added version, relative to the checked path. The baseline comparison
+    /// omits them so that it doesn't report them as additions or moves. Empty if the added version
+    /// replaces the previous latest version.
     pub fn files_to_omit(
         &self,
         history: &HistoryDirectory,

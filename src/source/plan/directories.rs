@@ -62,7 +62,8 @@ fn existing_directory(
         snapshot.prefetch();
     }
 
-    // A bare revision follows the proposed directory to its old location.
+    // If `git:REF` has no path, follow renames to find where the proposed directory was in that
+    // commit.
     let path = match path {
         Some(_) => tracked.path,
         None => tracked.old_paths(&snapshots)?.remove(0),

@@ -14,9 +14,9 @@ use crate::vfs::Snapshot;
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
-    /// The current location.
+    /// The current location of the proposed path.
     pub new: TrackedPath,
-    /// Oldest first.
+    /// The baseline commits, oldest first.
     pub snapshots: Vec<Snapshot>,
 }
 

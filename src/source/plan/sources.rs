@@ -19,8 +19,9 @@ pub struct Plan {
     pub proposed: Vec<Source>,
     /// The existing versions. Empty if everything is new.
     pub against: Vec<Source>,
-    /// Whether to check a proposed directory of versions as a history. The directory must be given
-    /// explicitly, so that its old breaks don't fail later branches.
+    /// Whether to check a proposed directory of versions as a history. This only applies to
+    /// directories that the user named, so that old breaks in a history don't fail every later
+    /// branch.
     pub detects_histories: bool,
     pub diagnostics: Diagnostics,
     /// The baseline commit, if it was chosen automatically.
@@ -93,8 +94,8 @@ impl Plan {
         }
     }
 
-    /// Redirects paths to the staged files. Untracked baselines, such as a saved registry response,
-    /// stay on disk. In a hook, so do generated inputs.
+    /// Switches the sources from the working tree to the git index. Untracked baselines, such as a
+    /// saved registry response, are still read from disk, as are generated inputs in a commit hook.
     fn read_from_index(&mut self, context: &LoadContext<'_>) -> Result<()> {
         let is_hook = context.inputs.environment.is_commit_hook();
         for source in &mut self.proposed {
@@ -164,8 +165,8 @@ impl Plan {
         Ok(())
     }
 
-    /// Propagates `error` unless every proposed source is a history, which provides its own
-    /// baseline.
+    /// Handles a failure to find the base commit. The check can only continue if every proposed
+    /// source is a history directory, which provides its own baseline.
     fn continue_without_base(
         &mut self,
         context: &LoadContext<'_>,

@@ -55,7 +55,8 @@ impl DeclaredTypes {
     }
 
     fn insert(&mut self, mut declared: TypeName, directory: &str) {
-        // A number cannot name a package, so `shop.v7_1` in `7/1/` only repeats the version.
+        // Strip the version from a package such as `shop.v7_1` in `7/1/`, so that its types match
+        // across versions. A numeric directory cannot be a package name.
         if directory.parse::<u64>().is_ok() {
             declared.name = without_release(&declared.name, directory);
         }
@@ -68,7 +69,8 @@ impl DeclaredTypes {
     /// Whether `later` is a version of the same schema. If the packages match, one shared type is
     /// enough. Otherwise, at least half of the smaller version's types must be shared.
     pub fn is_continued_by(&self, later: &Self) -> bool {
-        // The packages `shop.v1` and `shop.v2` may both have copies of the same dependencies.
+        // Compare only the types in the directory's own package, because `v1/` and `v2/` may
+        // contain copies of the same dependencies.
         let earlier = if self.in_own_package.is_empty() {
             &self.names
         } else {
@@ -103,7 +105,7 @@ fn without_release(name: &str, minor: &str) -> String {
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Vec<TypeName> {
-    // A pipe can be read only once.
+    // Don't scan a pipe, which can be read only once and is still needed for loading.
     if tree.is_disk() && !path.is_file() {
         return Vec::new();
     }

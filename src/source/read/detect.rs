@@ -101,7 +101,8 @@ fn starts_like_proto(bytes: &[u8]) -> bool {
     text.is_empty() || (has_known_start && !text.contains('\0'))
 }
 
-/// Special-cases HTML, because a download often yields a login page instead of the schema.
+/// Builds the error for an input that contains markup. HTML gets its own message, because a
+/// download often yields a login page instead of the schema.
 fn markup_error(bytes: &[u8], input: &Origin) -> InputError {
     if bytes
         .windows(5)
@@ -133,7 +134,7 @@ enum JsonEvidence {
 }
 
 impl JsonEvidence {
-    /// `value` is raw JSON.
+    /// Returns the format suggested by one member of a JSON object. `value` is raw JSON.
     fn of_member(key: &str, value: &str) -> Self {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
@@ -174,8 +175,8 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
         evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
     });
 
-    // Invalid JSON may be corrupt data stored by a broker. If it contains the version list key, it
-    // is a malformed response instead.
+    // Treat invalid JSON as corrupt schema data stored by a broker, unless the `ALL_VERSIONS` key
+    // identifies it as a malformed registry response.
     if parsed.is_err() {
         return Ok(match memchr::memmem::find(&text, ALL_VERSIONS.as_bytes()) {
             Some(_) => InputType::Registry,

@@ -63,8 +63,8 @@ pub fn versions(
         return Ok(history);
     }
 
-    // The names suggest a single version, so confirm it from the contents. Versions of a schema
-    // declare the same types, while parts of a schema don't.
+    // The entry names suggest a single version, so confirm that from the contents. Different
+    // versions of a schema declare the same types, while the files of one version don't.
     if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
         let one_version = read_as_one_version();
         if !has_copies(&one_version) {
@@ -90,8 +90,8 @@ pub fn versions(
     Ok(history)
 }
 
-/// Whether a directory looks like an earlier state of the proposed directory. They must share at
-/// least one entry name, and every version-like name must be shared.
+/// Whether a directory looks like an earlier state of the proposed directory: the two share an
+/// entry name, and every numbered entry in `children` is also in `proposed`.
 pub fn mirrors(children: &[Child], proposed: &[String]) -> bool {
     let entries = DirectoryEntries::new(children);
     let mut numbered = entries.numbered.values().flatten();
@@ -110,7 +110,7 @@ fn is_shared(child: &Child, proposed: &[String]) -> bool {
 #[derive(Clone)]
 pub struct NumberedEntry {
     pub child: Child,
-    /// Most significant component first: `[7, 1]` for both `v7.1` and `7/1`.
+    /// The version's components, most significant first: `[7, 1]` for both `v7.1` and `7/1`.
     pub version: Vec<u64>,
 }
 
@@ -120,7 +120,7 @@ impl NumberedEntry {
         stem(&self.child)
     }
 
-    /// Matches names such as `1.0.0-rc1` and `v1beta1`.
+    /// Whether the entry is named like a pre-release, such as `1.0.0-rc1` or `v1beta1`.
     fn is_prerelease(&self) -> bool {
         let mut words = self.stem().split(|c: char| !c.is_ascii_alphabetic());
         words.any(|word| ["alpha", "beta", "rc"].contains(&word))
@@ -291,7 +291,8 @@ fn stem(child: &Child) -> &str {
     }
 }
 
-/// Whether this entry is allowed in an otherwise empty history.
+/// Whether an entry is hidden or is documentation. These entries are allowed in an otherwise empty
+/// history directory.
 fn is_hidden_or_document(child: &Child) -> bool {
     let lower = child.name.to_ascii_lowercase();
     let is_document = [".md", ".txt"].iter().any(|ending| lower.ends_with(ending));

@@ -23,7 +23,7 @@ use crate::vfs::{FileTree, TreePath};
 pub struct HistoryDirectory {
     pub tree: FileTree,
     pub path: PathBuf,
-    /// Oldest first.
+    /// The entries, oldest first.
     pub entries: Vec<HistoryEntry>,
 }
 
@@ -37,7 +37,8 @@ pub struct HistoryEntry {
 }
 
 impl HistoryDirectory {
-    /// Returns `None` unless `source` is a directory containing a history.
+    /// Detects the histories in `source`. Returns `None` unless it is a directory with at least one
+    /// history.
     pub fn detect(context: &LoadContext<'_>, source: &Source) -> Result<Option<Self>> {
         if !source.may_list_versions() {
             return Ok(None);
@@ -149,7 +150,7 @@ impl HistoryEntry {
     }
 }
 
-/// Finds the latest entry that declares the same types.
+/// Finds an entry's predecessor: the latest earlier entry that declares the same types.
 fn predecessor_by_types(
     entries: &[HistoryEntry],
     latest_by_type: &HashMap<TypeName, usize>,
@@ -165,8 +166,11 @@ fn predecessor_by_types(
         .max()
 }
 
-/// Lets `v3.proto` continue an established history even if it is invalid or renames its types.
-/// Otherwise, the check would pass on the versions before it. A valid `v3/` may be a new package.
+/// Finds an entry's predecessor by name, so that `v3.proto` continues an established history even
+/// if it is invalid or renames its types. Otherwise, only the earlier versions would be checked.
+///
+/// A directory such as `v3/` that declares types is never linked by name, since it may be a new
+/// package.
 fn predecessor_by_name(
     earlier: &[HistoryEntry],
     entry: &NumberedEntry,

@@ -52,7 +52,7 @@ fn try_read(
     chosen: Option<&LoadSelection>,
 ) -> Result<History> {
     if let Source::Registry(locator) = source {
-        // A transitive strategy fetches all versions.
+        // Pass a transitive strategy to fetch every version.
         return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);
     }
     let Some(TreePath { tree, path }) = locate(context, source)? else {

@@ -129,8 +129,9 @@ impl<'a> Reader<'a> {
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
 
-        // Source errors quote whole lines, and secrets such as `key.json` are named like registry
-        // responses.
+        // Errors in source files quote whole lines, so require a source extension before showing
+        // them. Any input extension would not do, because secrets such as `key.json` are named like
+        // registry responses.
         let is_named_like_input = match input_type.language() {
             Some(_) => is_schema,
             None => is_input_name,
@@ -151,7 +152,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Single files. `path` is `None` for stdin.
+/// Methods for reading a single file. `path` is `None` for stdin.
 impl Reader<'_> {
     /// Parses a file. Only a registry response can yield multiple versions.
     fn file(
@@ -184,7 +185,7 @@ impl Reader<'_> {
     }
 }
 
-/// Single-version directories.
+/// Methods for reading a directory that holds a single version.
 impl Reader<'_> {
     /// Reads a directory containing either sources or exactly one non-source input.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {

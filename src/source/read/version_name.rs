@@ -12,7 +12,7 @@ pub fn of(stem: &str) -> Option<Vec<u64>> {
     let trailing = starts
         .iter()
         .find(|start| is_only_numbers(&stem[**start..]));
-    // Any other number must end the name, as in `order-7`.
+    // A number that is not clearly a version is only used if it ends the name, as in `order-7`.
     let start = *certain.or(trailing)?;
 
     let mut parts = Vec::new();
@@ -50,8 +50,8 @@ fn is_only_numbers(text: &str) -> bool {
         .all(|letter| is_digit(letter) || SEPARATORS.contains(&letter))
 }
 
-/// Returns the prefix of a name whose only digits end a word. The digits are a version in `order2`
-/// next to `order1`, but not in a lone `oauth2`.
+/// Returns `order` for a name such as `order2`, whose only digits directly follow a word. The
+/// digits are a version if `order1` also exists, but not in a lone `oauth2`.
 pub fn numbered_word(stem: &str) -> Option<&str> {
     let word = stem.trim_end_matches(is_digit);
     let is_word = word.ends_with(char::is_alphabetic) && !word.contains(is_digit);
@@ -127,7 +127,8 @@ fn notation_with_year(stem: &str) -> VersionNotation {
     }
 }
 
-/// Matches a suffix like `01-03-2024`, or a name like `03-2024`.
+/// Whether a name ends with a year-last date such as `01-03-2024`, or consists of a month and year
+/// such as `03-2024`.
 fn ends_with_year(stem: &str, numbers: &[&str]) -> bool {
     match numbers {
         [.., day, month, year] => {
@@ -138,7 +139,7 @@ fn ends_with_year(stem: &str, numbers: &[&str]) -> bool {
     }
 }
 
-/// Matches a suffix like `11-02-12`.
+/// Whether a name ends with a date that has a two-digit year, such as `11-02-12`.
 fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
     let Some(last) = numbers.last_chunk::<3>() else {
         return false;
@@ -146,7 +147,8 @@ fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
     !has_v(stem) && last.iter().all(|digits| may_be_day_or_month(stem, digits))
 }
 
-/// Single digits only match in names without dots, because `1.2.3` is not a date.
+/// Whether `digits` could be a day or month. A single digit only qualifies in names without dots,
+/// because `1.2.3` is not a date.
 fn may_be_day_or_month(stem: &str, digits: &str) -> bool {
     digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'))
 }
@@ -173,7 +175,8 @@ fn leading_numbers(text: &str) -> Vec<&str> {
         .collect()
 }
 
-/// The `v` in `rev2` is inside a word, so it does not mark a version number.
+/// Whether `before` ends with a `v` that marks a version number. A `v` inside a word, as in `rev2`,
+/// does not.
 fn follows_v(before: &str) -> bool {
     before
         .strip_suffix(['v', 'V'])

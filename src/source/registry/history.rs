@@ -76,7 +76,8 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
     let mut responses = parse_list(&items, topic)?;
 
     for response in &responses {
-        // `text` is only set for Confluent's format, which is assumed when `type` is missing.
+        // A response without `type` is parsed in Confluent's format, which is the only format that
+        // sets `text`.
         let lacks_type = !response.text.is_empty();
         if lacks_type || response.version.is_none() {
             return Err("a schema is missing its type or version".to_owned());
@@ -114,8 +115,8 @@ pub(super) fn of_subject(
         let missing = index.missing_references(&files);
         let content = files.read(built_in, &version, resolver);
 
-        // Protobuf tolerates missing references, but Avro does not. Skip the version, even if this
-        // leaves the history empty.
+        // Unlike Protobuf, an Avro schema fails to load if a reference is missing. Skip that
+        // version, even if this leaves the history empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
                 history.violations.push(report_missing(reference, &version));
@@ -124,7 +125,7 @@ pub(super) fn of_subject(
             continue;
         }
 
-        // This version stays in the history, so the findings are tied to it.
+        // The version loaded despite any missing references, so report them against it.
         for reference in missing {
             let violation = report_missing(reference, &version).against(Some(Arc::clone(&version)));
             history.violations.push(violation);
@@ -275,7 +276,7 @@ struct ResponseIndex<'r> {
 #[derive(PartialEq, Eq, Hash)]
 struct ResponseKey<'r> {
     subject: Option<&'r str>,
-    /// `None` means the latest version.
+    /// The version number, or `None` for the latest version.
     version: Option<u64>,
 }
 

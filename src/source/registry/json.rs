@@ -37,7 +37,8 @@ impl<'a> RawObject<'a> {
         self.members.get(name).copied()
     }
 
-    /// Returns `None` if the member is absent or `null`, and fails if it has the wrong type.
+    /// Parses the member called `name`. Returns `None` if it is absent or `null`, and fails if it
+    /// has the wrong type.
     pub(super) fn parse_member<T: Deserialize<'a>>(&self, name: &str) -> Result<Option<T>, String> {
         let Some(json) = self.member(name) else {
             return Ok(None);

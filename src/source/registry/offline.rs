@@ -5,7 +5,7 @@ use crate::source::context::LoadContext;
 use crate::source::history::{History, ProposedSchema};
 use crate::source::request::Locator;
 
-/// Always fails.
+/// Always fails, because this build has no support for live registries.
 pub fn fetch(
     _context: &LoadContext<'_>,
     locator: &Locator,

@@ -127,8 +127,8 @@ fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, Re
     Ok(None)
 }
 
-/// Returns `None` for an unset policy, which the broker reports as an empty response or
-/// `UNDEFINED`.
+/// Parses the strategy in a policy. Returns `None` for an unset policy, which the broker reports as
+/// an empty response or `UNDEFINED`.
 fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
     let Some(name) = name else {
         return Ok(None);
@@ -204,7 +204,7 @@ fn matching_names(
     path: &str,
     pattern: &str,
 ) -> Result<Vec<String>, RequestFailure> {
-    // Few users are allowed to read these lists, so they are only requested for a wildcard.
+    // Few users are allowed to list tenants or namespaces, so only do that to expand a wildcard.
     if !pattern.contains('*') {
         return Ok(vec![pattern.to_owned()]);
     }

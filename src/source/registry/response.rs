@@ -54,7 +54,7 @@ pub(super) struct Reference {
     /// The import path.
     pub(super) name: String,
     pub(super) subject: Option<String>,
-    /// `None` means the latest version.
+    /// The referenced version, or `None` for the latest version.
     #[serde(
         default,
         deserialize_with = "deserialize_version_number",
@@ -69,7 +69,7 @@ pub(super) struct Reference {
 /// versions as printed by `pulsar-admin`.
 pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response>, String> {
     let text = std::str::from_utf8(text).map_err(|error| format!("not UTF-8: {error}"))?;
-    // Read one past the limit to detect oversized input.
+    // Read one more version than the limit allows, to detect oversized input.
     let values: Vec<&RawValue> = serde_json::Deserializer::from_str(text)
         .into_iter()
         .take(MAX_VERSIONS + 1)
@@ -163,7 +163,8 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
     })
 }
 
-/// Uses Pulsar's format if the response has a `type`, and Confluent's otherwise.
+/// Parses the schema in a response, using Pulsar's format if it has a `type` and Confluent's
+/// otherwise.
 fn parse_schema(object: &RawObject<'_>, version: Arc<Version>) -> Result<ResponseSchema, String> {
     let Some(type_name) = object.parse_member::<String>("type")? else {
         return parse_confluent_schema(object, version);
@@ -192,7 +193,7 @@ fn find_data<'a>(object: &RawObject<'a>) -> Option<&'a RawValue> {
         .find_map(|name| object.member(name))
 }
 
-/// Treats missing data as empty.
+/// Parses the schema in a Pulsar response, treating missing data as empty.
 fn parse_pulsar_schema(
     object: &RawObject<'_>,
     schema_type: SchemaType,

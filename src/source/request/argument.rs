@@ -34,8 +34,8 @@ pub enum Source {
     Git {
         /// The commits to read.
         revision: Revision,
-        /// Defaults to the path of the proposed schema, or to the whole repository if there is
-        /// none.
+        /// The path to read. Defaults to the path of the proposed schema, or to the whole
+        /// repository if nothing is proposed.
         path: Option<GitPath>,
         /// Whether to always treat a directory as a single schema: `tree:git:REF:PATH`.
         is_tree: bool,
@@ -210,7 +210,7 @@ impl Locator {
     fn parse(argument: &str) -> Result<Option<Self>, InvalidValue> {
         let locator = match argument.split_once(':') {
             Some(("pulsar", topic)) => Self::Topic(topic.parse()?),
-            // This is how Pulsar's own tools and logs name a topic.
+            // Accept `persistent://…`, the form of topic name used in Pulsar's own tools and logs.
             Some(("persistent" | "non-persistent", rest)) if rest.starts_with("//") => {
                 Self::Topic(argument.parse()?)
             }

@@ -6,7 +6,7 @@
 /// The options after `#` that name a commit.
 const REVISION_OPTIONS: [&str; 3] = ["ref", "tag", "branch"];
 
-/// All other buf input options.
+/// The buf input options that don't name a commit.
 const OTHER_OPTIONS: [&str; 8] = [
     "subdir",
     "format",

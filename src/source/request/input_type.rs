@@ -33,7 +33,8 @@ pub fn is_input_name(path: &Path) -> bool {
 }
 
 impl InputType {
-    /// Returns the language of a source file. The other types are containers.
+    /// Returns the schema language of a source format, or `None` for descriptor sets and registry
+    /// data.
     pub(crate) fn language(self) -> Option<Language> {
         match self {
             Self::Proto => Some(Language::Protobuf),

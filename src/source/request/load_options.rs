@@ -9,7 +9,7 @@ pub struct LoadOptions<'a> {
     pub extent: Extent,
     /// The root types specified by the user.
     pub roots: &'a [String],
-    /// If `None`, the strategy is fetched from the live registry.
+    /// The configured strategy. If `None`, it is fetched from the live registry.
     pub strategy: Option<Strategy>,
     /// The explicitly configured profile.
     pub profile: Option<Profile>,

@@ -99,8 +99,8 @@ impl<'a> NameResolver<'a> {
 
     fn exists(&self, path: &Path, repository: &Rc<Repository>) -> Result<bool> {
         let path = self.base.join(path);
-        // On Windows, a name such as `v*` is invalid rather than missing. `HEAD` is a file in every
-        // bare repository.
+        // Ignore lookup errors, because Windows reports a name such as `v*` as invalid rather than
+        // missing. Also ignore the `HEAD` file that every bare repository contains.
         if path.symlink_metadata().is_ok() {
             return Ok(repository.top.is_some() || !path.ends_with("HEAD"));
         }

@@ -22,7 +22,7 @@ use crate::vfs::{
 #[derive(Clone)]
 pub struct TrackedPath {
     pub repository: Rc<Repository>,
-    /// Relative to the repository root.
+    /// The path relative to the repository root.
     pub path: PathBuf,
     /// The containing commit or index, or `None` for the working tree.
     pub snapshot: Option<Snapshot>,
@@ -84,7 +84,8 @@ impl TrackedPath {
 
     /// Fails unless `revision` resolves to exactly one snapshot.
     fn only_snapshot(&self, revision: &Revision, source: &Source) -> Result<Snapshot> {
-        // This snapshot is the proposal itself, so it is not compared with a checked commit.
+        // The revision names the proposed schema itself, so there is no checked commit to filter
+        // releases by.
         let checked_commit = None;
         let NamedCommits { snapshots, .. } =
             NamedCommits::find(&self.repository, revision, &self.path, checked_commit)?;

@@ -198,7 +198,8 @@ impl TrackedPath {
             .any(|file| file.starts_with(submodule))
     }
 
-    /// Returns a submodule as the only affected file, unless production files import from it.
+    /// Returns the submodule's directory as the only file affected by its change. Returns `None` if
+    /// non-test files import from the submodule.
     fn unless_imported(&self, submodule: &str, imports: &[Dependency<'_>]) -> Option<SourceFile> {
         let relative = Path::new(submodule)
             .strip_prefix(&self.path)
@@ -216,7 +217,8 @@ impl TrackedPath {
         let new_target = self.real_path(symlink)?;
 
         if let Some(new_target) = &new_target {
-            // Targets that are both read through the symlink are compared normally.
+            // If the check reads both the old and the new target through the symlink, it already
+            // compares them.
             let are_both_followed = self.follows_symlink(symlink, &old_target)
                 && self.follows_symlink(symlink, new_target);
             if *new_target == old_target || are_both_followed {

@@ -16,11 +16,12 @@ const MAX_BYTES: usize = 64 << 20;
 /// The maximum number of `git log` invocations.
 const MAX_LOGS: usize = 500;
 
-/// The minimum cost of comparing two commits, which limits the number of comparisons.
+/// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
+/// number of diffs.
 const BYTES_PER_COMPARISON: usize = 64 << 10;
 
-/// Why a file is read. Each purpose has its own limit, so that a few huge commits do not end the
-/// search for types that never moved.
+/// Why the history search reads a file. Each purpose has its own byte budget, so that looking for
+/// moves in a few huge commits does not end the search for types that never moved.
 #[derive(Clone, Copy)]
 pub enum ReadPurpose {
     /// Reading a different version of the file that declares a type.
@@ -31,7 +32,7 @@ pub enum ReadPurpose {
 
 /// One version of a file.
 pub struct ArchivedText {
-    /// Relative to the repository root.
+    /// The path relative to the repository root.
     pub path: Arc<str>,
     pub bytes: Vec<u8>,
 }
@@ -112,7 +113,7 @@ impl Archive {
         Ok(Some(ArchivedText { path, bytes }))
     }
 
-    /// Whether the byte limit for a purpose is reached.
+    /// Whether the read budget for `purpose` is used up.
     pub fn is_exhausted(&self, purpose: ReadPurpose) -> bool {
         match purpose {
             ReadPurpose::Version => self.version_bytes >= MAX_BYTES,
@@ -140,7 +141,7 @@ impl Archive {
         Ok(None)
     }
 
-    /// Records that the search skipped something because of a limit.
+    /// Records that the history search is incomplete because it reached a limit.
     pub fn note_limit(&mut self) {
         self.has_reached_limit = true;
     }
@@ -151,8 +152,8 @@ impl Archive {
             return Ok(());
         }
 
-        // A shallow clone takes precedence over a partial clone, since blobs are useless without
-        // their commits.
+        // If the clone is both shallow and partial, report it as shallow, since fetching blobs is
+        // useless without their commits.
         let what = MissingData::EarlierVersions;
         if let Some(incomplete) = self.repository.incomplete_if_shallow(what)? {
             self.missing_from_clone = Some(incomplete);

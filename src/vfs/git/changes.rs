@@ -13,7 +13,8 @@ use crate::model::{OldNew, Result};
 /// The mode that git prints for a path that does not exist on one side.
 const ABSENT_MODE: &str = "000000";
 
-/// A path that git lists as changed. In the working tree, only its modification time may differ.
+/// A path that git lists as changed. A working tree file can be listed even if only its
+/// modification time changed.
 pub struct ChangedPath {
     pub path: String,
     /// The entry kind on each side, or `None` if the path is absent.
@@ -60,7 +61,7 @@ fn kind_if_present(mode: &str) -> Option<EntryKind> {
     Some(EntryKind::from_mode(mode.as_bytes()))
 }
 
-/// Both paths are relative to the repository root.
+/// A rename detected by git. Both paths are relative to the repository root.
 pub struct RenamedFile {
     pub from: PathBuf,
     pub to: PathBuf,

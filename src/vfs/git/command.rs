@@ -33,11 +33,12 @@ const PATHSPEC_VARIABLES: [&str; 3] = [
 
 /// Settings that override the user's and the repository's configuration.
 const CONFIG_OVERRIDES: [&str; 8] = [
-    // This setting can run a program. Before git 2.36, even `false` is treated as a program name.
+    // Disable `core.fsmonitor`, which can run a program. The value is empty because git before 2.36
+    // treats even `false` as a program name.
     "core.fsmonitor=",
-    // Otherwise, `git diff` writes to the index.
+    // Stop `git diff` from writing to the index.
     "diff.autoRefreshIndex=false",
-    // These change the output that we parse.
+    // Override the display settings that would change the output we parse.
     "color.ui=never",
     "color.diff=never",
     "column.ui=never",
@@ -65,7 +66,8 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
     command
         .env("GIT_OPTIONAL_LOCKS", "0")
         .env("GIT_NO_LAZY_FETCH", "1")
-        // Older versions ignore the variable above, but cannot fetch without a protocol.
+        // Older versions of git ignore `GIT_NO_LAZY_FETCH`, so also prevent fetching by disallowing
+        // every protocol.
         .env("GIT_ALLOW_PROTOCOL", ":")
         .env("GIT_TERMINAL_PROMPT", "0")
         // We match on git's English messages.
@@ -83,7 +85,7 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
 
 /// Returns git's first error message, falling back to the exit status.
 pub(super) fn failure_reason(reply: &Reply) -> String {
-    // fatal: not a git repository (or any of the parent directories): .git
+    // Git's errors look like `fatal: not a git repository`.
     for line in reply.stderr.lines() {
         for prefix in ["fatal: ", "error: "] {
             if let Some(message) = line.strip_prefix(prefix) {

@@ -29,7 +29,7 @@ pub struct Repositories {
 /// A path within a specific repository.
 pub struct LocatedPath {
     pub repository: Rc<Repository>,
-    /// Relative to the repository root.
+    /// The path relative to the repository root.
     pub path: PathBuf,
 }
 
@@ -134,9 +134,9 @@ impl Repositories {
         };
         let top = paths.next();
 
-        // Without an enclosing repository, as in an unpacked archive, we can't tell whether this
-        // repository is embedded. Its configuration could run filters on a working tree, so require
-        // it to be bare.
+        // A git directory that isn't named `.git` may come from untrusted files, such as an
+        // unpacked archive. Its configuration could run filters on a working tree, so require it to
+        // be bare.
         if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
             let origin = Origin::from(&*relative_to_here(&git_dir));
             let message = "this git directory is not trusted: it is neither bare nor named `.git`";

@@ -102,7 +102,7 @@ impl Repository {
         Ok(error)
     }
 
-    /// Marks `what` as incomplete if this is a shallow clone.
+    /// Returns a diagnostic that `what` may be missing if this is a shallow clone.
     pub fn incomplete_if_shallow(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_shallow()? {
             return Ok(None);
@@ -112,8 +112,8 @@ impl Repository {
         Ok(Some(Incomplete { what, why }))
     }
 
-    /// Marks `what` as incomplete if this is a partial clone. In any other clone, missing data is
-    /// an error.
+    /// Returns a diagnostic that `what` is missing if this is a partial clone. In any other clone,
+    /// missing data is an error.
     pub fn incomplete_if_partial(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if !self.is_partial()? {
             return Ok(None);

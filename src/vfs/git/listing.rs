@@ -21,7 +21,7 @@ const TRACKED: &str = "H";
 /// The `git ls-files -v` status of a file omitted by a sparse checkout.
 const SKIP_WORKTREE: &str = "S";
 
-/// Matches regular files: `100644`, or `100755` if executable.
+/// The mode prefix of regular files: `100644`, or `100755` if executable.
 const FILE_MODE_PREFIX: &str = "100";
 
 const SYMLINK_MODE_PREFIX: &str = "120";
@@ -49,7 +49,8 @@ pub struct Listing {
 
 /// One record of a [`Listing`].
 struct ListedFile<'l> {
-    /// Starts with the mode in a snapshot. In the working tree, this is a status letter.
+    /// The text before the path. It starts with the file mode in a snapshot, and is a status letter
+    /// in the working tree.
     details: &'l str,
     path: &'l str,
 }
@@ -194,7 +195,8 @@ impl Repository {
         for (path, file_type) in file_types {
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
-                    // A file on disk overrides its skip-worktree flag.
+                    // A file that exists on disk is read from there, even if it is marked
+                    // skip-worktree.
                     left_out.remove(path);
                     if let Some(symlink) =
                         text_symlinks.as_ref().and_then(|index| index.symlink(path))
@@ -272,7 +274,8 @@ impl Snapshot {
         self.repository.prefetch_work_tree_files();
     }
 
-    /// Whether a file is omitted by a sparse partial clone and matches the index.
+    /// Whether a file is outside the sparse checkout of a partial clone, and is identical in this
+    /// snapshot and the index.
     pub fn is_outside_sparse_checkout(&self, path: &Path) -> Result<bool> {
         let repository = &self.repository;
         if !repository.is_partial()? || !repository.work_tree_lacks(path)? {

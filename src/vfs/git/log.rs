@@ -165,7 +165,8 @@ impl Repository {
     }
 }
 
-/// Returns the IDs of the entries that match `kind`, or `None` if both sides are equal.
+/// Returns the old and new object IDs of a tree entry if they differ. An entry that is not of
+/// `kind` is treated as absent.
 fn differing_ids(
     entries: OldNew<Option<&TreeEntry>>,
     kind: EntryKind,

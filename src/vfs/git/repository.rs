@@ -49,7 +49,7 @@ pub struct Repository {
     /// apply to it.
     is_current: bool,
     commands: Arc<Commands>,
-    /// Started lazily on the first object read.
+    /// The `git cat-file` process, started when the first object is read.
     object_reader: RefCell<Option<ObjectReader>>,
     /// IDs of `HEAD` objects missing from a partial clone. Populated after the first failed read.
     unfetched: OnceCell<HashSet<String>>,
@@ -58,7 +58,7 @@ pub struct Repository {
 }
 
 impl Repository {
-    /// `top` and `git_dir` must be canonical.
+    /// Creates a repository handle. `top` and `git_dir` must be canonical.
     pub(super) fn new(
         top: Option<PathBuf>,
         git_dir: PathBuf,
@@ -170,7 +170,7 @@ impl Repository {
 
     /// Whether this is a partial clone (`git clone --filter`).
     pub fn is_partial(&self) -> Result<bool> {
-        // remote.origin.promisor true
+        // In a partial clone, git prints a line such as `remote.origin.promisor true`.
         let setting = self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?;
         Ok(setting.is_some())
     }
@@ -200,8 +200,8 @@ impl Repository {
         origin: impl Fn() -> Origin,
         max_size: MaxSize,
     ) -> Result<Vec<u8>> {
-        // Some versions of git exit on an unfetched object, so each attempt would cost a new
-        // process.
+        // Don't request objects that are known to be unfetched. Some versions of `git cat-file`
+        // exit on them, so each attempt would cost a new process.
         if self.unfetched.get().is_some_and(|ids| ids.contains(id)) {
             let message = format!("cannot read the object {id}: it has not been fetched");
             return Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP));

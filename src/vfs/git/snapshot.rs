@@ -14,7 +14,8 @@ use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::paths::{Child, MAX_SYMLINKS};
 
-/// Symlinks with longer targets are treated as broken, as on Linux.
+/// The maximum length of a symlink target. Symlinks with longer targets are treated as broken, as
+/// on Linux.
 const MAX_SYMLINK_LENGTH: usize = 4096;
 
 /// The files in a commit or the index.
@@ -82,7 +83,7 @@ impl Snapshot {
         *self.root == *INDEX_ID
     }
 
-    /// Returns `None` for the index.
+    /// Returns the ID of the root tree, or `None` for the index.
     pub(super) fn tree_id(&self) -> Option<&str> {
         if self.is_index() {
             None
@@ -154,7 +155,7 @@ impl Snapshot {
         Ok(children)
     }
 
-    /// Fails if `path` does not resolve to a regular file or exceeds `max_size`.
+    /// Reads a file. Fails if `path` does not resolve to a regular file or exceeds `max_size`.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let Some(ResolvedEntry { entry, .. }) = self.resolve(path)? else {
             return Err(self.missing(path));
@@ -206,7 +207,7 @@ impl Snapshot {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.kind))
     }
 
-    /// Fails unless `path` resolves to a directory.
+    /// Returns the entries of the directory at `path`. Fails if it is not a directory.
     fn directory_at(&self, path: &Path) -> Result<Rc<Directory>> {
         match self.resolve(path)? {
             Some(directory) if directory.entry.kind == EntryKind::Directory => {
@@ -304,7 +305,7 @@ impl Snapshot {
 }
 
 enum SymlinkTarget {
-    /// Relative to the symlink's parent directory.
+    /// A path relative to the symlink's parent directory.
     Relative(PathBuf),
     /// An absolute path into the working tree, made relative to the repository root.
     FromTop(PathBuf),

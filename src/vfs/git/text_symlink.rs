@@ -11,7 +11,7 @@ use super::snapshot::Snapshot;
 use crate::model::Result;
 use crate::vfs::paths::repository_top;
 
-/// Larger files are never treated as symlinks.
+/// The maximum size of a file that can be a symlink checked out as text.
 const MAX_TARGET_BYTES: u64 = 1024;
 
 impl Repositories {

@@ -193,7 +193,7 @@ local: no remote                        | t3    | m3   | topic; git remote remov
 local: default branch never fetched     | t3    | fail | only origin/topic 20 |
   cannot find the default branch
 local: unrelated history                | t3    | fail | main_at $x2; topic |
-  cannot find where this branch left `origin/main`
+  cannot find where this branch forked from `origin/main`
 local: no schemas                       | x2    | fail | main_at $x1; all |
   contains no schema files
 ";

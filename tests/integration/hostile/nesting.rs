@@ -20,7 +20,7 @@ fn sources() {
         ),
         (
             format!("message M {{ option {}x = 1; }}", "(".repeat(DEEP)),
-            "expected the name",
+            "expected an option name",
         ),
         (
             format!("message M {{ option (x) = {}1; }}", "-".repeat(DEEP)),

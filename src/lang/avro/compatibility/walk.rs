@@ -75,7 +75,8 @@ impl IncompatiblePlace {
 struct CompatibilityWalk<'a> {
     schemas: WriterReader<&'a AvroSchema>,
     direction: Direction,
-    /// Computed lazily, since it is only needed to explain a missing union member.
+    /// The records that were renamed. Computed lazily, since they are only needed to explain a
+    /// missing union member.
     renamed_records: OnceCell<HashSet<OldNew<TypeId>>>,
     /// Cached flaws for each pair of named types. A pair still in progress has an empty entry, so
     /// that the walk terminates on recursive records.
@@ -162,7 +163,8 @@ impl CompatibilityWalk<'_> {
         Some(flaws)
     }
 
-    /// Blames the record's new name if it was renamed, and the union otherwise.
+    /// Creates the flaw for a writer type that matches no member of the reader's union. The flaw
+    /// points at the record's name if the record was renamed, and at the union otherwise.
     fn missing_member(&self, writer: TypeId, members: &[TypeId], place: IncompatiblePlace) -> Flaw {
         let versions = self.schemas.versions(self.direction);
         let renamed = self.renamed_records.get_or_init(|| {
@@ -269,7 +271,7 @@ impl CompatibilityWalk<'_> {
         while let Some(flaw) = pending.pop()
             && found.len() < MAX_INCOMPATIBILITIES
         {
-            // A named type can be used in many places.
+            // A named type can be used in many places, so skip flaws that were already visited.
             if !seen.insert(flaw) {
                 continue;
             }

@@ -64,7 +64,7 @@ impl<'a> AttributeChanges<'a> {
         }
     }
 
-    /// Returns one change for each key.
+    /// Returns one change for each attribute key that differs.
     pub(super) fn into_changes(self) -> impl Iterator<Item = Change> {
         self.by_key.into_iter().map(|(key, places)| {
             let texts = match &*places {

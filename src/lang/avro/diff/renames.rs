@@ -18,7 +18,8 @@ use crate::model::OldNew;
 /// The maximum number of added fields to try per removed field and kind of evidence.
 const MAX_CANDIDATES: usize = 32;
 
-/// Shorter names, such as `id`, occur in too many unrelated names.
+/// The minimum length of a field name that is matched against part of another name. Shorter names,
+/// such as `id`, occur in too many unrelated names.
 const MIN_CONTAINED_NAME: usize = 4;
 
 /// A field that exists in only one version of a record.
@@ -57,7 +58,8 @@ pub(super) fn unpaired_fields(
     })
 }
 
-/// A reason to pair two fields. All but `Spelling` also require similar types.
+/// Evidence that a removed field was renamed to an added field. All variants except `Spelling` also
+/// require the fields to have similar types.
 #[derive(Clone, Copy)]
 enum Evidence {
     /// The names differ only in case and underscores.
@@ -82,7 +84,7 @@ struct Candidate<'a> {
 }
 
 impl Candidate<'_> {
-    /// Only fields with the same key can be paired.
+    /// Returns this field's lookup key for `evidence`. Only fields with the same key can be paired.
     fn key(&self, evidence: Evidence) -> (&str, Option<usize>) {
         match evidence {
             Evidence::Spelling => (&self.name, None),
@@ -162,7 +164,7 @@ impl<'a> AvroRenameGuesser<'a> {
         guesses
     }
 
-    /// Returns the candidates, keyed by position in `unpaired`.
+    /// Builds a rename candidate for each unpaired field, keyed by its position in `unpaired`.
     fn candidates<'f>(
         &self,
         schema: &'f AvroSchema,
@@ -281,7 +283,8 @@ impl<'a> AvroRenameGuesser<'a> {
     }
 }
 
-/// Whether most fields or symbols remain. A fixed type must keep its size.
+/// Whether the new type keeps most of the old type's fields or symbols. A fixed type must keep its
+/// size.
 fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -> bool {
     if budget.is_exhausted() {
         return false;

@@ -47,7 +47,7 @@ pub(super) struct AvroImports {
 #[derive(Debug)]
 pub(super) struct MissingImport {
     pub path: String,
-    /// Reported unless the file was also missing from the previous version.
+    /// The error to report, unless the imported file was also missing from the previous version.
     pub error: InputError,
 }
 
@@ -68,8 +68,8 @@ impl AvroDocument {
     pub(super) fn partial(main: AvroFile, imports: AvroImports) -> Self {
         let complete = Self::new(main, imports.files);
 
-        // Only the loader can redact errors in confidential files, so they must surface during
-        // loading.
+        // Only the loader can redact errors in confidential files. Require complete linking for
+        // those files, so that an undefined type fails during loading.
         let is_confidential = complete.files.iter().any(|file| file.is_confidential);
         Self {
             linking: if is_confidential {

@@ -146,36 +146,21 @@ impl AvroEngine {
         pair
     }
 
-    fn set(&self, index: usize) -> Option<&AvroSet> {
-        let Versions::Files(versions) = &self.versions else {
-            return None;
-        };
-        Some(versions[index].as_ref()?.avro()?)
-    }
-}
-
-impl Engine for AvroEngine {
-    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
-        self.compare_with(job, |_| None)
-    }
-
-    fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
+    /// Collects the errors from planning the comparisons with all `existing` versions.
+    fn validate_plans(
+        &self,
+        latest: &Arc<AvroPlan>,
+        existing: Range<usize>,
+        proposed: usize,
+    ) -> Validation {
         let mut validation = Validation::default();
-        let Versions::Files(versions) = &self.versions else {
-            return validation;
-        };
-        if versions[proposed].is_none() {
-            return validation;
-        }
-
-        let latest = self.plan(existing.clone().next_back(), proposed);
         let older = existing
             .clone()
             .rev()
             .skip(1)
             .map(|index| self.plan(Some(index), proposed));
         let mut lacks_counterpart = existing.clone().any(|index| self.set(index).is_some());
-        for plan in std::iter::once(Arc::clone(&latest)).chain(older) {
+        for plan in std::iter::once(Arc::clone(latest)).chain(older) {
             validation
                 .invalid_files
                 .extend_from_slice(&plan.invalid_files);
@@ -193,6 +178,29 @@ impl Engine for AvroEngine {
                 .diagnostics
                 .push(error.help("pass the file that contains the older version"));
         }
+        validation
+    }
+
+    fn set(&self, index: usize) -> Option<&AvroSet> {
+        let Versions::Files(versions) = &self.versions else {
+            return None;
+        };
+        Some(versions[index].as_ref()?.avro()?)
+    }
+}
+
+impl Engine for AvroEngine {
+    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
+        self.compare_with(job, |_| None)
+    }
+
+    fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
+        if !matches!(&self.versions, Versions::Files(versions) if versions[proposed].is_some()) {
+            return Validation::default();
+        }
+
+        let latest = self.plan(existing.clone().next_back(), proposed);
+        let mut validation = self.validate_plans(&latest, existing, proposed);
 
         // Without a comparison, nothing else reports an invalid schema or an invalid default.
         if proposed == 0 && self.options.versions.len() == 1 {
@@ -224,7 +232,8 @@ impl Engine for AvroEngine {
     }
 
     fn declaration_count(&self, index: usize) -> usize {
-        /// An estimate, since an exact count would require parsing every file.
+        /// The estimated number of declarations in a file. An exact count would require parsing
+        /// every file.
         const DECLARATIONS_PER_FILE: usize = 20;
         let files = self.set(index).and_then(AvroSet::files);
         files.map_or(0, |files| files.index().files.len() * DECLARATIONS_PER_FILE)
@@ -279,7 +288,8 @@ fn attach_wanted(
 
     let mut violations = Vec::new();
     for mut violation in found {
-        // Guesses are unreliable across several versions, because too much has changed.
+        // Only report guessed renames against the latest version. Older versions differ too much
+        // for the guess to be reliable.
         let is_plausible = job.is_latest() || !violation.node.is_guess();
         if violation.levels.is_about_reading()
             || (is_avro_data && is_plausible && job.is_wanted(violation.rule))

@@ -26,9 +26,9 @@ pub struct TopLevelSchema {
     /// Whether the data is actually in a different format, as on a legacy PROTOBUF topic. If so,
     /// only read compatibility rules apply.
     pub describes_other_format: bool,
-    /// `None` for stored data, which has no source lines.
+    /// The schema's source files. `None` for data stored in a registry, which has no source lines.
     pub document: Option<Arc<AvroDocument>>,
-    /// `None` if the schema is a whole version.
+    /// The file that defines the schema. `None` if the version consists of just this schema.
     pub file: Option<SourceFile>,
 }
 
@@ -73,7 +73,7 @@ impl TopLevelSchema {
 pub struct SchemaPair {
     pub old: Option<TopLevelSchema>,
     pub new: TopLevelSchema,
-    /// `None` if the proposed version is a single schema.
+    /// The users of each type in the proposed version. `None` if that version is a single schema.
     pub(super) users: Option<Arc<TypeUsers>>,
 }
 
@@ -90,8 +90,8 @@ impl SchemaPair {
         self.attach_with_examples(violation, None)
     }
 
-    /// Returns `None` unless the data uses Avro's binary encoding, since other encodings are read
-    /// differently.
+    /// Returns the data needed to build example values for `violations`. Examples are only
+    /// available for Avro's binary encoding, since other encodings are read differently.
     pub(super) fn example_source(
         &self,
         violations: &[Violation<AvroNode>],
@@ -161,7 +161,8 @@ impl Fixable for EngineNode {
 
     fn also_fixes(&self, other: &dyn Node) -> bool {
         let other = (other as &dyn Any).downcast_ref::<Self>();
-        // A registry reports the same violation in its own words, with no `Problem` attached.
+        // The fix also resolves a registry's rejection of the same element, which has no `Problem`
+        // attached.
         other.is_some_and(|other| {
             other.element == self.element
                 && (other.fixable().is_some() || other.node.problem().is_none())

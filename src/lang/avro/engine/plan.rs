@@ -114,30 +114,8 @@ impl Planner<'_> {
             return Ok(());
         }
 
-        let mut files = file_sets.map(|set| {
-            set.map(|set| paired_files(set, &options.exclusions))
-                .unwrap_or_default()
-        });
-        self.scan(&files);
-        if options.exclusions.has_paths()
-            && let Some(both) = file_sets.both()
-        {
-            let moved = moved_to_excluded_paths(both, &files);
-            files.new.extend(moved);
-        }
-
-        // Treat a union file as a single schema when checking for a registry, or when comparing it
-        // with an explicitly specified file.
-        let has_one_schema = [sets.old, sets.new]
-            .iter()
-            .any(|set| matches!(set, Some(AvroSet::Schema(_))));
-        let unions = if options.levels.profile == Profile::Confluent
-            || (has_one_schema && files.old.len() + files.new.len() == 1)
-        {
-            UnionFiles::AreSchemas
-        } else {
-            UnionFiles::AreLists
-        };
+        let files = self.scan_files(file_sets);
+        let unions = self.union_files(&files);
         let types = list_types(sets, &files, unions);
         if let Some(pair) = only_schemas(sets, &files, &types) {
             let is_excluded = pair.map(|only| options.exclusions.has_namespace(only.namespace()));
@@ -158,6 +136,40 @@ impl Planner<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Lists and scans the files whose types are paired.
+    fn scan_files<'f>(
+        &mut self,
+        file_sets: OldNew<Option<&'f AvroFiles>>,
+    ) -> OldNew<Vec<PairedFile<'f>>> {
+        let mut files = file_sets.map(|set| {
+            set.map(|set| paired_files(set, &self.options.exclusions))
+                .unwrap_or_default()
+        });
+        self.scan(&files);
+        if self.options.exclusions.has_paths()
+            && let Some(both) = file_sets.both()
+        {
+            let moved = moved_to_excluded_paths(both, &files);
+            files.new.extend(moved);
+        }
+        files
+    }
+
+    fn union_files(&self, files: &OldNew<Vec<PairedFile<'_>>>) -> UnionFiles {
+        // Treat a union file as a single schema when checking for a registry, or when comparing it
+        // with an explicitly specified file.
+        let has_one_schema = [self.versions.old.set, self.versions.new.set]
+            .iter()
+            .any(|set| matches!(set, Some(AvroSet::Schema(_))));
+        if self.options.levels.profile == Profile::Confluent
+            || (has_one_schema && files.old.len() + files.new.len() == 1)
+        {
+            UnionFiles::AreSchemas
+        } else {
+            UnionFiles::AreLists
+        }
     }
 
     /// Scans all files and counts the changed ones.
@@ -372,8 +384,8 @@ impl Planner<'_> {
         externals.check(document, file, set, &self.options.versions[version.index])
     }
 
-    /// An invalid schema in a registry cannot be fixed, so it is reported as a finding that the
-    /// user can accept.
+    /// Parses a version that consists of a single schema. An invalid schema in a registry cannot be
+    /// fixed, so it is reported as a finding that the user can accept.
     fn whole_version(
         &mut self,
         index: usize,

@@ -17,7 +17,7 @@ type UsersByType = HashMap<String, Vec<Arc<str>>>;
 /// Reverse dependencies of every type in one version, keyed by full name.
 pub(super) struct TypeUsers {
     index: Arc<AvroIndex>,
-    /// Built lazily from the outlines.
+    /// The direct users of each type, built lazily from the file outlines.
     direct: OnceLock<UsersByType>,
     steps: AtomicUsize,
 }

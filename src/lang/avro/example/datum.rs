@@ -12,12 +12,13 @@ const BYTES_PER_VALUE: usize = 32;
 /// record, so the total grows quadratically.
 const MAX_TOTAL_VALUES: usize = 200_000;
 
-/// The maximum nesting depth, both above and below a trigger.
+/// The maximum nesting depth of an example, both around and inside the value that triggers the
+/// problem.
 pub(super) const MAX_DEPTH: usize = 24;
 
 /// An Avro value.
 pub(super) struct Datum {
-    /// Never a union, since a value always belongs to a specific member.
+    /// The value's type. This is never a union, since a value always belongs to a specific member.
     pub type_id: TypeId,
     pub content: Content,
     /// Whether this value, or one nested in it, demonstrates the problem.
@@ -59,7 +60,8 @@ pub(super) struct SizeBudget {
 }
 
 impl SizeBudget {
-    /// Returns an equal share of the total, so that the order of requests does not matter.
+    /// Creates the budget for one of `example_count` examples. Each gets an equal share of the
+    /// total, so the order in which they are built does not matter.
     pub fn for_one_of(example_count: usize) -> Self {
         let limit = MAX_VALUES.min(MAX_TOTAL_VALUES / example_count.max(1));
         Self { values: 0, limit }

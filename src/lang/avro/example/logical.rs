@@ -10,10 +10,10 @@ const SECONDS_PER_DAY: i64 = 86_400;
 /// 2024-01-01, in days since 1970.
 const SAMPLE_DAY: i64 = 19_723;
 
-/// The last byte of each decimal. One digit fits any precision.
+/// The last byte of every sample decimal. A single digit fits any precision.
 const SAMPLE_DIGIT: char = '\u{5}';
 
-/// Returns a valid value, if the logical type needs a special one.
+/// Returns a sample value for a logical type, or `None` if the type needs no special value.
 pub(super) fn sample(avro_type: &AvroType) -> Option<Value> {
     Some(match (avro_type.logical_type()?, &avro_type.kind) {
         ("date", AvroKind::Primitive(Primitive::Int)) => SAMPLE_DAY.into(),
@@ -86,7 +86,8 @@ fn timestamp(seconds: i64) -> String {
     )
 }
 
-/// Converts days since 1970, with <https://howardhinnant.github.io/date_algorithms.html#civil_from_days>.
+/// Formats a number of days since 1970 as a date, using
+/// <https://howardhinnant.github.io/date_algorithms.html#civil_from_days>.
 fn date(days: i64) -> String {
     let era = (days + 719_468).div_euclid(146_097);
     let day_of_era = (days + 719_468).rem_euclid(146_097);

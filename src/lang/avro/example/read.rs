@@ -152,7 +152,7 @@ impl ExampleReader<'_> {
     }
 }
 
-/// Promotes a primitive, or looks up a symbol.
+/// Converts a scalar to the reader's type by promoting a primitive or looking up an enum symbol.
 #[expect(
     clippy::cast_possible_truncation,
     reason = "readers round in the same way"

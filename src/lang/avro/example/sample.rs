@@ -9,11 +9,13 @@ use crate::lang::avro::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 /// The maximum number of union members to try.
 const MAX_MEMBERS: usize = 16;
 
-/// Generates the parts of one example. Methods return `None` if a type has no small value.
+/// Generates the values that make up one example. Methods return `None` if a type has no small
+/// value.
 pub(super) struct Sampler<'a> {
     schema: &'a AvroSchema,
     budget: SizeBudget,
-    /// Records under construction. Re-entering one can never produce a smaller value.
+    /// The records currently being generated. Recursing into one of them again can never produce a
+    /// smaller value.
     open_records: Vec<TypeId>,
 }
 

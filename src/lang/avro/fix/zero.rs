@@ -28,7 +28,7 @@ impl ZeroWriter<'_> {
             AvroKind::Primitive(Primitive::Int | Primitive::Long) => self.push("0"),
             AvroKind::Primitive(Primitive::Float | Primitive::Double) => self.push("0.0"),
             AvroKind::Primitive(Primitive::Bytes | Primitive::String) => {
-                // Java cannot convert an empty value to these types.
+                // Avro for Java cannot convert an empty string to a decimal or a UUID.
                 self.string(match self.schema.types[id].logical_type() {
                     Some("decimal") => "\\u0000",
                     Some("uuid") => "00000000-0000-0000-0000-000000000000",
@@ -67,7 +67,8 @@ impl ZeroWriter<'_> {
         self.push("\"")
     }
 
-    /// Returns `None` if the limit is exceeded, which also bounds the recursion.
+    /// Appends `text` to the JSON. Returns `None` if that would exceed `MAX_LENGTH`, which also
+    /// bounds the recursion.
     fn push(&mut self, text: &str) -> Option<()> {
         if self.json.len() + text.len() > MAX_LENGTH {
             return None;

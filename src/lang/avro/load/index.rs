@@ -69,7 +69,7 @@ pub struct IndexEntry {
 #[derive(Debug)]
 pub struct ScannedText {
     pub form: AvroForm,
-    /// Like a syntax error, a read error is reported only if the file is checked.
+    /// The file's bytes. Like a syntax error, a read error is reported only if the file is checked.
     pub bytes: Result<Arc<[u8]>, Box<InputError>>,
     outline: OnceLock<Arc<AvroOutline>>,
 }

@@ -30,7 +30,7 @@ type BlobKey = (PathBuf, Option<Rc<str>>);
 /// Caches indexes and file contents.
 #[derive(Default)]
 pub struct AvroCache {
-    /// Keyed by tree and repository.
+    /// Repository indexes, keyed by file tree and repository path.
     repositories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
     /// Non-recursive directory indexes, keyed by tree and directory.
     directories: Cache<(FileTreeId, PathBuf), Arc<AvroIndex>>,
@@ -149,7 +149,8 @@ impl<'a> Indexer<'a> {
         let (top, here) = (&self.top, &self.working_directory);
 
         let entries = parallel::map(files.to_vec(), MIN_PARALLEL_FILES, |file| {
-            // Once the limit is exceeded, `insert` fails, so the remaining files are not needed.
+            // Once the size limit is exceeded, `insert` fails, so there is no need to read the
+            // remaining files.
             if total.load(Relaxed) > max_size.bytes() {
                 return None;
             }
@@ -225,7 +226,8 @@ impl<'a> Indexer<'a> {
         )
     }
 
-    /// Reads the target instead of the symlink, which may have been checked out as text.
+    /// Indexes a symlink by reading its target, since the symlink itself may have been checked out
+    /// as a text file.
     fn add_symlink(&mut self, symlink: &Path, target: &Path) -> Result<()> {
         self.index
             .symlink_targets
@@ -272,7 +274,7 @@ impl<'a> Indexer<'a> {
         self.insert(file, entry)
     }
 
-    /// Fails if the combined size of all files exceeds the limit.
+    /// Adds a file to the index. Fails if the combined size of all files exceeds the limit.
     fn insert(&mut self, file: &Path, entry: IndexEntry) -> Result<()> {
         self.size += entry.text.bytes.as_deref().map_or(0, <[u8]>::len) as u64;
         let max_size = self.loader.options.max_size;
@@ -336,7 +338,8 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// Finds a file that the build puts on the class path.
+    /// Searches the whole repository for an imported file, which the build may have put on the
+    /// class path.
     fn find_in_repository(&mut self, import: &str, importer: &Path) -> Result<ImportTarget> {
         let TreePath { tree, path } = self.locate(importer);
         let located = self.loader.locate(&tree, &path)?;

@@ -25,8 +25,8 @@ use crate::wording::simple_name;
 /// with its dependencies, so a long chain takes quadratic memory.
 const MAX_EXTRACTED_SIZE: usize = 5_000_000;
 
-/// Looking up a type has a cost, however small the type is. Searching this many types counts as
-/// copying one.
+/// The number of types that can be searched for the cost of copying one type. This accounts for the
+/// lookup, which takes time even if the extracted type is small.
 const SEARCHED_TYPES_PER_COPY: usize = 100;
 
 /// The Avro schemas of one version.
@@ -56,10 +56,10 @@ pub struct AvroFiles {
     extracted_size: AtomicUsize,
 }
 
-/// A file and a type name, or `None` for the whole file.
+/// Identifies a cached document by file and type name. The name is `None` for the whole file.
 type DocumentKey = (PathBuf, Option<String>);
 
-/// Filled once, even if several threads need the document.
+/// A cache slot that ensures a document is parsed only once, even if several threads need it.
 type DocumentSlot = OnceLock<Result<Arc<AvroDocument>>>;
 
 impl AvroSet {
@@ -71,7 +71,7 @@ impl AvroSet {
         }
     }
 
-    /// Returns `None` for a single schema.
+    /// Returns the files of a directory or collection, or `None` for a single schema.
     pub fn files(&self) -> Option<&AvroFiles> {
         match self {
             Self::Collection(_, files) | Self::Directory(files) => Some(files),

@@ -154,7 +154,8 @@ impl<'a> AvroMatching<'a> {
 /// The named types reachable from a schema's root.
 pub(super) struct UsedTypes<'a> {
     schema: &'a AvroSchema,
-    /// If a name is defined twice, only its first definition is included.
+    /// The IDs of the reachable named types. If a name is defined twice, only its first definition
+    /// is included.
     pub(super) ids: Vec<TypeId>,
     by_name: HashMap<&'a str, TypeId>,
 }

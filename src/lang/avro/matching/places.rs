@@ -191,8 +191,10 @@ fn steps_to_compare(avro_type: &AvroType) -> usize {
     1 + aliases + avro_type.kind.fields().len() + avro_type.kind.symbols().len()
 }
 
-/// Readers reject these types by name alone. Unless they are paired, accepting the new name would
-/// hide every change to their symbols or size.
+/// Whether both types are enums or both are fixed types.
+///
+/// Readers reject a renamed enum or fixed type based on its name alone. If the two types were not
+/// paired, accepting the rename would hide any change to their symbols or size.
 fn are_enums_or_fixed(types: OldNew<&AvroType>) -> bool {
     matches!(
         (&types.old.kind, &types.new.kind),

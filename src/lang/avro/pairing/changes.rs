@@ -26,8 +26,8 @@ type DefinitionIds = OldNew<*const AvroShape>;
 pub struct AvroChanges<'a> {
     /// The input that errors are attributed to.
     origin: &'a Origin,
-    /// Pairs that never mark their users as changed, because they are compared separately or known
-    /// to be identical.
+    /// Type pairs that never cause the types using them to be marked as changed, because they are
+    /// compared separately or are known to be identical.
     irrelevant_to_users: HashSet<DefinitionIds>,
     /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
@@ -42,7 +42,8 @@ struct OutlineComparison {
 }
 
 impl<'a> AvroChanges<'a> {
-    /// `independent` lists the pairs that are compared separately if they changed.
+    /// Creates a change detector. `independent` lists the type pairs that get their own comparison
+    /// if they changed.
     pub fn new<'u>(
         origin: &'a Origin,
         independent: impl Iterator<Item = VersionedTypePair<'u>>,
@@ -149,7 +150,8 @@ impl<'a> AvroChanges<'a> {
     }
 }
 
-/// Returns `None` if a version is a single schema, which has no outline.
+/// Returns the old and new definitions of a type, or `None` if either version is a single schema,
+/// which has no outline.
 fn definitions(pair: VersionedTypePair<'_>) -> Option<OldNew<AvroDefinition<'_>>> {
     pair.map(|avro_type| avro_type.definition).both()
 }

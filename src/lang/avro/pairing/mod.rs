@@ -111,7 +111,8 @@ fn changed_pairs<'a>(
 ) -> Result<Vec<VersionedTypePair<'a>>> {
     let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested && pair.new.is_nested;
 
-    // Also compare the users of a test type, to reveal whether production depends on it.
+    // Types in test directories are not independent: the types that use them are also compared, to
+    // reveal whether production schemas are affected.
     let independent = pairs
         .iter()
         .copied()

@@ -49,16 +49,16 @@ impl<'a> AvroPairing<'a> {
 
         self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
 
-        // Going from `Order` to `["null", Order]` changes the schema, even though the type still
-        // exists.
+        // Pair an unnamed schema with the only other schema at its path. Going from `Order` to
+        // `["null", Order]` changes the schema, even though the type still exists.
         for pair in self.sole_pairs_in_files() {
             if pair.old.name.is_none() || pair.new.name.is_none() {
                 self.add(pair);
             }
         }
 
-        // The remaining matches are nested on at least one side. Schemas often contain their own
-        // unrelated copies of nested types.
+        // Any remaining types with the same name are nested in at least one version. Schemas often
+        // contain their own unrelated copies of nested types, so avoid pairing those across files.
         self.pair_in_file(|avro_type| avro_type.name);
         for group in self.groups(|avro_type| avro_type.name) {
             for pair in ranked_pairs(&group) {
@@ -149,8 +149,8 @@ impl<'a> AvroPairing<'a> {
 
     /// Returns a pair for each file with exactly one unpaired top-level type in both versions.
     ///
-    /// In a collection this does not indicate a rename, since types are routinely added and
-    /// removed.
+    /// Skips types in an IDL file or protocol, other than its main schema. Those are routinely
+    /// added and removed, so one replacing another does not indicate a rename.
     fn sole_pairs_in_files(&mut self) -> Vec<VersionedTypePair<'a>> {
         let mut pairs = Vec::new();
         for group in self.groups(|avro_type| Some(top_level(avro_type)?.path)) {

@@ -16,7 +16,7 @@ const MAX_STEPS: usize = 20_000_000;
 /// The maximum number of rename candidates to keep per record.
 const MAX_CANDIDATES: usize = 16;
 
-/// Unrelated records often share these fields.
+/// Field names that unrelated records often share, which makes them weak evidence of a rename.
 const GENERIC_FIELDS: [&str; 10] = [
     "id",
     "name",

@@ -93,7 +93,7 @@ impl WrittenFile {
         }
     }
 
-    /// Splits a JSON protocol into its parts.
+    /// Splits a JSON protocol into its name, types, messages and attributes.
     pub(super) fn of_protocol(node: JsonNode) -> Result<Self, ParseError> {
         let JsonValue::Object(members) = node.value else {
             return Err(ParseError::new(node.offset, "a protocol must be an object"));

@@ -54,7 +54,7 @@ pub struct AvroProtocol {
 pub struct AvroMessage {
     /// A byte offset within the message's first line.
     pub offset: usize,
-    /// Everything except the documentation, with named types reduced to their names.
+    /// The message's definition without its documentation, with named types reduced to their names.
     pub signature: String,
     /// The `doc` of the message and its parameters.
     pub docs: String,

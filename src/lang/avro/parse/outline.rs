@@ -43,7 +43,7 @@ pub struct AvroOutline {
 /// A summary of a type, in which other named types appear only by name.
 #[derive(Debug)]
 pub struct AvroShape {
-    /// Changes whenever the type does. Only meaningful within the current process.
+    /// A hash of the type's definition. Only meaningful within the current process.
     pub digest: u64,
     /// The full names of the types that this type contains or refers to.
     pub uses: Vec<String>,
@@ -251,7 +251,8 @@ impl<'a> ShapeBuilder<'a> {
         }
     }
 
-    /// Hashes everything about a field except its type, which is hashed with the record's parts.
+    /// Hashes everything about a field except its type, which is hashed with the record's other
+    /// child types.
     fn add_field(&mut self, field: &AvroField) {
         let AvroField {
             offset: _,

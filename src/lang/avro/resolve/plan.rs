@@ -1,6 +1,8 @@
-//! Records every choice a reader makes, so that individual values can be traced.
+//! Records how a reader maps each writer type and field, so that individual values can be
+//! converted.
 //!
-//! A comparison keeps only the problems. A plan is larger, so it is only built for examples.
+//! A comparison keeps only the problems it finds. A plan takes more memory, so it is only built for
+//! examples.
 
 use std::collections::VecDeque;
 
@@ -22,14 +24,15 @@ pub(in crate::lang::avro) struct ReadPlan {
 /// The plan for one pair of records.
 #[derive(Debug)]
 pub(in crate::lang::avro) struct RecordPlan {
-    /// The use that is closest to the top level. `None` at the top level itself.
+    /// The field closest to the root that uses these records. `None` if they are at the top level.
     pub parent: Option<FieldPair>,
     /// For each reader field, the index of the matching writer field.
     pub sources: Vec<Option<usize>>,
 }
 
 impl ReadPlan {
-    /// Returns `None` if aliases cannot be applied or a limit is reached.
+    /// Builds the plan for reading the writer's data. Returns `None` if aliases cannot be applied
+    /// or a limit is reached.
     ///
     /// Requires a [large stack](crate::lang::avro::stack).
     pub fn new(schemas: WriterReader<&AvroSchema>) -> Option<Self> {
@@ -60,7 +63,8 @@ impl ReadPlan {
         Some(plan)
     }
 
-    /// Returns the branches of the declared types of a field, an item or the top level.
+    /// Returns each type that a written value can have, paired with the type that reads it.
+    /// `declared` holds the types of a field, an array or map item, or the root.
     pub fn branches(&self, declared: TypeIds) -> &[Branch] {
         self.branches.get(&declared).map_or(&[], Vec::as_slice)
     }

@@ -52,7 +52,7 @@ impl Branch {
     }
 }
 
-/// The state of a walk.
+/// The state of resolving a writer schema against a reader schema.
 pub(super) struct AvroResolver<'a> {
     schemas: WriterReader<&'a AvroSchema>,
     resolution: Resolution<'a>,
@@ -120,7 +120,8 @@ impl<'a> AvroResolver<'a> {
         self.known_pairs.contains_key(&ids) || self.visit(ids, UseSite::top_level())
     }
 
-    /// Avro matches two unions by position if their members have the same shapes in the same order.
+    /// Whether Avro matches the members of two unions by position, which it does if they have the
+    /// same shapes in the same order.
     fn matches_by_position(&mut self, ids: WriterReader<TypeId>) -> bool {
         self.schemas.types(ids).reader.kind.is_union()
             && self.alike.are_related(ids.writer, ids.reader)
@@ -283,8 +284,8 @@ impl<'a> AvroResolver<'a> {
             return false;
         }
 
-        // Symbols are compared later, once per enum pair. Charge for that now so that the limit
-        // covers it.
+        // The enums' symbols are compared in a later stage, once per pair. Add them to `steps` now,
+        // so that `MAX_STEPS` also bounds that stage.
         if self.counted_enums.insert(ids) {
             self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
         }

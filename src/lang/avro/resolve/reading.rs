@@ -82,7 +82,8 @@ impl AvroReading {
         writer.contains(&fields.writer) && reader.contains(&fields.reader)
     }
 
-    /// Collects the silent problems and unmatched fields in `resolution`.
+    /// Collects the unmatched fields in `resolution`, and the problems that Avro's own check
+    /// misses.
     fn follow_values(&mut self, resolution: &Resolution<'_>, direction: Direction) {
         let silent = silent::problems(resolution, direction);
         self.problems.extend(silent.problems);

@@ -143,7 +143,7 @@ impl<'a> Resolution<'a> {
     /// Discards results for unreachable record pairs, which were only compared to select a union
     /// member.
     fn drop_unreached(&mut self, is_reached: &[bool]) {
-        // Avro rejects a default that cannot be written even if nothing uses its field.
+        // Avro rejects a default that it cannot encode, even if the field's record is never read.
         self.faults.retain(|fault| {
             is_reached[fault.node.owner] || fault.kind == ProblemKind::InvalidDefault
         });

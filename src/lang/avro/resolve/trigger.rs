@@ -9,7 +9,7 @@ pub(in crate::lang::avro) type TypeIds = WriterReader<TypeId>;
 /// The part of a written value that causes a problem.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::lang::avro) struct Trigger {
-    /// `None` at the top level of the schema.
+    /// The field that contains the value, or `None` at the top level of the schema.
     pub field: Option<FieldPair>,
     pub value: TriggerValue,
 }

@@ -42,7 +42,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             format!("restore the name `{old}`"),
-        ),
+        )
+        .or(format!(
+            "add `\"{old}\"` to the record's `aliases`, which only new readers use"
+        )),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(
                 "the default of the new field `{element}` does not match its type \

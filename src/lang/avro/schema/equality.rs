@@ -26,14 +26,15 @@ impl AvroSchema {
 }
 
 /// Determines whether types from two schemas are *related*: equal or alike, depending on the
-/// constructor. Two types are related only if their parts, such as field types, are also related.
+/// constructor. Two types are related only if their child types (field types, union members, array
+/// items and map values) are also related.
 ///
 /// Types can be recursive, so a pair is assumed to be related until a difference is found. Results
 /// are cached, so each pair is examined once.
 pub(in crate::lang::avro) struct TypeRelation<'a> {
     left_schema: &'a AvroSchema,
     right_schema: &'a AvroSchema,
-    /// Compares two types, ignoring their parts.
+    /// Compares two types, ignoring their child types.
     compare_shallowly: fn(&AvroType, &AvroType) -> bool,
     /// The result for each pair that has been seen.
     verdicts: HashMap<TypeIdPair, PairVerdict>,
@@ -146,22 +147,22 @@ impl<'a> TypeRelation<'a> {
         Some(examined)
     }
 
-    /// Returns whether two types are related, assuming that their parts are.
+    /// Returns whether two types are related, assuming that their child types are.
     fn match_apart_from_parts(&self, left: &AvroType, right: &AvroType) -> bool {
         (self.compare_shallowly)(left, right)
             && left.kind.parts().count() == right.kind.parts().count()
     }
 }
 
-/// Pairs the parts of two types by position.
+/// Pairs the child types of two types by position.
 fn pair_up_parts(left_type: &AvroType, right_type: &AvroType) -> impl Iterator<Item = TypeIdPair> {
     let parts = left_type.kind.parts().zip(right_type.kind.parts());
     parts.map(|(left, right)| TypeIdPair { left, right })
 }
 
-/// Returns whether two types are equal, ignoring the number and types of their parts.
+/// Returns whether two types are equal, without comparing or counting their child types.
 fn is_shallowly_equal(left: &AvroType, right: &AvroType) -> bool {
-    // Nothing is known about the type behind a reference yet.
+    // The target of a reference is unknown before linking, so it cannot be considered equal.
     if matches!(left.kind, AvroKind::Reference(_)) && !left.is_unresolved() {
         return false;
     }
@@ -180,7 +181,8 @@ fn has_equal_attributes(left: &AvroField, right: &AvroField) -> bool {
         && left.properties == right.properties
 }
 
-/// Returns whether two types are alike, ignoring the number and types of their parts.
+/// Returns whether two types have the same shape and short name, without comparing or counting
+/// their child types.
 fn is_shallowly_alike(left: &AvroType, right: &AvroType) -> bool {
     let mut fields = left.kind.fields().iter().zip(right.kind.fields());
     fields.all(|(left_field, right_field)| left_field.name == right_field.name)

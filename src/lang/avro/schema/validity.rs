@@ -8,7 +8,8 @@ use super::defaults::{DefaultChecker, DefaultCriterion};
 use super::types::AvroSchema;
 use crate::wording::{shorten, shorten_value};
 
-/// Bounds memory use. A single invalid part is enough to reject the schema.
+/// The number of invalid names and defaults to collect, which bounds memory use. One is enough to
+/// reject the schema.
 const MAX_PARTS: usize = 1_000;
 
 /// An invalid name or default.

@@ -158,7 +158,7 @@ fn closing(annotations: &[JsonMember], properties: &[JsonMember]) -> String {
     json + "}"
 }
 
-/// Returns the pieces of an array, after a `prefix`.
+/// Returns the output for `prefix` followed by a JSON array of `items`.
 fn list<'a>(prefix: &str, items: impl Iterator<Item = JsonPiece<'a>>) -> Vec<JsonPiece<'a>> {
     let mut pieces = vec![text(format!("{prefix}["))];
     for (index, item) in items.enumerate() {

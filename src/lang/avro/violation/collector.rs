@@ -105,7 +105,8 @@ impl<'a> AvroCollector<'a> {
             let field = reader_offset(&problem);
             renames_by_field.extend(field.map(|field| (field, rename)));
 
-            // If the reader fails on the field, a second error would add nothing.
+            // Don't report lost values for an aliased field that the reader already fails on. A
+            // second error would add nothing.
             if !(rename.has_alias() && field.is_some_and(|field| failing.contains(&field))) {
                 self.mark_names_as_handled(rename);
                 lost.push((problem, Some(rename)));

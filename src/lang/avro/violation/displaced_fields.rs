@@ -67,7 +67,8 @@ fn aliases_of_each_type(schema: &AvroSchema) -> Vec<FieldsByAlias<'_>> {
     schema.types.iter().map(fields_by_alias).collect()
 }
 
-/// If several fields share an alias, Avro uses the last.
+/// Maps each field alias in a record to its field. If several fields share an alias, Avro uses the
+/// last.
 fn fields_by_alias(record: &AvroType) -> FieldsByAlias<'_> {
     let mut by_alias = HashMap::default();
     for field in record.kind.fields() {

@@ -56,7 +56,7 @@ impl<'a> AvroLeftovers<'a> {
     /// Returns whether a change to an existing declaration is known to be harmless.
     fn is_harmless(&mut self, edit: &AvroEdit, change: &Change) -> bool {
         match &change.property {
-            // Resolution has already shown that readers handle these.
+            // Schema resolution has already shown that readers handle this name or type change.
             Property::Name | Property::Package | Property::Type => true,
             Property::Default => change.values.old.is_none() || self.keeps_meaning_of_default(edit),
             Property::Option(name) => HARMLESS_ATTRIBUTES.contains(&&**name),
@@ -67,8 +67,8 @@ impl<'a> AvroLeftovers<'a> {
     /// Returns whether a changed default is harmless: the old default was invalid, or both are the
     /// same number.
     ///
-    /// Resolution accepts any other change as well, but it alters or removes the value seen in data
-    /// that predates the field, and in records built without setting it.
+    /// Any other change to a default also passes schema resolution. However, it affects the field's
+    /// value in data that predates the field, and in records built without setting it.
     fn keeps_meaning_of_default(&mut self, edit: &AvroEdit) -> bool {
         let declarations = self.schemas.zip(edit.declarations);
         let fields = declarations.map(|(schema, declaration)| field(schema, declaration?));

@@ -50,7 +50,8 @@ pub(super) fn rule_for(kind: ProblemKind) -> ProblemRule {
     }
 }
 
-/// Violations with the same element and deduplication key are later merged into one finding.
+/// Returns the deduplication key for a kind of problem. Violations with the same element and key
+/// are later merged into one finding.
 pub(super) fn dedup_key_for(kind: ProblemKind, rule: &Rule) -> DedupKey {
     match kind {
         ProblemKind::Type

@@ -19,7 +19,7 @@ pub(super) fn describe_enum_default(element: &str, change: &Change) -> Descripti
     describe_default(element, change, "an unknown symbol")
 }
 
-/// `input` names the data for which readers use the default.
+/// Describes a changed default. `input` names the data for which readers use the default.
 fn describe_default(element: &str, change: &Change, input: &str) -> Description {
     let effect = match &change.values.new {
         Some(new) => format!("is now read as `{}`", wording::cut(new)),

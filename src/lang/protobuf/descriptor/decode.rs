@@ -98,8 +98,8 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
     /// The first call charges all of the field's elements to the budget up front, and fails if they
     /// exceed it.
     fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<(), WireError> {
-        // Two bytes of input can expand to hundreds of bytes in memory, so check the limit before
-        // allocating.
+        // Two bytes of input can expand to hundreds of bytes in memory, so check the declaration
+        // limit before allocating the list.
         if list.is_empty() {
             let later_records = self.wire.clone().well_formed_records();
             let count = 1 + later_records.filter(|later| later.number == number).count();
@@ -439,7 +439,8 @@ fn read_field_options(
                 read_features(options.nested(bytes)?, &mut field.features)?;
             }
             (Behaviors::OPTION_NUMBER, value) => {
-                // If any behavior is unknown, `keep_options` preserves the raw value.
+                // The result can be ignored, because `keep_options` preserves the raw option if it
+                // contains an unknown field behavior.
                 add_behaviors(value, &mut field.behaviors);
             }
             _ => {}
@@ -540,8 +541,8 @@ fn read_method_options(options: &[u8], method: &mut MethodDescriptor<'_>) {
     keep_options(options, OptionTarget::Method, &mut method.options);
 }
 
-/// Stores the options of `encoded_range` in `message`. It must be the most recently added extension
-/// range.
+/// Stores the options of `encoded_range`, which must be the extension range most recently added to
+/// `message`.
 fn keep_options_of_last_range(encoded_range: &[u8], message: &mut MessageDescriptor<'_>) {
     let mut options = WrittenOptions::NONE;
     for encoded in bytes_fields(encoded_range, range::OPTIONS) {

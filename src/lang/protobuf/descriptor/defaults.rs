@@ -73,7 +73,7 @@ impl DefaultValue {
     }
 }
 
-/// All NaNs are equal, and 0.0 differs from −0.0.
+/// Compares default values. Unlike with `f64`, all NaNs are equal, and 0.0 differs from −0.0.
 impl PartialEq for DefaultValue {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
@@ -258,7 +258,8 @@ fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
         return Some(RoundedFloat { double, float });
     }
 
-    // Rust would also accept words such as `inf`, and a second sign.
+    // Require a leading digit or dot, because Rust's float parser would also accept a second sign
+    // and words such as `inf`.
     if !number.starts_with(|c: char| c.is_ascii_digit() || c == '.') {
         return None;
     }

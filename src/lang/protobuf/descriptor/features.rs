@@ -17,7 +17,7 @@ pub const EDITION_2024: i32 = 1001;
 /// The latest edition. Accepted by `protoc` and the reference runtime, but not covered by the
 /// contract.
 pub const EDITION_2026: i32 = 1002;
-/// The default for files with no edition.
+/// The `google.protobuf.Edition` value for files that do not specify an edition.
 const EDITION_UNKNOWN: i32 = 0;
 /// The in-development edition. Accepted by the reference runtime, but not covered by the contract.
 const EDITION_UNSTABLE: i32 = 9999;

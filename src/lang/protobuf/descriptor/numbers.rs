@@ -44,7 +44,7 @@ pub mod message {
 pub mod range {
     pub const START: u32 = 1;
     pub const END: u32 = 2;
-    /// `ExtensionRange` only.
+    /// The `options` field, which exists only in `ExtensionRange`.
     pub const OPTIONS: u32 = 3;
 }
 

@@ -181,7 +181,8 @@ impl WrittenOptions {
             buffer.push(target as u8);
         }
 
-        // Backpatch the length, since it is not known until indentation has been stripped.
+        // Write a placeholder for the entry's length, which is not known until the option's
+        // indentation has been stripped.
         buffer.push(form as u8);
         let length_start = buffer.len();
         buffer.extend(0u32.to_le_bytes());
@@ -190,7 +191,8 @@ impl WrittenOptions {
         buffer.extend(name.as_bytes());
         buffer.push(END_OF_NAME);
         if let OptionForm::Text = form {
-            // Strings cannot span lines, so indentation is never significant.
+            // Strip the indentation from each line. This is safe because string literals cannot
+            // span lines.
             for line in content.split_inclusive(|byte| *byte == b'\n') {
                 buffer.extend(line.trim_ascii_start());
             }
@@ -329,7 +331,8 @@ impl Behaviors {
     /// The number of the option in `google.protobuf.FieldOptions`.
     pub const OPTION_NUMBER: u32 = 1052;
 
-    /// The values equivalent to the default, indexed by number.
+    /// The names of the field behaviors that are equivalent to setting no behavior, indexed by enum
+    /// number.
     const IMPLIED: [&str; 2] = ["FIELD_BEHAVIOR_UNSPECIFIED", "OPTIONAL"];
 
     /// Adds a behavior by name. Returns `false` if the name is unknown.

@@ -35,7 +35,7 @@ pub struct FileDescriptor<'a> {
     pub extensions: Vec<FieldDescriptor<'a>>,
     pub java_string_check_utf8: Option<bool>,
     pub features: EncodedFeatures,
-    /// As written: empty, `proto2`, `proto3`, `editions` or an unknown word.
+    /// The `syntax` value as written: empty, `proto2`, `proto3`, `editions` or an unknown word.
     pub syntax: Cow<'a, str>,
     /// The `google.protobuf.Edition` value.
     pub edition: Option<i32>,
@@ -77,11 +77,11 @@ pub struct MessageDescriptor<'a> {
     pub messages: Vec<MessageDescriptor<'a>>,
     /// Nested enums.
     pub enums: Vec<EnumDescriptor<'a>>,
-    /// Half-open `(start, end)` ranges.
+    /// The field numbers set aside for extensions, as half-open `(start, end)` ranges.
     pub extension_ranges: Vec<(i32, i32)>,
     /// Oneofs, including synthetic oneofs for proto3 `optional` fields.
     pub oneofs: Vec<OneofDescriptor<'a>>,
-    /// Half-open `(start, end)` ranges.
+    /// The reserved field numbers, as half-open `(start, end)` ranges.
     pub reserved_ranges: Vec<(i32, i32)>,
     pub reserved_names: Vec<Cow<'a, str>>,
     pub message_set_wire_format: bool,
@@ -174,7 +174,8 @@ pub struct EnumDescriptor<'a> {
     pub name: Cow<'a, str>,
     /// Values in declaration order.
     pub values: Vec<EnumValueDescriptor<'a>>,
-    /// Inclusive `(start, end)` ranges, unlike the half-open ranges in messages.
+    /// The reserved numbers, as inclusive `(start, end)` ranges. Messages use half-open ranges
+    /// instead.
     pub reserved_ranges: Vec<(i32, i32)>,
     pub reserved_names: Vec<Cow<'a, str>>,
     pub allow_alias: bool,
@@ -320,10 +321,12 @@ impl EncodedFeatures {
     }
 }
 
-/// The scope name length, in bytes, at which each declaration in the scope counts twice.
+/// The length of a scope's full name, in bytes, at which each declaration in the scope counts twice
+/// toward the declaration limit.
 const LONG_SCOPE: usize = 128;
 
-/// The package name length, in bytes, that costs one extra declaration.
+/// The length of a package name, in bytes, that counts as one extra declaration toward the
+/// declaration limit.
 const LONG_PACKAGE: usize = 32;
 
 impl FileDescriptor<'_> {

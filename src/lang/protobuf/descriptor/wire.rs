@@ -248,7 +248,8 @@ impl WireValue<'_> {
     /// Decodes one record of a repeated `int32` field, either packed or unpacked. Yields nothing
     /// for other wire types.
     pub fn int32_values(self) -> impl Iterator<Item = Result<i32, WireError>> {
-        // At most one of these two yields anything.
+        // A record holds either a single value or a packed list, so at most one of `single` and
+        // `packed` is filled in.
         let mut single = None;
         let mut packed = WireReader::new(&[]);
         match self {

@@ -65,7 +65,8 @@ fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Ve
     });
 
     let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
-    // Used types have the same full name, and their location is not part of the schema.
+    // Types that are only used by the input, not declared in it, need no check for renames or
+    // moves. They are paired by full name, and their location is not part of the schema.
     for &ids in matching.used_types() {
         diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
     }

@@ -79,7 +79,8 @@ impl FieldComparison<'_> {
             self.compare_presence();
         }
 
-        // These attributes are only meaningful for certain types. Otherwise, the type implies them.
+        // Compare packing and UTF-8 validation only if they apply to both fields. Otherwise, any
+        // difference is a side effect of the type change.
         if self.fields.old.is_packable() && new.is_packable() {
             self.changes
                 .compare(Property::Packed, is_packed, &new.is_packed);
@@ -136,7 +137,8 @@ impl FieldComparison<'_> {
             .compare_options(pools, self.ids, options, &new.options);
     }
 
-    /// In a descriptor, a map's key and value can inherit required presence.
+    /// Compares the labels of a map's key and value fields, which can inherit required presence in
+    /// a descriptor.
     fn compare_labels_in_map(&mut self) {
         let Some(entries) = self.fields.map(Field::map_entry).both() else {
             return;
@@ -169,7 +171,8 @@ impl FieldComparison<'_> {
         }
     }
 
-    /// In proto3, a message field can be marked `optional` even though it always has presence.
+    /// Compares the proto3 `optional` keyword, which a message field can have even though it always
+    /// has presence.
     fn compare_optional_keyword(&mut self) {
         let OldNew { old, new } = self.fields;
         let is_only_keyword =
@@ -202,8 +205,9 @@ impl FieldComparison<'_> {
         }
     }
 
-    /// Whether either field overrides its implicit default. Otherwise, the default follows from the
-    /// type or label, and a new first value is reported on the enum.
+    /// Whether either field overrides its implicit default. Implicit defaults need no comparison:
+    /// they follow from the type or label, and a change to an enum's first value is reported on the
+    /// enum.
     fn chooses_default(&self) -> bool {
         let pools = self.matching.pools;
         !has_implied_default(pools.old, self.fields.old)

@@ -22,14 +22,15 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
         is_deprecated,
         options,
         is_broken,
-        // Derived from the dialect and features.
+        // The following fields are derived from the file's dialect and features, so they need no
+        // comparison.
         edition: _,
         unsupported_syntax: _,
         unsupported_feature: _,
         error: _,
         // Extensions are compared as members of the message they extend.
         has_extensions: _,
-        // A source file and its descriptor are equivalent.
+        // It makes no difference whether a file was read from source or from a descriptor.
         format: _,
     } = files.old;
 
@@ -73,7 +74,7 @@ pub(super) fn service_changes(matching: &Matching<'_>, ids: OldNew<ServiceId>) -
         options,
         // Moves between files are handled by `file_change`.
         file: _,
-        // Methods get their own edits.
+        // Each method is compared separately.
         methods: _,
         // Declaration order is irrelevant.
         index: _,

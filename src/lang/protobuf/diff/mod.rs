@@ -55,7 +55,8 @@ pub struct Diff<'a> {
 /// A type that replaces an unrelated type.
 #[derive(Debug)]
 pub struct Substitute<'a> {
-    /// The types of the first [`Replacement`] that reaches this pair, directly or through fields.
+    /// The old and new types of the first [`Replacement`] from which this substitute is reachable,
+    /// directly or through fields.
     pub outermost: OldNew<Target>,
     pub diff: TypeDiff<'a>,
 }

@@ -135,18 +135,20 @@ impl<'a> TypeComparer<'a> {
             visibility,
             is_deprecated,
             options,
-            // See `identity_changes`.
+            // A message's name and location are compared in `identity_changes`.
             name: _,
             file: _,
             parent: _,
-            // These get their own edits. Nested extensions belong to the message they extend.
+            // Fields and oneofs are compared separately. Nested extensions are compared as part of
+            // the message they extend.
             fields: _,
             oneofs: _,
             extensions: _,
             // A map entry is compared as part of its field's type.
             map_entry: _,
             map_field: _,
-            // Derived from the ranges, wire format and features.
+            // The following fields are derived from the extension ranges, wire format and features,
+            // so they need no comparison.
             extensible: _,
             unsupported_feature: _,
             // Declaration order is irrelevant.
@@ -182,18 +184,20 @@ impl<'a> TypeComparer<'a> {
             visibility,
             is_deprecated,
             options,
-            // See `identity_changes`.
+            // An enum's name and location are compared in `identity_changes`.
             name: _,
             file: _,
             parent: _,
-            // Derived from the values and features.
+            // The following fields are derived from the enum's values and features, so they need no
+            // comparison.
             by_name: _,
             unsupported_feature: _,
             // Declaration order is irrelevant.
             index: _,
         } = enums.old;
 
-        // Values get their own edits, but which value comes first is a property of the enum.
+        // Each enum value is compared separately, but a change to which value comes first is
+        // recorded on the enum.
         let first_number = |values: &[EnumValue]| values.first().map(|value| value.number);
         if first_number(values) != first_number(&new.values)
             && let Some(texts) = values::enum_default_texts(enums)
@@ -305,7 +309,7 @@ impl<'a> TypeComparer<'a> {
         let Oneof {
             name,
             options,
-            // See `oneof_membership`.
+            // A oneof's members are compared in `oneof_membership`.
             members: _,
             // A synthetic oneof is compared as its field's `optional` keyword.
             synthetic: _,

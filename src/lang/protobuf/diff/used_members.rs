@@ -80,9 +80,10 @@ pub struct UsedMembers {
 }
 
 impl UsedMembers {
-    /// Searches the versions returned by `earlier`, which receives the old types that gained
-    /// members. It is not called if there are none, and must list each type's versions newest
-    /// first.
+    /// Looks up the added members of `diff` in other versions.
+    ///
+    /// `earlier` receives the old types that gained members, and must return each type's versions
+    /// newest first. It is not called if no type gained a member.
     pub fn new(diff: &Diff<'_>, earlier: impl FnOnce(&[Target]) -> Vec<Earlier>) -> Self {
         let mut used_members = Self::default();
         let old_types = diff.old_types_with_added_members();

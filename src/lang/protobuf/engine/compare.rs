@@ -96,17 +96,7 @@ impl ProtobufEngine {
         };
         let compared = checker(&diff, request);
 
-        let mut forks = ForkPoints::new(&self.options);
-        let mut pair = job.pair(compared.violations.into_iter().map(|violation| {
-            let removed = self
-                .removed_by_branch(&mut forks, job, diff.pools, &violation.node)
-                .unwrap_or_else(|error| {
-                    diagnostics.push(error);
-                    None
-                });
-            self.attach_with_fix(job.indices, violation, removed)
-        }));
-        pair.diagnostics = diagnostics;
+        let mut pair = self.attach_all(job, diff.pools, compared.violations, diagnostics);
         pair.work = compared.work;
         pair.rollout = compared.rollout;
 
@@ -123,6 +113,28 @@ impl ProtobufEngine {
         {
             pair.fail(error);
         }
+        pair
+    }
+
+    /// Builds the result of a job from its violations, and offers a fix for each removed member.
+    fn attach_all(
+        self: &Arc<Self>,
+        job: &ComparisonJob<'_>,
+        pools: OldNew<&Pool>,
+        violations: Vec<ProtobufViolation>,
+        mut diagnostics: Diagnostics,
+    ) -> Pair {
+        let mut forks = ForkPoints::new(&self.options);
+        let mut pair = job.pair(violations.into_iter().map(|violation| {
+            let removed = self
+                .removed_by_branch(&mut forks, job, pools, &violation.node)
+                .unwrap_or_else(|error| {
+                    diagnostics.push(error);
+                    None
+                });
+            self.attach_with_fix(job.indices, violation, removed)
+        }));
+        pair.diagnostics = diagnostics;
         pair
     }
 
@@ -193,7 +205,8 @@ impl ProtobufEngine {
             return Some(error.help("check one directory at a time"));
         }
 
-        // A directory can gain its first Protobuf file or lose its last.
+        // An empty version is not an error, because a directory can gain its first Protobuf file or
+        // lose its last.
         if [indices.old, indices.new]
             .iter()
             .any(|&index| matches!(self.versions[index], ProtobufVersion::Empty))
@@ -201,7 +214,8 @@ impl ProtobufEngine {
             return None;
         }
 
-        // In git, both sides have the same path, so the user cannot have named the wrong file.
+        // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen
+        // with a git baseline, where both versions have the same path.
         let files = self.files_of_both(indices);
         if old.origin.is_in_git()
             || files

@@ -20,7 +20,7 @@ type Predecessors = HashMap<Target, Target>;
 /// The indices of two consecutive readable versions.
 type Step = OldNew<usize>;
 
-/// A cache of predecessors for each step.
+/// Caches the mapping from types to their predecessors for each pair of consecutive versions.
 #[derive(Default)]
 pub(super) struct Lineage(Mutex<HashMap<Step, Arc<Predecessors>>>);
 
@@ -99,7 +99,8 @@ impl ProtobufEngine {
             return Arc::clone(known);
         }
 
-        // Match without holding the lock, so that other threads can work on other versions.
+        // Match the two versions without holding the cache lock, so that other threads can work on
+        // other versions.
         let matched = Arc::new(self.match_types(step).unwrap_or_default());
         lock(&self.lineage.0).insert(step, Arc::clone(&matched));
         matched

@@ -41,12 +41,13 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
             continue;
         };
-        // If the declaring file now has errors, those are the cause and are already reported.
+        // If the file that declared the type now has errors, they explain why the type is missing
+        // and are already reported.
         if files.new.is_broken(old_file) {
             continue;
         }
-        // An unchanged file might simply not have been loaded. Only report the type if the
-        // referencing file could resolve it before.
+        // If the declaring file is unchanged, it might simply not have been loaded. In that case,
+        // report the type only if the referencing file could resolve it before.
         let is_same = files
             .old
             .text(old_file)
@@ -87,7 +88,8 @@ fn report(element: String, type_name: &str, existing: &Version, old_file: &str) 
     );
 
     let mut violation = not_compared::change(element, message, help);
-    // The comparison can report the same type, so deduplicate against it.
+    // The comparison rules can report the same problem as a type change, so use their deduplication
+    // key.
     violation.dedup_key = DedupKey::Property(Property::Type);
     violation
 }

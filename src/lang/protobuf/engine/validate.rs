@@ -21,7 +21,8 @@ pub(super) fn validate(
         pairs: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
-    // With a root message, an invalid source has already made the whole version unreadable.
+    // A version with a root message needs no per-file validation, because any invalid source has
+    // already made it unreadable.
     let Some(new) = engine.files(proposed) else {
         return validation;
     };

@@ -39,7 +39,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         .collect();
     mark_missing_option_files(&mut declarations, &descriptors);
     let own_names = own_file_names(&descriptors, &bytes);
-    // The linker only needs the declarations, so free the memory first.
+    // The linker only needs the declarations, so free the descriptors before linking.
     drop(descriptors);
 
     // Without a root file, all files are linked.

@@ -30,9 +30,9 @@ pub const MAX_ERRORS: usize = 100;
 #[derive(Debug, Default)]
 pub struct FileSet {
     pool: Arc<Pool>,
-    /// Sorted by name.
+    /// The files that belong to the input, sorted by name.
     own_files: Vec<FileId>,
-    /// Membership in `own_files`, indexed by file ID.
+    /// Whether each file is in `own_files`, indexed by file ID.
     is_own: Vec<bool>,
     /// Source text, keyed by pool file name. Excludes bundled files.
     pub texts: HashMap<Arc<str>, SourceText>,

@@ -21,7 +21,8 @@ use crate::model::{Location, Origin, to_u32};
 /// The sentinel for a malformed or missing number. Never occurs in a valid path or span.
 const INVALID: i32 = -1;
 
-/// Excludes the empty path, which would match the whole file.
+/// The length of the shortest descriptor path to look up. The empty path is excluded because it
+/// would match the whole file.
 const MIN_PATH_LENGTH: usize = 1;
 
 /// A span consists of at most two line numbers and two columns.
@@ -32,7 +33,8 @@ const MAX_SPAN_NUMBERS: usize = 4;
 pub struct SourceInfo {
     /// The encoded `FileDescriptorSet`.
     set: Vec<u8>,
-    /// Keyed by import path. If a path occurs twice, the last file wins.
+    /// The source info of each file, keyed by import path. If a path occurs twice, the last file
+    /// wins.
     files: OnceLock<HashMap<Box<str>, FileSourceInfo>>,
 }
 
@@ -41,7 +43,7 @@ pub struct SourceInfo {
 struct FileSourceInfo {
     /// The file's byte range in the encoded set.
     range: Range<u32>,
-    /// Sorted by top-level declaration.
+    /// The file's encoded locations, sorted by top-level declaration.
     locations: OnceLock<Vec<EncodedLocation>>,
     /// A cache of decoded top-level declarations.
     decoded: Mutex<HashMap<TopLevelPath, DeclarationSpans>>,
@@ -67,7 +69,7 @@ struct EncodedLocation {
 struct TopLevelPath {
     /// The field of `FileDescriptorProto`, such as the list of messages.
     field: i32,
-    /// The index in that list.
+    /// The declaration's index in the list identified by `field`.
     index: i32,
 }
 
@@ -145,7 +147,7 @@ impl SourceInfo {
     fn find_files(&self) -> HashMap<Box<str>, FileSourceInfo> {
         let mut files = HashMap::default();
         for encoded_file in bytes_fields(&self.set, set::FILE) {
-            // If the field is repeated, the last value wins.
+            // If a file has several `name` records, the last one wins.
             let name = bytes_fields(encoded_file, file::NAME)
                 .last()
                 .unwrap_or_default();

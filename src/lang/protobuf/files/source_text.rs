@@ -18,7 +18,7 @@ pub struct SourceText {
     /// Whether the text is embedded in a larger document, such as a registry response.
     is_embedded: bool,
     storage: TextStorage,
-    /// Boxed because most files are never reparsed.
+    /// The lazily built position index. Boxed because most files never need it.
     index: OnceLock<Box<PositionIndex>>,
 }
 
@@ -26,7 +26,7 @@ type ReadText = dyn Fn() -> Result<Vec<u8>> + Send + Sync;
 
 enum TextStorage {
     Kept(Box<[u8]>),
-    /// Reread on every access.
+    /// A callback that rereads the text on every access.
     OnDemand(Box<ReadText>),
 }
 

@@ -51,7 +51,8 @@ impl Fixer {
         let members = Members::of(pool, pool.owner(owner))?;
         let statements = members.reserving(reserved.numbers(), &names);
 
-        // Each statement is a separate part, so that it can be deduplicated if two fixes add it.
+        // Keep each `reserved` statement as a separate string, so that it can be deduplicated if
+        // two fixes insert it.
         let Insertion {
             indentation,
             terminator,

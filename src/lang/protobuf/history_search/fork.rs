@@ -21,7 +21,8 @@ use crate::vfs::{CheckedRevision, MaxSize, Repositories, Repository, Snapshot};
 pub struct ForkPoints<'a> {
     options: &'a EngineOptions,
     repositories: Repositories,
-    /// Keyed by baseline revision. `None` if the branch already contains that commit.
+    /// The cached fork point for each baseline revision, or `None` if the branch already contains
+    /// that revision.
     by_commit: HashMap<&'a str, Option<ForkPoint>>,
 }
 
@@ -65,7 +66,8 @@ impl<'a> ForkPoints<'a> {
             return Ok(missing.clone());
         };
 
-        // Either side may have moved or renamed the type since the fork.
+        // Either branch may have moved or renamed the type since the fork point, so try both
+        // versions of its declaration.
         let sides = [declarations.new, declarations.old];
         let repository = Rc::clone(&fork.snapshot.repository);
         for path in sides.iter().filter_map(|side| side.path_in(&repository)) {

@@ -26,7 +26,7 @@ use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
 use crate::model::{Incomplete, OldNew, Origin, Result};
 use crate::vfs::{Archive, CheckedRevision, OtherBranches, Repositories};
 
-/// The git history of the types that have or need new members.
+/// The result of searching git history for other versions of the changed types.
 #[derive(Default)]
 pub struct SearchResult {
     /// The versions found in other commits.
@@ -69,8 +69,8 @@ pub fn search_history(
     let mut archive = Archive::new(repository);
     let earlier = search_other_commits(&mut archive, &branches, tracked_types)?;
 
-    // Without added members, missing history cannot affect any finding. If both a branch and older
-    // commits are missing, report the branch, since fetching it also fetches the rest.
+    // Missing history can only affect findings if members were added. If both a branch and older
+    // commits are missing, report the branch, since fetching it also fetches the older commits.
     let incomplete = if with_added_members.is_empty() {
         None
     } else {
@@ -88,7 +88,7 @@ fn search_other_commits(
     branches: &OtherBranches,
     tracked_types: Vec<TrackedType>,
 ) -> Result<Vec<Earlier>> {
-    // Search the tips first, because a long history can exhaust the limits.
+    // Search the branch tips first, because a long history can exhaust the search limits.
     let mut earlier = Vec::new();
     for tip in &branches.tips {
         earlier.extend(tips::search(archive, &branches.base, tip, &tracked_types)?);

@@ -81,7 +81,8 @@ impl FollowedFile {
     /// Parses a version of the file. Returns `None` if it has syntax errors or the followed types
     /// are unchanged.
     fn parse_if_changed(&mut self, text: ArchivedText) -> Option<Arc<Pool>> {
-        // One component of each full name identifies the enclosing top-level declaration.
+        // The excerpt selects top-level declarations by simple name. Collect every component of
+        // each type's full name, since one of them names its top-level declaration.
         let mut names = HashSet::default();
         for followed in &self.types {
             names.extend(
@@ -177,7 +178,8 @@ impl PastWalk<'_> {
         }
 
         let Some(text) = self.archive.read(&change.path, id, ReadPurpose::Version)? else {
-            // This version is unavailable, and so are all older versions.
+            // This version of the file is unavailable, and so are all older versions, so stop
+            // following its types.
             file.types.clear();
             return Ok(Vec::new());
         };
@@ -195,7 +197,8 @@ impl PastWalk<'_> {
                 followed.versions_read += 1;
                 types.push(followed);
             } else if followed.is_present {
-                // As in a shallow clone, a search is complete once it has seen the type being added.
+                // Hitting the limit makes the search incomplete only if it has not yet reached the
+                // commit that added the type. Shallow clones are treated the same way.
                 self.archive.note_limit();
             }
         }

@@ -305,7 +305,8 @@ fn describe_body(body: &HttpBody) -> String {
     }
 }
 
-/// Contrasts the fields of two routes. Identical names mean that a field was removed.
+/// Formats the fields bound by two routes as "`new` instead of `old`". If the names are identical,
+/// states that the field no longer exists.
 fn instead_of(OldNew { old, new }: OldNew<String>) -> String {
     if old == new {
         format!("{new}, which no longer exists")

@@ -16,7 +16,7 @@ use crate::model::OldNew;
 /// routes with 2,000 old routes.
 const MAX_WORK: usize = 1_000_000_000;
 
-/// The fixed cost of a comparison, regardless of path length.
+/// The fixed cost of comparing two routes, regardless of path length.
 const WORK_PER_COMPARISON: usize = 50;
 
 /// The result of [`shadowed_routes`].
@@ -74,7 +74,7 @@ pub fn shadowed_routes(
 /// An index of the old routes in packages that may have gained routes.
 struct ShadowSearch<'p> {
     pools: OldNew<&'p Pool>,
-    /// Keyed by package name in the new version.
+    /// The old routes, keyed by the name of their package in the new version.
     packages: HashMap<&'p str, Vec<ServedRoute>>,
     allowance: WorkAllowance,
 }

@@ -232,7 +232,7 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a' | B get: '/a' | C get: '/a'",
             "C A GET /a",
         ),
-        // The old route still receives some requests.
+        // A route is not shadowed if it still receives some requests.
         ("A get: '/a/{id}'", "A get: '/a/{id}' | B get: '/a/b'", ""),
         ("A get: '/a'", "A get: '/a' | B put: '/a'", ""),
         (
@@ -240,7 +240,8 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a/*:run' | B get: '/a/**'",
             "",
         ),
-        // The other route was added, was removed, or belongs to the same method.
+        // Nothing is reported if the covered route was added, was removed, or belongs to the same
+        // method.
         ("A get: '/a'", "A get: '/a' | B get: '/b' | C get: '/b'", ""),
         ("A get: '/a'", "A get: '/b' | B get: '/a/**'", ""),
         ("A get: '/a'", "B get: '/a/**'", ""),
@@ -249,7 +250,7 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a' additional_bindings { get: '/*' }",
             "",
         ),
-        // The route was already shadowed.
+        // Nothing is reported if the route was already shadowed in the old version.
         (
             "A get: '/a/b' | B get: '/a/*'",
             "A get: '/a/b' | B get: '/a/**'",

@@ -109,7 +109,8 @@ impl Impacts<'_> {
         let written = self.pools.writer[ids.writer].values[indices.writer as usize].number;
         let read = self.pools.reader[ids.reader].values[indices.reader as usize].number;
 
-        // Either number may belong to a different value on the other side.
+        // A renumbered value is misread, rather than lost, if either of its numbers belongs to a
+        // different value in the other enum.
         if self.numbers_of(Side::Reader, ids.reader).contains(&written)
             || self.numbers_of(Side::Writer, ids.writer).contains(&read)
         {

@@ -35,7 +35,8 @@ impl Impacts<'_> {
         } else if are_encoded_alike {
             return self.of_meaning(fields).max(of_cardinality(fields));
         } else if wire_types.writer == WireType::Length && reader.is_packable() {
-            // The reader parses the bytes as a packed list.
+            // The reader tries to parse the writer's length-delimited value as a packed list, which
+            // can fail.
             return Impact::Refused;
         }
 
@@ -113,9 +114,10 @@ impl Impacts<'_> {
         match fields.writer.kind {
             Kind::Bool if known.contains(&0) && known.contains(&1) => Impact::None,
             _ if fields.reader.must_be_set() => Impact::Refused,
-            // Truncating to 32 bits may produce the number of a declared value.
+            // Truncating a 64-bit integer to 32 bits may produce a number that the reader's enum
+            // declares.
             Kind::Int64 | Kind::Uint64 => Impact::Misread,
-            // Large numbers wrap around to negative values.
+            // A large `uint32` wraps around, and may match a negative enum value.
             Kind::Uint32 if known.first().is_some_and(|number| *number < 0) => Impact::Misread,
             _ => Impact::Lost,
         }

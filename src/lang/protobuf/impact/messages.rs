@@ -48,7 +48,8 @@ impl Impacts<'_> {
 
     /// Returns the impact of reading a field's value into an unrelated field.
     fn of_confusion(&mut self, fields: WriterReader<&Field>) -> Impact {
-        // Messages of different types often parse, with their fields mixed up.
+        // A message can often be parsed as an unrelated message type, but its values end up in the
+        // wrong fields.
         if fields.writer.kind.is_message() && fields.writer.kind == fields.reader.kind {
             return Impact::Misread;
         }
@@ -66,8 +67,8 @@ impl Impacts<'_> {
         let mut pending = vec![start];
 
         while let Some(ids) = pending.pop() {
-            // Nothing is worse than a rejection, and results are discarded once the budget is
-            // exhausted.
+            // Stop early if the worst possible impact was found, or if the work budget ran out, in
+            // which case the result is discarded anyway.
             if worst == Impact::Refused || !self.is_complete() {
                 break;
             }

@@ -230,7 +230,7 @@ impl Collector {
             extensions: nested_extensions(descriptor),
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
             extension_ranges: Reserved::from_ranges(extension_ranges),
-            // Filled in during linking.
+            // The linker fills in `file` and `map_field`.
             file: FileId(0),
             map_field: 0,
         }
@@ -312,7 +312,7 @@ impl Collector {
             unsupported_feature: features::unsupported(encoded_features),
             is_deprecated: descriptor.is_deprecated,
             options: descriptor.options.clone(),
-            // Filled in during linking.
+            // The linker fills in the file ID.
             file: FileId(0),
         });
     }
@@ -336,7 +336,7 @@ impl Collector {
                 server_streaming: method.server_streaming,
                 is_deprecated: method.is_deprecated,
                 options: method.options.clone(),
-                // Filled in during name resolution.
+                // The request and response types are filled in during name resolution.
                 request: MessageId(0),
                 response: MessageId(0),
             });
@@ -348,7 +348,7 @@ impl Collector {
             methods,
             is_deprecated: descriptor.is_deprecated,
             options: descriptor.options.clone(),
-            // Filled in during linking.
+            // The linker fills in the file ID.
             file: FileId(0),
         });
     }

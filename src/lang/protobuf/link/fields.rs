@@ -59,14 +59,14 @@ impl FieldBuilder {
             // Oneof members always have presence, even in synthetic oneofs.
             has_presence: !is_repeated && (features.explicit || oneof.is_some()),
             utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
-            // The reference runtime ignores this feature in files without imports.
+            // The reference runtime ignores `legacy_closed_enum` in files without imports.
             legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
             oneof,
             index,
             is_deprecated: descriptor.is_deprecated,
             behaviors: descriptor.behaviors,
             rare: rare_facts(descriptor),
-            // These are placeholders, which `FieldType::apply_to` replaces.
+            // The type-dependent properties are placeholders until `FieldType::apply_to` sets them.
             kind: Kind::Message,
             target: Target::Scalar,
             is_packed: false,
@@ -162,7 +162,8 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
 pub(super) struct FieldType {
     /// The message or enum name, as written.
     name: Option<Box<str>>,
-    /// Can be unset, because source files do not distinguish message names from enum names.
+    /// The declared kind. Can be unset, because source files do not distinguish message names from
+    /// enum names.
     kind: Option<Kind>,
     packed_option: Option<bool>,
     /// The default value as text. Boxed because it is rarely set.

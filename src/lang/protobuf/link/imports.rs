@@ -257,7 +257,8 @@ impl DirectImports {
             let Some(&imported) = ids_by_name.get(&*import.path) else {
                 continue;
             };
-            // Imports sort before their importers, so this one must be part of a cycle.
+            // Files are sorted after their imports, so an import that is not sorted earlier must be
+            // part of a cycle.
             if imported >= id {
                 continue;
             }

@@ -28,10 +28,10 @@ use crate::lang::protobuf::syntax;
 pub(super) struct TypeResolver<'a> {
     symbols: &'a SymbolTable<'a>,
     unknown_types: &'a UnknownTypes,
-    /// Used to resolve default values.
+    /// The enums of all files, used to resolve default values.
     enums: &'a [Enum],
     files: Vec<FileIdentity>,
-    /// Indexed by message ID.
+    /// Whether each message is a map entry, indexed by message ID.
     is_map_entry: Vec<bool>,
     extensible_messages: HashMap<MessageId, ExtensibleMessage>,
     /// The declaring file of each `local` message and enum.
@@ -190,7 +190,8 @@ impl<'a> TypeResolver<'a> {
         let mut unresolved_methods = mem::take(&mut file.unresolved_methods).into_iter();
         for service in &mut file.services {
             for (index, method) in (0..).zip(&mut service.methods) {
-                // Both lists have the same methods in the same order.
+                // `unresolved_methods` lists the methods in the same order as the services declare
+                // them.
                 let type_names = unresolved_methods.next().unwrap_or_default();
 
                 if let Err(error) = self.resolve_method(file_id, &service.name, method, &type_names)

@@ -17,7 +17,8 @@ use crate::wording::simple_name;
 pub(super) struct SymbolTable<'a> {
     /// The first declaration of each full name.
     first_declarations: HashMap<Arc<str>, DeclaredSymbol>,
-    /// All other declarations. Files that do not import each other may declare the same name.
+    /// Any further declarations of each full name. Files that do not import each other may declare
+    /// the same name.
     later_declarations: HashMap<Arc<str>, Vec<DeclaredSymbol>>,
     /// The [`fingerprint`] of each full name and package. A relative name is tried in every
     /// enclosing scope and most lookups miss, so this set filters them out without allocating.
@@ -91,8 +92,8 @@ impl<'a> SymbolTable<'a> {
     /// Returns `false` if the name conflicts with a visible package or another declaration in the
     /// same file.
     pub(super) fn declare(&mut self, file: FileId, name: &Arc<str>, symbol: Symbol) -> bool {
-        // All package fingerprints are already in the set, so a new fingerprint cannot be a
-        // package.
+        // The set already contains the fingerprint of every package, so a name with a new
+        // fingerprint cannot conflict with a package.
         let may_be_package = !self.fingerprints.insert(self.fingerprint_of(name));
         if may_be_package
             && let Some(&package) = self.packages.get(&**name)
@@ -131,8 +132,8 @@ impl<'a> SymbolTable<'a> {
         let first_part = first_part(name);
         let first_part_hash = self.hash(first_part);
         for scope in prefixes(reference.scope) {
-            // Most scopes do not contain the first component, and the fingerprint rules them out
-            // cheaply.
+            // Most scopes do not declare the name's first component, and a fingerprint check rules
+            // them out cheaply.
             let length_with_first_part = scope.len() + ".".len() + first_part.len();
             let fingerprint = fingerprint(first_part_hash, length_with_first_part);
             if !self.fingerprints.contains(&fingerprint) {
@@ -143,8 +144,8 @@ impl<'a> SymbolTable<'a> {
             if let Some(target) = self.find_type(file, &candidate) {
                 return Some(target);
             }
-            // A match on the first component shadows outer scopes, even if the rest does not
-            // resolve.
+            // A scope that declares the name's first component shadows outer scopes, even if the
+            // rest of the name does not resolve.
             if self.has_scope(file, &candidate[..length_with_first_part]) {
                 return None;
             }

@@ -177,7 +177,7 @@ fn is_misspelled_scalar(name: &str) -> bool {
 
 /// Returns the scalar type closest in spelling to `name`, if any is close enough.
 pub(super) fn nearest_scalar(name: &str) -> Option<String> {
-    // Common spellings from other languages.
+    // Translate type names that are common in other languages to their Protobuf equivalents.
     let name = match name {
         "int" | "integer" => "int32",
         "long" => "int64",
@@ -193,7 +193,7 @@ pub(super) fn nearest_scalar(name: &str) -> Option<String> {
         .map(|scalar| (strsim::osa_distance(&scalar, name), scalar))
         .min()?;
 
-    // Allow one edit per three characters.
+    // Allow an edit distance of one for every three characters in the name.
     let max_distance = name.len() / 3;
     if distance > max_distance {
         return None;

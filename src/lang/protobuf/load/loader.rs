@@ -24,7 +24,7 @@ const MAX_FILES: usize = 40_000;
 /// The number of files to read and parse between limit checks.
 const BATCH_SIZE: usize = 512;
 
-/// Smaller batches are parsed on a single thread.
+/// The minimum number of files in a batch for it to be parsed in parallel.
 const MIN_PARALLEL_FILES: usize = 8;
 
 /// An input's own files, excluding imports, under the names they will have in the
@@ -33,13 +33,14 @@ pub enum InputSources {
     /// Files in a repository or on disk.
     Files {
         files: Vec<NamedFile>,
-        /// `None` if `files` covers the whole directory.
+        /// The counts of changed and skipped files, or `None` if `files` covers the whole
+        /// directory.
         selection: Option<FileSelection>,
     },
     /// A single file that is already in memory.
     Text {
         name: String,
-        /// `None` if the text is from standard input or from a registry.
+        /// The file's location, or `None` if the text is from standard input or from a registry.
         place: Option<TreePlace>,
         /// The file's text under `name`, plus any imports fetched from the same registry.
         texts: HashMap<String, SourceText>,
@@ -87,9 +88,9 @@ struct ImportLoader<'a, 'context> {
 /// A file that has been assigned a name but not read yet.
 struct QueuedFile {
     name: Arc<str>,
-    /// `None` for bundled files, such as `google/protobuf/any.proto`.
+    /// The file's text, or `None` for bundled files such as `google/protobuf/any.proto`.
     text: Option<SourceText>,
-    /// `None` if the file is bundled, or comes from a registry or from standard input.
+    /// The file's location, or `None` if it is bundled or comes from a registry or standard input.
     place: Option<TreePlace>,
     /// The first statement that imports the file, or `None` for the input's own files.
     imported_by: Option<ImportStatement>,
@@ -104,7 +105,7 @@ struct ImportStatement {
 
 struct ParsedFile {
     declarations: Declarations,
-    /// Parallel to the imports in `declarations`.
+    /// The span of each import in `declarations`, in the same order.
     import_spans: Vec<Span>,
     syntax_errors: Vec<InputError>,
     /// The size of the text in bytes.
@@ -275,8 +276,8 @@ impl ImportLoader<'_, '_> {
     ) -> Result<ImportTarget> {
         let loaded = &mut self.loaded;
 
-        // Resolution normally depends on the importer's directory. If it has none, reuse any file
-        // with a matching name.
+        // Import resolution normally depends on the importing file's directory. If that file has no
+        // location, reuse any loaded file with a matching name.
         if importer.is_none() && loaded.taken_names.contains(import) {
             return Ok(ImportTarget::Known(import.into()));
         }

@@ -132,7 +132,8 @@ impl SetContents for FileSet {
     }
 
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
-        // Skipped files are identical in both versions, so they count as compared.
+        // Unread files are identical in both versions, so treat them as valid files that were
+        // compared successfully.
         let has_valid_file = self.is_partial()
             || self.excluded_count() > 0
             || self

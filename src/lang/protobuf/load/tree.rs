@@ -104,7 +104,8 @@ impl ImportTree {
     /// Converts a root-relative path to the path used for reading and display.
     pub(super) fn path_to_read(&self, file: &str) -> PathBuf {
         match &self.working_directory {
-            // Fast path for the common case.
+            // Fast path: the working directory is usually the tree root, so the path needs no
+            // conversion.
             Some(directory) if directory.as_os_str() == self.top => file.into(),
             Some(directory) => relative_to(directory, &self.top.join(file)),
             None => self.top.join(file),

@@ -52,7 +52,7 @@ pub struct Matching<'p> {
     /// Declarations present only in the old version. Excludes members of types and anything nested
     /// in another removed declaration.
     pub removed: Vec<Removal>,
-    /// Like `removed`, but for the new version.
+    /// Declarations present only in the new version, with the same exclusions as `removed`.
     pub added: Vec<ElementId>,
     is_incomplete: bool,
     shared_pools: OldNew<&'p Arc<Pool>>,
@@ -152,7 +152,7 @@ impl<'p> Matching<'p> {
         self.places.is_same(files)
     }
 
-    /// Returns the coverage of a declaration, which can be absent from one version.
+    /// Returns how much to report about a declaration, which can be absent from one version.
     pub fn coverage(&self, declarations: OldNew<Option<ElementId>>) -> Coverage {
         let files = self.pools.zip(declarations);
         let files = files.map(|(pool, declaration)| declaration.map(|id| pool.file(id)));

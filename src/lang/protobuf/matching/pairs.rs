@@ -54,7 +54,7 @@ impl TypePairs {
         }
     }
 
-    /// Returns whether the pair is new.
+    /// Adds a pair of types. Returns `false` if the pair was already present.
     fn insert(&mut self, types: OldNew<Target>) -> bool {
         let Some(index) = self.index_of(types.new) else {
             return false;

@@ -21,7 +21,8 @@ pub enum Coverage {
 #[derive(Debug)]
 pub(super) struct Places<'p> {
     pools: OldNew<&'p Pool>,
-    /// `None` when comparing root messages, where file names are irrelevant.
+    /// The old and new file sets, or `None` when comparing root messages, where file names are
+    /// irrelevant.
     sets: Option<OldNew<&'p FileSet>>,
     coverages: OldNew<Vec<Coverage>>,
 }
@@ -51,7 +52,8 @@ impl<'p> Places<'p> {
         }
     }
 
-    /// `root_file` declares the new root message.
+    /// Computes the coverage of every file when comparing root messages. `root_file` is the file
+    /// that declares the new root message.
     pub(super) fn of_roots(pools: OldNew<&'p Pool>, root_file: &File) -> Self {
         let coverage = |file: &File| {
             if file.is_well_known() && !root_file.is_well_known() {

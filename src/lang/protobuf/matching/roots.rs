@@ -30,7 +30,8 @@ impl<'p> Matching<'p> {
         };
         search.add(roots.map(Target::Message));
 
-        // Compare a type even if it is now reached through different fields.
+        // Pair the reachable types by full name, so that a type is compared even if it is now
+        // reached through different fields.
         for types in pairs_by_full_name(pools, &reached) {
             search.follow_names(types);
         }

@@ -23,7 +23,7 @@ pub(super) struct UseSearch<'s, 'p> {
     pub(super) unmatched: OldNew<HashSet<Target>>,
     pools: OldNew<&'p Pool>,
     places: &'s Places<'p>,
-    /// The number of declared and used pairs followed so far.
+    /// The numbers of declared and used type pairs whose fields have been followed so far.
     followed_declared: usize,
     followed_used: usize,
     members_left: usize,

@@ -35,7 +35,8 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
     if options.old == options.new {
         return Vec::new();
     }
-    // The target is only recorded if a version has options.
+    // The kind of declaration is stored with its options, so take it from whichever version has
+    // any.
     let Some(target) = options.new.target().or(options.old.target()) else {
         return Vec::new();
     };
@@ -139,7 +140,8 @@ impl<'p> OptionComparison<'p> {
             _ => name_of(option, &self.definitions),
         };
 
-        // Process the new version first, so that its spellings become canonical.
+        // Process the new version first, so that its spelling of each option name becomes the
+        // canonical one.
         let mut by_name: BTreeMap<String, OptionStatements<'p>> = BTreeMap::new();
         for &option in &statements.new {
             if let Some(name) = name_in(self.places.new, option) {
@@ -159,7 +161,8 @@ impl<'p> OptionComparison<'p> {
     fn compare_features(&self, feature_sets: OldNew<Vec<OptionValue>>) -> ChangedOptions {
         let written = feature_sets.map(features::split);
         let names: BTreeSet<&String> = written.old.keys().chain(written.new.keys()).collect();
-        // Parsing the enclosing options is slow, so defer it until a feature is inherited.
+        // Parsing the options of enclosing declarations is slow, so defer it until an inherited
+        // feature is needed.
         let inherited = self.places.map(|place| {
             LazyCell::new(move || InheritedFeatures::of(place.pool, place.declaration))
         });

@@ -118,8 +118,8 @@ pub(super) fn split(feature_sets: Vec<OptionValue>) -> ValuesByName {
 pub(super) struct InheritedFeatures {
     /// The options of the enclosing declarations, innermost first.
     enclosing: Vec<OptionValue>,
-    /// `None` if an enclosing declaration is too large to parse, since it might override the
-    /// defaults.
+    /// The edition that supplies the feature defaults. `None` if an enclosing declaration's options
+    /// are too large to parse, since they might override the defaults.
     edition: Option<i32>,
 }
 

@@ -51,7 +51,8 @@ pub(super) fn is_portable(option: &str, definitions: &OptionDefinitions<'_>) -> 
 /// Whether any file in `pool` has non-portable options and a different format from its counterpart
 /// in `other`.
 fn loses_options(pool: &Pool, other: &Pool) -> bool {
-    // A source file can import descriptors, but not vice versa.
+    // Treat `other` as source if any of its files is, because a source file can import descriptors
+    // but not vice versa.
     let other_files = other.files.iter().filter(|file| !file.is_well_known());
     let formats: HashMap<&str, FileFormat> =
         other_files.map(|file| (&*file.name, file.format)).collect();

@@ -30,7 +30,7 @@ const HARMLESS: [&str; 8] = [
     "features.enforce_naming_style",
     "features.enforce_proto_limits",
     "java_generate_equals_and_hash",
-    // Already modeled as a field attribute.
+    // `java_string_check_utf8` is already compared as a field attribute.
     "java_string_check_utf8",
     "lazy",
     "unverified_lazy",
@@ -66,8 +66,8 @@ pub fn meaning(option: &str) -> OptionMeaning {
         | "(validate.required)"
         | "(validate.disabled)"
         | "(validate.ignored)" => OptionMeaning::Validation,
-        // This defines a rule, so it affects the fields that use the rule rather than the annotated
-        // field.
+        // `predefined` defines a validation rule, so it affects the fields that use the rule rather
+        // than the annotated field.
         "(buf.validate.predefined)" => OptionMeaning::Unknown,
         _ if option.starts_with("(buf.validate.") => OptionMeaning::Validation,
         _ if is_documentation(option) => OptionMeaning::Harmless,

@@ -84,7 +84,7 @@ impl OptionValue {
     }
 }
 
-/// Uses single-line text format.
+/// Formats the value in the Protobuf text format, on a single line.
 impl fmt::Display for OptionValue {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -28,7 +28,8 @@ pub struct Audience<'a> {
 struct RoutedTypes {
     /// The types reachable from a response or from a request field.
     whole: HashSet<Target>,
-    /// Maps each request type to the numbers of the fields that no route transmits by name.
+    /// Maps each request type to the numbers of the fields whose names never appear in an HTTP
+    /// request.
     requests: HashMap<MessageId, Vec<i32>>,
 }
 
@@ -158,7 +159,8 @@ impl RoutedTypes {
         for method in pool.methods().filter(|method| http::has_route(method)) {
             messages.push(method.response);
 
-            // If several methods share a request type, a field must be nameless in all of them.
+            // If several methods share a request type, keep only the fields whose names appear in
+            // none of their HTTP requests.
             let nameless = http::fields_without_json_name(pool, method);
             requests
                 .entry(method.request)

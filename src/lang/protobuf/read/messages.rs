@@ -103,12 +103,13 @@ fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<Protobu
 /// How an enum's values reach its readers.
 #[derive(Clone, Copy)]
 pub(super) enum EnumUse<'u> {
-    /// Through this pair of fields.
+    /// The enum is read through this pair of fields.
     Field(&'u FieldPair<'u>),
-    /// Through a field that is unsuitable for an example, such as one inside a replaced type.
+    /// The enum is read through a field that is unsuitable for an example, such as a field inside a
+    /// replaced type.
     Elsewhere,
-    /// Not through any field, but possibly as plain integers. Unknown values are never dropped, so
-    /// the enum is treated as open.
+    /// No field uses the enum, but its values may be sent as plain integers. Unknown values are
+    /// never dropped, so the enum is treated as open.
     None,
 }
 

@@ -141,7 +141,8 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Reads one version of a message as the other.
+    /// Checks whether the reader's version of a message can read data written with the writer's
+    /// version.
     fn read_versions(&mut self, ids: WriterReader<MessageId>) {
         let found = compare_messages(&mut self.reading, ids);
         self.violations.extend(found.violations);
@@ -307,7 +308,8 @@ fn only_gains_or_loses_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) ->
     let Some(message) = types.ids.new.message() else {
         return false;
     };
-    // The diff does not list edits to third-party messages and extensions.
+    // The diff omits edits to third-party messages and extensions, so an empty list of edits or an
+    // extensible message may hide other changes.
     if types.edits.is_empty() || diff.pools.new[message].extensible {
         return false;
     }
@@ -328,7 +330,8 @@ fn only_gains_or_loses_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) ->
             return false;
         }
     }
-    // An edited message is the preferred example for an edited enum.
+    // If an enum changed, do not skip a message that lost fields, because edited messages are
+    // preferred for the enum's example.
     removed.is_empty() || (diff.enum_users.is_empty() && !share_json_name(&removed, &added))
 }
 

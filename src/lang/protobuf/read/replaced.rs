@@ -62,13 +62,15 @@ impl TypeUser {
         let mut changes = vec![self.change.clone()];
         changes.extend(inner.changes.iter().cloned());
 
-        // `self.impact` only applies to completed binary comparisons.
+        // `self.impact` describes a completed comparison of the binary format, so JSON and
+        // undecided violations keep their own impact.
         let impact = match inner.rule().levels {
             Levels::Undecided | Levels::Json => inner.worst.impact,
             _ => Some(self.impact),
         };
 
-        // A method has no enclosing message, so use the inner field for the example.
+        // A method has no enclosing message to encode, so reuse the example of the violation found
+        // inside its request or response.
         let evidence = match self.node.declarations.new {
             Some(ElementId::Method(..)) => inner.worst.node.evidence.as_deref().cloned(),
             _ => self.evidence.clone(),
@@ -140,7 +142,7 @@ fn describe(
         return worst.describe_within(context);
     }
 
-    // Simple names are enough if they differ.
+    // Show the types' simple names if they differ, and their full names otherwise.
     let mut names = context.pools.type_names(types).unwrap_or_default();
     if simple_name(names.old) != simple_name(names.new) {
         names = names.map(simple_name);

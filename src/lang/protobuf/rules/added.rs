@@ -13,7 +13,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
     for edit in diff.edits() {
         if is_plain_addition(edit, violations) {
-            // There is no location to point to in the old version.
+            // An added declaration has no location to point to in the old version.
             let node = NodePair {
                 containers: OldNew::default(),
                 ..edit.node

@@ -15,7 +15,7 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
     if pair.fields.writer.is_repeated == pair.fields.reader.is_repeated {
         return None;
     }
-    // Repeated fields have no default, so losing the default is part of this change.
+    // Repeated fields have no default, so this violation also covers the change to the default.
     let properties = [Property::Label, Property::Default];
     Some(reading.fields_violation(&RULE, pair, &properties, describe))
 }

@@ -20,7 +20,8 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         return None;
     }
 
-    // A required field is always written, but the reader may not know its enum value.
+    // A required field is always written, so its default only matters if the reader does not know
+    // the written enum value.
     let impact = if pair.fields.writer.is_required {
         reading.impact_of(pair)
     } else {
@@ -101,7 +102,8 @@ fn describe_enum(context: &mut Context<'_, '_>) -> Description {
     describe(context, &owner, "field", help)
 }
 
-/// `owner` names the declaration whose default changed, and `field` the field that may be unset.
+/// Describes a changed default. `owner` names the declaration whose default changed, and `field`
+/// names the field that may be unset.
 fn describe(context: &Context<'_, '_>, owner: &str, field: &str, help: String) -> Description {
     let OldNew { old, new } = context.values();
     let values: OldNew<String> = wording::cut_alike(old, new).into();

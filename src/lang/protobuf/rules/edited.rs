@@ -34,7 +34,8 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'
     }
 
     match &change.property {
-        // These changes are never harmless, so a rule should have handled them.
+        // Changes to the following properties are never harmless, so another rule should have
+        // handled them.
         Property::Number
         | Property::Type
         | Property::Request

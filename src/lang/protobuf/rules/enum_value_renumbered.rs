@@ -45,7 +45,8 @@ fn violation(
     })
 }
 
-/// `read_as` describes how the new version interprets the old number.
+/// Describes a renumbered enum value. `read_as` explains how the new version interprets the old
+/// number.
 fn describe(context: &Context<'_, '_>, old_name: &str, read_as: &str) -> Description {
     let numbers = context.values();
     let OldNew { old, new } = numbers;

@@ -25,7 +25,7 @@ const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
 /// An added or removed field behavior, and its effect on clients.
 struct BrokenExpectation {
     behavior: Behavior,
-    /// `now` or `no longer`.
+    /// The wording for the message: `now` for an added behavior, or `no longer` for a removed one.
     when: &'static str,
     consequence: &'static str,
 }

@@ -94,15 +94,16 @@ fn is_left_to_other_rule(edit: &Edit, change: &Change, violations: &Collector<'_
     if change.property.is_identity() && violations.reports(edit.node, change) {
         return true;
     }
-    // If a field uses the enum, the change affects data, not just code.
+    // If a field uses the enum, switching between open and closed affects data, and a reading rule
+    // has already handled it.
     change.property == Property::EnumType && violations.understands(edit.node, change)
 }
 
 /// Reports fields and methods whose message or enum type was replaced.
 fn check_replacements(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for Replacement { node, change, .. } in &diff.replacements {
-        // If the old type was removed or the members differ, a more specific rule has already
-        // reported it.
+        // If the old type was removed or the two types have different members, a more specific rule
+        // has already reported the replacement.
         if !violations.reports(*node, change) {
             let changes = vec![change.clone()];
             violations.add(Violation::about(

@@ -68,7 +68,8 @@ fn shadowing_violation(
     let violation = Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe(context, &shadowing)
     });
-    // The method may also have lost a route, which is a separate finding.
+    // Use a dedicated deduplication key, because the method may also have lost a route, which is a
+    // separate finding.
     violation.with_dedup_key(DedupKey::Rule(RULE.id))
 }
 

@@ -21,7 +21,8 @@ pub fn check(
     if accepts_name_of(reader, writer) {
         return None;
     }
-    // Swapping field numbers does not change the JSON names.
+    // The reader may accept the JSON name in a field with a different number, for example if two
+    // fields swapped numbers.
     if let Some(with_same_name) = messages.reader_field_named(&writer.name)
         && accepts_name_of(with_same_name, writer)
     {
@@ -57,7 +58,8 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
         return Description::new(message, set_json_name);
     };
 
-    // Restoring the old name would give readers a value they cannot parse.
+    // If the field's type also changed, restoring the old name would give readers a value they
+    // cannot parse, so suggest a new field.
     if context.has_other_type() {
         return Description::new(message, context.add_field_instead());
     }

@@ -103,7 +103,8 @@ impl<'p> MessageShape<'p> {
         }
     }
 
-    /// Returns `None` for an empty message, which would match too many others.
+    /// Computes the shape of `message`. Returns `None` for an empty message, which would match too
+    /// many other messages.
     fn new(message: &'p Message, file: FileId) -> Option<Self> {
         if message.fields.is_empty() {
             return None;

@@ -26,8 +26,8 @@ mod prelude {
     };
 }
 
-// A rule may only depend on rules declared above it. These come first because others reuse their
-// wording.
+// A rule may only depend on rules declared above it. The following rules come first because other
+// rules reuse their wording.
 pub mod field_removed;
 pub mod field_renamed;
 pub mod json_name_changed;
@@ -126,8 +126,8 @@ pub static RULES: &[&Rule] = &[
 ///
 /// Afterwards, every change in the diff is covered by a violation, unless the user disabled it.
 pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
-    // If several rules have the same deduplication key at the same level, the first one is
-    // reported.
+    // The order of the rules matters: of several violations with the same deduplication key and
+    // level, only the first is reported.
     not_compared::check_unknown_types(diff, violations);
     enum_value_renumbered::check(diff, violations);
     http_route_changed::check(diff, violations);

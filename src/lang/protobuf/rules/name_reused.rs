@@ -9,7 +9,7 @@ pub use crate::model::rules::name_reused::RULE;
 
 /// The reason an added member's name is unavailable.
 struct NameConflict {
-    /// Completes "but its name …".
+    /// The text that follows "but its name" in the finding's message.
     reason: String,
     help: String,
 }

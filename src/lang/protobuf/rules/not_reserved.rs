@@ -80,8 +80,8 @@ fn check_removed(
     Some(violation.with_fix(free_ranges, free_names))
 }
 
-/// Reports a reservation `change` that frees numbers or names. Other rules handle any that a member
-/// now uses.
+/// Reports a reservation `change` that frees numbers or names. If a member now uses a freed number
+/// or name, other rules report it instead.
 fn check_reservations(
     diff: &Diff<'_>,
     edit: &Edit,
@@ -108,12 +108,14 @@ fn check_reservations(
     Some(violation.with_fix(&free_ranges, &free_names))
 }
 
-/// `state` describes the existing reservation, and `statements` would complete it.
+/// Describes a removed member that is not fully reserved. `state` describes the current
+/// reservation, and `statements` holds the missing `reserved` statements.
 fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
     let noun = context.node.noun();
     let message = format!("{noun} {} was removed but {state}", context.subject());
 
-    // Reserving is only enough if the removal itself is not an error.
+    // Adding a `reserved` statement only makes the check pass if removing the member is not itself
+    // an error.
     let removal = match context.fields().old {
         Some(_) => &field_removed::RULE,
         None => &enum_value_removed::RULE,

@@ -8,7 +8,7 @@ pub use crate::model::rules::number_reused::RULE;
 
 /// The reason an added member's number is unavailable.
 struct NumberConflict {
-    /// Completes "uses number 3, which …".
+    /// The text that follows "uses number 3, which" in the finding's message.
     reason: String,
     /// A suffix for the help text: either empty or ``, and add `reserved 3;` ``.
     further_help: String,

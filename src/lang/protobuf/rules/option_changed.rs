@@ -61,7 +61,8 @@ fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     match meaning {
-        // Known behaviors have already been handled.
+        // Known field behaviors have already been handled, so any remaining behavior change has an
+        // unknown effect.
         OptionMeaning::Unknown | OptionMeaning::Behavior => true,
         OptionMeaning::Route => edit
             .kept()

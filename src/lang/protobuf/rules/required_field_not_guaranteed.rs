@@ -22,7 +22,8 @@ pub fn check(
         return None;
     }
 
-    // Lists can be empty, and map entries can omit their value.
+    // Readers tolerate a missing required field if it is repeated or part of a map entry, since
+    // lists can be empty and entries can omit their value.
     let impact = if read.is_repeated || pair.messages.reader.map_entry {
         Impact::None
     } else {

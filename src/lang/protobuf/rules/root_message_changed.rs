@@ -18,7 +18,8 @@ pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
         return None;
     }
 
-    // The name is not encoded, but the fields may also differ.
+    // A message's name is not encoded on the wire, so the impact depends only on how the fields of
+    // the two root messages differ.
     let impact = reading.impacts.of_message(reading.roles(roots));
     let node = NodePair::of(roots.map(ElementId::Message));
     let changes = vec![Change::new(Property::Name, names)];

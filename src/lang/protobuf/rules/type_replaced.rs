@@ -29,7 +29,8 @@ struct LackingMember {
 /// Reports fields and methods whose replacement type is missing members or has a different JSON
 /// representation.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    // Cached because many fields can share the same large types.
+    // Cache the missing members for each pair of types, because many fields can share the same
+    // large types.
     let mut lacking_by_types = HashMap::default();
 
     for replacement in &diff.replacements {
@@ -60,7 +61,8 @@ fn violation(
         changes.push(Change::removed(Property::Number, number).inside(full_name));
     }
 
-    // The list may be truncated, so record the member counts as a proxy for the rest.
+    // The list of missing members may be truncated, so also record each type's member count as a
+    // proxy for the unlisted members.
     if lacking.len() == MAX_NAMES
         && let Some(members) = Members::of_both(pools, types)
     {

@@ -79,7 +79,8 @@ impl ValidationCheck<'_, '_, '_> {
         self.report(edit.node, Some(edit), strictness);
     }
 
-    /// New clients no longer send a removed field, but old servers may require it.
+    /// Checks whether old servers require a removed request field, which new clients no longer
+    /// send.
     fn check_removed_field(&mut self, owner: Target, edit: &Edit, field: ElementId) {
         let old = self.diff.pools.old;
         let in_requests = self.in_requests.get_or_init(|| old.types_in_requests());

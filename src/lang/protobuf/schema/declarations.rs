@@ -151,9 +151,9 @@ pub struct Message {
     pub fields: Vec<Field>,
     /// Oneofs in declaration order, including synthetic ones.
     pub oneofs: Box<[Oneof]>,
-    /// Whether it declares extension ranges or uses the MessageSet wire format.
+    /// Whether the message declares extension ranges or uses the MessageSet wire format.
     pub extensible: bool,
-    /// Whether it uses the MessageSet wire format.
+    /// Whether the message uses the MessageSet wire format.
     #[expect(
         clippy::struct_field_names,
         reason = "MessageSet is the name of the format"
@@ -257,7 +257,7 @@ pub struct Field {
     pub kind: Kind,
     /// The message or enum that the field uses, if any.
     pub target: Target,
-    /// Also true for maps.
+    /// Whether the field is repeated. This includes map fields.
     pub is_repeated: bool,
     /// Whether a message without this field is invalid.
     pub is_required: bool,
@@ -382,9 +382,9 @@ impl Field {
 pub struct Oneof {
     /// The simple name.
     pub name: EcoString,
-    /// The indices of its fields in [`Message::fields`], in ascending order.
+    /// The indices of the oneof's fields in [`Message::fields`], in ascending order.
     pub members: Vec<u32>,
-    /// Whether the compiler generated it for a proto3 `optional` field, its only member.
+    /// Whether the compiler generated this oneof to wrap a single proto3 `optional` field.
     pub synthetic: bool,
     /// A oneof-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
@@ -437,7 +437,7 @@ impl Enum {
 pub struct EnumValue {
     /// The simple name.
     pub name: EcoString,
-    /// Not unique if the enum has aliases.
+    /// The value's number, which is not unique if the enum has aliases.
     pub number: i32,
     /// A value-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,

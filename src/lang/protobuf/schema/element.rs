@@ -224,7 +224,7 @@ impl Pool {
         let parent = self.parent_of_entry(entry)?;
         let index = self[entry].map_field;
 
-        // A handwritten entry might not be used by any field of its parent.
+        // A handwritten map entry message might not be used by any field of its parent.
         let field = self[parent].fields.get(index as usize)?;
         if field.target != Target::Message(entry) {
             return None;
@@ -297,7 +297,8 @@ impl Pool {
         if let Some(entry) = field.map_entry() {
             let key_and_value = self[entry].fields.iter().take(2);
             let types = key_and_value
-                // Handwritten entries can contain themselves, so avoid infinite recursion.
+                // A handwritten map entry message can contain itself, so skip nested maps to avoid
+                // infinite recursion.
                 .filter(|part| !part.is_map)
                 .map(|part| self.type_name(file, part))
                 .join(", ");

@@ -48,9 +48,9 @@ impl Schema {
 /// file.
 #[derive(Debug, Default, PartialEq)]
 pub struct Pool {
-    /// Imports come before the files that import them.
+    /// All files, ordered so that each file comes after its imports.
     pub files: Vec<File>,
-    /// Nested messages come after their parent.
+    /// All messages, ordered so that nested messages come after their parent.
     #[expect(clippy::vec_box, reason = "linking need not copy them")]
     pub messages: Vec<Box<Message>>,
     pub enums: Vec<Enum>,
@@ -207,7 +207,7 @@ impl Pool {
             }
         }
 
-        // The result doubles as the work queue.
+        // `reached` doubles as the queue for the breadth-first search.
         let mut next = 0;
         while let Some(&current) = reached.get(next)
             && reached.len() < limit
@@ -268,7 +268,8 @@ impl Pool {
         self.extended_message(message)?.locations.get(&index)
     }
 
-    /// Returns `None` unless `id` refers to an extended copy.
+    /// Looks up the copy of a message that includes its extensions. Returns `None` if `id` refers
+    /// to an ordinary message.
     fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
         let index = id.index().checked_sub(self.messages.len())?;
         self.extended.get(index)

@@ -26,7 +26,7 @@ impl Pool {
             return self.find_legacy(file, name, &package_pattern);
         }
 
-        // Otherwise, the legacy lookup comes first.
+        // For a name without the package prefix, the legacy lookup comes first.
         let package_pattern = Regex::new(package).ok()?;
         self.find_legacy(file, name, &package_pattern)
             .or_else(|| self.find_relative(file, name))

@@ -27,7 +27,7 @@ impl<'p> OldNew<&'p Pool> {
         self.get(self.file_ids(elements))
     }
 
-    /// Returns `None` unless both elements are fields.
+    /// Looks up both versions of a field. Returns `None` unless both elements are fields.
     pub(crate) fn fields(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Field>> {
         let fields = self
             .zip(elements)
@@ -35,7 +35,7 @@ impl<'p> OldNew<&'p Pool> {
         fields.both()
     }
 
-    /// Returns `None` unless both elements are methods.
+    /// Looks up both versions of a method. Returns `None` unless both elements are methods.
     pub(crate) fn methods(self, elements: OldNew<ElementId>) -> Option<OldNew<&'p Method>> {
         let methods = self.zip(elements).map(|(pool, id)| pool.method(id));
         methods.both()

@@ -95,7 +95,7 @@ impl Parser<'_> {
             return;
         }
 
-        // The end is exclusive.
+        // The end of an extension range is exclusive.
         let mut ranges = message.extension_ranges.iter();
         if let Some(index) = ranges.position(|&(_, end)| end > MAX_FIELD_NUMBER + 1) {
             let part = [tag::message::EXTENSION_RANGES, descriptor_index(index)];
@@ -132,7 +132,8 @@ impl Parser<'_> {
             return;
         }
 
-        // The sort only needs to make equal names adjacent, and lengths are cheap to compare.
+        // Sort by length first, which is cheap to compare. The order only needs to make equal names
+        // adjacent.
         names.sort_unstable_by_key(|declared| (declared.name.len(), declared.name, declared.path));
         for (first, second) in names.iter().tuple_windows() {
             if first.name != second.name {
@@ -360,7 +361,8 @@ fn are_certainly_distinct(names: &[NameInScope<'_>]) -> bool {
 
     for declared in names {
         let hash = FixedState::default().hash_one(declared.name);
-        // The top six bits select the word, and the bottom six select the bit.
+        // The top six bits of the hash select a word in `seen`, and the bottom six select a bit in
+        // that word.
         let word = &mut seen[(hash >> 58) as usize];
         let bit = 1 << (hash % 64);
 

@@ -37,9 +37,10 @@ pub struct HeaderImport {
 pub enum Extends {
     #[default]
     Nothing,
-    /// Only messages in `google.protobuf`, which defines custom options.
+    /// The file only extends messages in `google.protobuf`, which is how custom options are
+    /// defined.
     Options,
-    /// At least one message outside `google.protobuf`.
+    /// The file extends at least one message outside `google.protobuf`.
     Messages,
 }
 
@@ -98,7 +99,8 @@ fn last_possible_keyword(text: &[u8]) -> Option<usize> {
 /// Whether the line containing `offset` starts with `//` and cannot close a block comment before
 /// `offset`.
 fn is_in_line_comment(text: &[u8], offset: usize) -> bool {
-    /// Beyond this column, it is faster to fall back to the lexer.
+    /// The maximum number of bytes to search backward for the start of the line. For longer lines,
+    /// it is faster to fall back to the lexer.
     const MAX_COLUMN: usize = 200;
 
     let nearby = &text[offset.saturating_sub(MAX_COLUMN)..offset];

@@ -168,7 +168,8 @@ impl<'a> Lexer<'a> {
             Some(end) if self.text[end] == b'*' => self.offset = end + 2,
             Some(nested) => {
                 let help = "block comments cannot be nested; close the outer comment first";
-                // Recovery is unsafe: the remaining text could be either comment or code.
+                // Stop lexing after a nested `/*`, because the remaining text could be either
+                // comment or code.
                 self.report_and_close(nested, nested + 2, "`/*` inside a block comment", help);
             }
             None => {
@@ -268,7 +269,8 @@ impl<'a> Lexer<'a> {
         } else {
             self.errors.truncate(earlier_errors);
             let help = "close the string on this line; adjacent strings are concatenated";
-            // Recovery is unsafe because the rest of the line might have closed a block.
+            // Stop lexing after an unterminated string, because it might have swallowed a closing
+            // brace.
             self.report_and_close(start, self.offset, "unterminated string", help);
         }
         TokenKind::String
@@ -289,7 +291,7 @@ impl<'a> Lexer<'a> {
         }
         self.offset += 1;
 
-        // Only the first three digits of `\U` are checked against its maximum.
+        // The range check for a `\U` escape only looks at its first three digits.
         let rest = self.rest();
         let hex_digits = rest
             .iter()

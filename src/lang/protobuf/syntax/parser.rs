@@ -66,7 +66,7 @@ pub(super) struct Parser<'a> {
 /// Controls how messages are parsed.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum ParseMode {
-    /// Matches `protoc`.
+    /// Parses messages the same way as `protoc`.
     #[default]
     Normal,
     /// Allows explicit map entry messages, for source generated from a descriptor.
@@ -207,7 +207,7 @@ impl<'a> Parser<'a> {
     /// ```
     pub(super) fn parse_full_name(&mut self, mut expected: &str) -> Option<Cow<'a, str>> {
         let start = self.token.span;
-        // Only used if the name contains whitespace or comments, as in `shop . Order`.
+        // `joined` is only used if the name contains whitespace or comments, as in `shop . Order`.
         let mut joined = String::new();
 
         if self.token.is(b'.') {

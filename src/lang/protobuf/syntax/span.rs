@@ -75,7 +75,7 @@ impl Diagnostic {
 /// types.
 #[derive(Clone, Debug, Default)]
 pub struct Spans {
-    /// Keyed by path hash.
+    /// The spans, keyed by the hash of their descriptor path.
     by_path: HashMap<u64, Span>,
 }
 

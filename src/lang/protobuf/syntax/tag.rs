@@ -47,7 +47,7 @@ pub mod field {
     pub const LABEL: i32 = field::LABEL.cast_signed();
     /// A scalar type.
     pub const TYPE: i32 = field::TYPE.cast_signed();
-    /// Any other type.
+    /// The name of a non-scalar type.
     pub const TYPE_NAME: i32 = field::TYPE_NAME.cast_signed();
     pub const DEFAULT: i32 = field::DEFAULT_VALUE.cast_signed();
 }

@@ -70,11 +70,11 @@ impl OptionAssignment {
 }
 
 struct OptionValueParser<'a> {
-    /// Used only for names, strings and symbols. Its errors are discarded.
+    /// The file parser, reused to read names, strings and symbols. Its errors are discarded.
     tokens: Parser<'a>,
     /// The current nesting depth.
     depth: usize,
-    /// The remaining value budget.
+    /// The number of values that can still be parsed before reaching the limit.
     values_left: &'a mut usize,
 }
 

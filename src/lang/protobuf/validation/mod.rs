@@ -40,7 +40,7 @@ pub enum Strictness {
     NotTighter,
     /// The new rules provably reject a previously valid value.
     Tighter(Proof),
-    /// Neither could be proved.
+    /// The new rules could not be proved either tighter or not tighter.
     Undecided,
 }
 

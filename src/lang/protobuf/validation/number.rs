@@ -36,13 +36,13 @@ pub enum Scale {
     Int64,
     Uint32,
     Uint64,
-    /// The position is the bit pattern of the magnitude, negated for negative numbers.
+    /// A `float`. Its position is the bit pattern of its magnitude, negated for negative numbers.
     Float,
-    /// Like [`Self::Float`].
+    /// A `double`, mapped to a position in the same way as [`Self::Float`].
     Double,
-    /// The position is in nanoseconds.
+    /// A duration. Its position is its length in nanoseconds.
     Duration,
-    /// The position is in nanoseconds since the Unix epoch.
+    /// A timestamp. Its position is the number of nanoseconds since the Unix epoch.
     Timestamp,
 }
 
@@ -67,7 +67,7 @@ impl Scale {
         matches!(self, Self::Float | Self::Double)
     }
 
-    /// Whether numbers are their own positions.
+    /// Whether this is an integer type, for which a number's position is the number itself.
     pub fn is_integer(self) -> bool {
         !self.is_floating() && !matches!(self, Self::Duration | Self::Timestamp)
     }
@@ -81,7 +81,7 @@ impl Scale {
             Self::Double => self.float_position(value.word().parse().ok()?),
             Self::Duration | Self::Timestamp => read_nanoseconds(value)?,
         };
-        // This also rejects NaN, whose bits lie beyond those of infinity.
+        // The range check also rejects NaN, whose bit pattern is greater than infinity's.
         if !self.positions().contains(&position) {
             return None;
         }
@@ -129,11 +129,12 @@ impl Scale {
         [whole - unit, whole, whole + unit]
     }
 
-    /// Returns a number between `low` and `high`. For integers, a number next to a bound makes a
-    /// better example.
+    /// Returns a number between `low` and `high` for use in an example. For integers, this is
+    /// `low`, because a number next to a bound makes a better example.
     fn middle(self, low: i128, high: i128) -> i128 {
         if self.is_floating() {
-            // Two significant digits are more readable, and missing a narrow gap is harmless.
+            // Round the midpoint to two significant digits for readability. The result may fall
+            // outside a narrow range, which is harmless.
             let exact = self.float_at(low).midpoint(self.float_at(high));
             self.float_position(format!("{exact:.1e}").parse().unwrap_or(exact))
         } else if self.is_integer() || high - low > SECOND {
@@ -217,15 +218,17 @@ pub enum Number {
 /// A constraint on a number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NumberCheck {
-    /// `gt`, `gte`, `lt`, `lte` and `finite`.
+    /// The number must be within a range. Used for `gt`, `gte`, `lt`, `lte` and `finite`.
     Inside(Positions),
-    /// An inverted range, whose lower bound is greater than its upper bound.
+    /// The number must be outside a range. Used when a rule's lower bound is greater than its upper
+    /// bound.
     Outside(Positions),
-    /// `const`, `in` and `defined_only`.
+    /// The number must be in a set. Used for `const`, `in` and `defined_only`.
     In(BTreeSet<i128>),
-    /// `not_in`.
+    /// The number must not be in a set. Used for `not_in`.
     NotIn(BTreeSet<i128>),
-    /// `within`, `lt_now` and `gt_now`, in nanoseconds relative to the time of validation.
+    /// The timestamp must be within a range of nanoseconds relative to the time of validation. Used
+    /// for `within`, `lt_now` and `gt_now`.
     FromNow(Positions),
 }
 
@@ -274,8 +277,8 @@ impl NumberCheck {
         }
     }
 
-    /// Returns the positions at which the result can change. They are relative for
-    /// [`Self::FromNow`].
+    /// Returns the positions at which this check can switch between passing and failing. For
+    /// [`Self::FromNow`], they are relative to the time of validation.
     pub fn limits(&self) -> Vec<i128> {
         match self {
             Self::Inside(range) | Self::Outside(range) | Self::FromNow(range) => {

@@ -78,7 +78,7 @@ impl Context<'_, '_> {
             return Some("remove the reservation".to_owned());
         }
         let holder = members.numbered(number)?;
-        Some(format!("renumber `{}`", holder.name))
+        Some(format!("move `{}` off that number", holder.name))
     }
 
     /// Suggests adding a new field instead of changing the existing field.

@@ -195,8 +195,8 @@ impl<'a> MessagePair<'a> {
             return Some(self.pair(writer_index, reader_index));
         }
 
-        // Several extensions can share a number, and extensions from unrelated files never
-        // interact.
+        // Several extensions can share a number. Prefer the writer's extension with the same name,
+        // and never pair extensions from unrelated files.
         if let Some(with_same_name) = self.writer_index_of(&read.name)
             && writer.fields[with_same_name as usize].number == read.number
         {
@@ -304,8 +304,8 @@ impl FieldPair<'_> {
         sides.map(|(owner, index)| ElementId::Field(owner, index, Aspect::Whole))
     }
 
-    /// Merges a violation into the renumbering finding if the fields are only paired because of the
-    /// renumbering.
+    /// If the two fields are only paired because one was renumbered, deduplicates `violation`
+    /// against the finding for that renumbering.
     #[must_use]
     pub fn adjust_dedup_key(&self, violation: ProtobufViolation) -> ProtobufViolation {
         if self.is_takeover {

@@ -24,7 +24,7 @@ struct TypeVersion {
 /// The suggestions made so far for one history.
 #[derive(Default)]
 pub struct Suggestions {
-    /// Populated lazily, when the first number or name is needed.
+    /// All versions of each type, collected when the first number or name is suggested.
     versions: OnceCell<VersionsByName>,
     /// The used numbers and names, keyed by the type's full name.
     taken: HashMap<Arc<str>, TakenInType>,

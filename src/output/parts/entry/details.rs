@@ -37,7 +37,8 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
         details.push(Detail::new("methods", methods));
     }
 
-    // The broker's path requires a root message, and already includes the component.
+    // The broker's field path starts at a root message. It already names the key or value
+    // component, so don't repeat that.
     if subject.is_some_and(|subject| subject.root.is_some())
         && let Some(path) = broker_path(finding)
     {

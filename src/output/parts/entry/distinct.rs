@@ -11,7 +11,7 @@ use crate::output::parts::view::ReportView;
 ///
 /// Among duplicates, the finding with the most occurrences wins. Ties go to the earlier result.
 pub fn distinct_findings(report: ReportView<'_>) -> Vec<Entry<'_>> {
-    // Collect all findings, tracking the best result for each.
+    // Collect all findings, and track which result has the most occurrences of each.
     let mut candidates = Vec::new();
     let mut best_results: HashMap<FindingIdentity<'_>, ResultChoice> = HashMap::default();
     for (result_index, result) in report.results().enumerate() {
@@ -73,7 +73,7 @@ impl<'a> FindingIdentity<'a> {
     }
 }
 
-/// A candidate result for a duplicated finding.
+/// The result whose copy of a duplicated finding will be shown.
 #[derive(Clone, Copy)]
 struct ResultChoice {
     result_index: usize,

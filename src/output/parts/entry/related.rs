@@ -9,7 +9,7 @@ use crate::output::parts::view::ResultView;
 use crate::output::parts::words::Detail;
 use crate::wording;
 
-/// A reason to group two findings.
+/// A relationship between two findings that shows they come from the same edit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Relation<'a> {
     SameDeclaration(&'a str, Option<&'a Origin>),
@@ -75,7 +75,8 @@ fn relations<'a>(entry: &Entry<'a>) -> Vec<Relation<'a>> {
     };
 
     let mut relations = Vec::new();
-    // The key and the value of a topic can have the same name.
+    // Don't group findings in a `KEY_VALUE` schema by name, because its key and value can declare
+    // the same names.
     if finding.component.is_none() {
         relations.push(Relation::SameDeclaration(&finding.element, entry.file()));
     }

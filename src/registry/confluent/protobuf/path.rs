@@ -26,7 +26,8 @@ pub fn violation_at_path(
         return None;
     }
 
-    // We don't know which property was rejected, so use the reason's name instead.
+    // We don't know which property was rejected, so use the registry's error type as the property
+    // name.
     let property = Property::option(reason.name.as_deref().unwrap_or("rejection"));
     let sides = pools.zip(node.declarations);
     let values = sides.map(|(pool, declaration)| Some(summary(pool, declaration?)));
@@ -48,7 +49,7 @@ pub fn violation_at_path(
 struct PathEnd {
     /// The declaration, if the whole path resolved.
     declaration: Option<ElementId>,
-    /// Otherwise, the deepest declaration that did resolve.
+    /// The deepest declaration that was found, if only a prefix of the path resolved.
     container: Option<ElementId>,
 }
 

@@ -264,13 +264,15 @@ impl<'a> RegistryWalk<'a> {
         None
     }
 
-    /// Compares the key and value types of two maps. If both are rejected, the value's reason wins.
+    /// Compares the key and value types of two maps. If both are incompatible, returns the
+    /// rejection reason for the value.
     fn compare_entries(&mut self, ids: WriterReader<MessageId>) -> Option<ConfluentReason> {
         let entries = self.pools.get(ids);
 
         let mut last_reason = None;
         for (writer, reader) in entries.writer.fields.iter().zip(&entries.reader.fields) {
-            // Handwritten entries can contain themselves.
+            // A handwritten map entry message can contain itself, so don't recurse into nested
+            // maps.
             if writer.is_map || reader.is_map {
                 continue;
             }

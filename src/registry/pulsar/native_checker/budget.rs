@@ -3,11 +3,11 @@
 
 use crate::model::Work;
 
-/// The broker's limit for any comparison.
+/// The maximum number of work units that the broker spends on any comparison.
 pub(super) const BROKER_LIMIT: u64 = 100_000;
 
-/// The limit for hostile input, a fraction of a second of work. It applies once the broker's limit
-/// is exceeded, or if there is none.
+/// Our own work limit, which stops hostile input after a fraction of a second. It applies once the
+/// broker's limit is exceeded, or if the broker's limit is not enforced.
 pub(super) const HOSTILE_LIMIT: u64 = 20_000_000;
 
 /// A comparison's work limit, as a multiple of the cost of its scans.

@@ -28,7 +28,7 @@ impl ProtobufViolation {
     }
 }
 
-/// Creates facts with only a path and an optional field number.
+/// Creates the details for a broker log line that has only a path and an optional field number.
 pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
     BrokerFacts {
         path: Some(cut_utf16(path, MAX_PATH)),
@@ -37,7 +37,7 @@ pub(super) fn at_path(path: &str, field: Option<i32>) -> BrokerFacts {
     }
 }
 
-/// Creates facts for a value that differs between writer and reader.
+/// Creates the details for a broker log line about a value that differs between writer and reader.
 pub(super) fn of_values(
     path: &str,
     field: Option<i32>,

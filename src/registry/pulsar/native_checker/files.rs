@@ -126,7 +126,8 @@ fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<
     violations
 }
 
-/// Scans the writer's or reader's version of a message, returning a violation for each objection.
+/// Scans the writer's or reader's version of a message, returning a violation for each unsupported
+/// construct or exceeded work limit.
 fn unsupported_on_side(
     reading: &Reading<'_>,
     versions: OldNew<MessageId>,

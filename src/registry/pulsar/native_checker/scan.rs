@@ -67,7 +67,7 @@ pub(super) enum Objection {
 }
 
 impl Objection {
-    /// Converts an objection to the schema on `side` into a violation.
+    /// Converts a problem found while scanning the writer's or reader's schema into a violation.
     pub(super) fn into_violation(self, reading: &Reading<'_>, side: Side) -> ProtobufViolation {
         match self {
             Self::Unsupported(unsupported) => unsupported.into_violation(reading, side),
@@ -119,7 +119,7 @@ impl UnsupportedUse {
 
 /// Scans one schema. The order and cost of each step are part of the contract.
 pub(super) struct Scanner<'s> {
-    /// In scan order.
+    /// The problems at which the broker would stop, in scan order.
     pub(super) objections: Vec<Objection>,
     pool: &'s Pool,
     budget: &'s mut WorkBudget,
@@ -301,7 +301,7 @@ impl<'s> Scanner<'s> {
         }
     }
 
-    /// Records an objection at the current path if `construct` is `Some`.
+    /// Records `construct`, if any, as unsupported at the current path.
     fn object(&mut self, construct: Option<&Unsupported>, declaration: ElementId) {
         if let Some(construct) = construct {
             self.objections.push(Objection::Unsupported(UnsupportedUse {

@@ -20,7 +20,8 @@ use crate::lang::protobuf::{
 };
 use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
 
-/// Paths are truncated to 768 characters, so deeper steps cannot affect them.
+/// The maximum depth tracked for logged paths. Paths are truncated to 768 characters, so deeper
+/// fields never appear in them.
 const MAX_DEPTH: u32 = 400;
 
 /// The cost of each field in the reader's message (contract, section 5).
@@ -36,9 +37,9 @@ const ROOT_STEP: usize = 0;
 /// The result of the broker's comparison in one direction.
 #[derive(Default)]
 pub struct BrokerReading {
-    /// The broker itself reports only the first of these.
+    /// All violations found. The broker itself reports only the first.
     pub violations: Vec<ProtobufViolation>,
-    /// `None` if the broker would not have finished.
+    /// The work units spent, or `None` if the broker would not have finished the comparison.
     pub work: Option<Work>,
 }
 
@@ -61,7 +62,8 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
     walk.scan(Side::Writer, roots.writer);
     walk.scan(Side::Reader, roots.reader);
 
-    // The broker stops if any check above fails. We continue, so our work total no longer matches.
+    // The broker stops if any check above fails. We continue, so in that case our work total does
+    // not match the broker's.
     let broker_starts_walk = walk.violations.is_empty();
     walk.compare_reachable_pairs();
 
@@ -91,7 +93,7 @@ struct Walk<'a> {
 #[derive(Clone, Copy)]
 struct WalkStep<'a> {
     ids: WriterReader<MessageId>,
-    /// `None` for the roots.
+    /// The field through which these messages were first reached. `None` for the root messages.
     origin: Option<StepOrigin<'a>>,
     depth: u32,
     /// The fields whose type was replaced, if the two messages are unrelated.
@@ -174,7 +176,8 @@ impl<'a> Walk<'a> {
     /// fields, oneofs and field types.
     fn compare_messages(&mut self, step: usize) {
         let WalkStep { ids, user, .. } = self.steps[step];
-        // Only sources can have a type from a missing import, and the broker never sees those.
+        // Skip messages from missing imports. They only occur in `.proto` sources, which the broker
+        // never sees.
         if self.reading.pools.has_incomplete(ids) {
             // If one message replaces the other, report the field as not compared.
             if let Some(user) = user {
@@ -443,7 +446,8 @@ impl<'a> Walk<'a> {
         user.violation(&self.reading, &InnerViolations::of_one(violation))
     }
 
-    /// Charges work at a step, or at a member of its reader's message.
+    /// Adds `amount` to the work total. If that exceeds the limit, reports a violation at the path
+    /// for `step` and `member`.
     fn charge(&mut self, amount: usize, step: usize, member: Option<&str>) {
         if let Some(excess) = self.budget.charge(amount) {
             let path = self.path(step, member);

@@ -19,7 +19,7 @@ pub struct SchemaProposal<'a> {
     pub strategy: Strategy,
     /// The requested operation and the broker's configuration.
     pub broker: Broker,
-    /// Only the `pulsar` profile requires that the broker's runtime can build the schema.
+    /// The rule profile. Only `pulsar` requires that the broker's runtime can build the schema.
     pub profile: Profile,
     /// The readable existing versions, oldest first.
     pub registered: &'a [ExistingVersion<'a>],
@@ -130,7 +130,8 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Rejects each part of the proposed schema that is invalid on its own.
+    /// Rejects the proposed schema if it is invalid on its own. The key and value of a `KEY_VALUE`
+    /// schema are validated separately.
     fn reject_invalid_parts(&self, plan: &mut RegistryPlan) {
         for part in self.proposed.parts() {
             if let Err(rejection) = self.validate(part.schema) {
@@ -352,7 +353,7 @@ impl SchemaProposal<'_> {
         }
 
         if strategy == Strategy::AlwaysIncompatible {
-            // The checker for native schemas has its own wording for this.
+            // The checker for native schemas has its own error message for `ALWAYS_INCOMPATIBLE`.
             if schema_type.is_native() {
                 plan.reject(SchemaRejection::AlwaysIncompatible);
             } else {
@@ -386,7 +387,7 @@ impl SchemaProposal<'_> {
         let mut has_rejected_proposed = false;
 
         for &ExistingVersion { index, schema } in existing {
-            // Only the advanced checker has this shortcut.
+            // Only the advanced checker skips the comparison of identical schemas.
             if checker == Checker::Advanced && self.appear_identical(schema, proposed.schema) {
                 plan.add(Some(index), component, Action::Skip(strategy));
                 continue;

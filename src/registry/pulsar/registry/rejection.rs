@@ -27,7 +27,7 @@ pub enum SchemaRejection {
     Invalid(SchemaType, Unreadable),
     /// The schema of an AVRO topic is a union.
     Union,
-    /// A reason without a dedicated rule.
+    /// Any other rejection, reported under `REGISTRY_REJECTS`.
     Other(RejectionReason),
 }
 

@@ -296,7 +296,7 @@ mod tests {
         with_set(r#""AQID""#)
     }
 
-    /// Returns the usual text with `members` prepended.
+    /// Returns the JSON from `usual_text` with `members` inserted at the start of the object.
     fn with_members(members: &str) -> String {
         usual_text().replacen('{', &format!("{{{members},"), 1)
     }

@@ -1,4 +1,4 @@
-//! The two parts of a `KEY_VALUE` schema, which the registry checks separately (contract,
+//! The key and value of a `KEY_VALUE` schema, which the registry checks separately (contract,
 //! section 8).
 
 use crate::model::Component;

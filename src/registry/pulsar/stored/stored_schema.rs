@@ -37,7 +37,8 @@ struct StoredSchemaInner {
     avro: OnceLock<Result<Arc<AvroSchema>, Unreadable>>,
     /// The positions of the declarations in native data.
     source_info: OnceLock<SourceInfo>,
-    /// Cached because every finding shows it and the data can be large.
+    /// The hash of the stored bytes, cached because every finding shows it and the data can be
+    /// large.
     fingerprint: OnceLock<Fingerprint>,
 }
 
@@ -195,7 +196,8 @@ impl StoredSchema {
         ]
     }
 
-    /// Whether every part of the schema has a primitive type.
+    /// Whether the schema has a primitive type. For `KEY_VALUE`, both the key and the value must be
+    /// primitive.
     pub fn is_primitive(&self) -> bool {
         let parts = self.parts();
         parts

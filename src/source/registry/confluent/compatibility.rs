@@ -27,7 +27,7 @@ const FORBIDDEN: u16 = 403;
 const UNPARSABLE_SCHEMA: u16 = 422;
 
 pub(super) enum NoVerdict {
-    /// The check was skipped for the given reason.
+    /// The registry was not queried, for the given reason.
     NotAsked(String),
     Failed(InputError),
 }
@@ -69,8 +69,8 @@ impl ConfluentSubject<'_> {
         let reasons = match self.post_compatibility(&upload) {
             Ok(answer) if answer.is_compatible => return Ok(LiveResponse::Accepted),
             Ok(answer) => {
-                // The check can reject an already registered schema, even though uploading it would
-                // succeed.
+                // The registry's compatibility check can reject a schema that is already
+                // registered, even though uploading it would succeed.
                 if let Some(number) = self.find_version(proposed, numbers)? {
                     return Ok(LiveResponse::Registered(number));
                 }
@@ -130,7 +130,8 @@ impl ConfluentSubject<'_> {
                 .references
                 .iter()
                 .find(|reference| reference.name == *import.written);
-            // Built-in files need no reference, but keep an existing reference.
+            // Imports built into the registry need no reference, but keep the reference if the
+            // latest version has it.
             if is_built_in(&import.written) {
                 references.extend(earlier.cloned());
                 continue;
@@ -243,7 +244,8 @@ impl ConfluentSubject<'_> {
             return Ok(answer);
         }
 
-        // Apicurio doesn't support the endpoint above, so fall back to `latest`.
+        // Apicurio doesn't support checking against all versions, so fall back to the `latest`
+        // endpoint.
         let path = format!("{versions}/latest?verbose=true");
         self.server.post(&path, request)
     }

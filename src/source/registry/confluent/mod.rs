@@ -52,7 +52,7 @@ pub(super) struct ConfluentSubject<'a> {
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct SubjectVersion {
     subject: String,
-    /// `None` means the latest version.
+    /// The version number, or `None` for the latest version.
     number: Option<u64>,
 }
 
@@ -150,13 +150,13 @@ impl ConfluentSubject<'_> {
 
     /// Returns a history that reports the subject as missing and suggests a similar name.
     fn history_of_unknown_subject(&self) -> History {
-        // The list is only used for the suggestion, so ignore errors.
+        // The subject list is only needed to suggest a similar name, so ignore errors.
         let subjects = matching_subjects(self.server, "*").unwrap_or_default();
         let similar = wording::nearest(self.name, subjects.iter().map(String::as_str));
         history::of_unknown_name(self.origin, "subject", similar)
     }
 
-    /// Returns an empty set if the subject does not exist.
+    /// Fetches the subject's version numbers. Returns an empty set if the subject does not exist.
     fn fetch_version_numbers(&self) -> Result<BTreeSet<u64>, RequestFailure> {
         let path = format!("/subjects/{}/versions", encode(self.name));
         match self.server.get::<BTreeSet<u64>>(&path) {

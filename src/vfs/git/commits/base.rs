@@ -99,8 +99,8 @@ impl GitBaseline {
         branch.base()
     }
 
-    /// Marks `what` as incomplete after [`Self::find`] has failed for the working tree. Returns
-    /// `None` unless the target branch or its history is missing from the clone.
+    /// Explains why `what` is unavailable after [`Self::find`] has failed for the working tree.
+    /// Returns `None` unless the target branch or its history is missing from the clone.
     pub(crate) fn incomplete(
         repository: &Repository,
         what: MissingData,
@@ -303,7 +303,8 @@ impl CheckedBranch<'_> {
         self.base_without_own_commits(&tip, target_branch.as_deref())
     }
 
-    /// Overrides the base in a commit hook, so that a commit isn't blocked because of its ancestry.
+    /// Returns the baseline to use in a commit hook during a merge or on an orphan branch, where
+    /// the usual baseline would wrongly block the commit.
     fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<GitBaseline>> {
         if !self.repository.environment.is_commit_hook()
             || self.revision != CheckedRevision::WorkTree
@@ -311,7 +312,8 @@ impl CheckedBranch<'_> {
             return Ok(None);
         }
         match (&self.repository.merged_commits()?[..], fork_point) {
-            // The merged branch may contain breaks that aren't on the target branch.
+            // Compare with the branch being merged, so that breaks it already contains don't block
+            // the merge.
             ([merged], _) if fork_point != Some(merged) => self
                 .base_at(merged, "the merged branch", "the merged commit")
                 .map(Some),
@@ -435,7 +437,7 @@ impl CheckedBranch<'_> {
         self.default_branch()
     }
 
-    /// Marks `what` as incomplete if the target branch has not been fetched.
+    /// Returns a diagnostic that `what` is unavailable if the target branch has not been fetched.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
         let Some(remote) = &self.remote else {
             return Ok(None);

@@ -26,7 +26,7 @@ impl Repository {
             // The checked revision already contains all of the other branch.
             Some(ancestor) if ancestor == other_id => return Ok(None),
             Some(ancestor) => ancestor,
-            // A shallow clone may be missing the ancestor. The checked commit is the best
+            // A shallow clone may be missing the common ancestor. The checked commit is the best
             // substitute, since its contents were definitely on this branch.
             None if self.is_shallow()? => checked_id,
             // The histories are unrelated.

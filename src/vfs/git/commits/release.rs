@@ -85,7 +85,8 @@ impl<'t> Release<'t> {
         numbers
     }
 
-    /// Whether both belong to the same product, and either both or neither are dates.
+    /// Whether two releases belong to the same product and use the same kind of version (date or
+    /// number).
     fn is_in_same_series(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.is_date() == other.is_date()
     }

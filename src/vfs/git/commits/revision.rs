@@ -19,7 +19,8 @@ const MAX_VERSIONS: usize = 10_000;
 /// The commits that a revision resolves to.
 #[derive(Default)]
 pub struct NamedCommits {
-    /// Oldest first. Empty if the repository has no commits or releases yet.
+    /// The snapshot of each commit, oldest first. Empty if the repository has no commits or
+    /// releases yet.
     pub snapshots: Vec<Snapshot>,
     /// Explains why `snapshots` is empty.
     pub note: Option<String>,

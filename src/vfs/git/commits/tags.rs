@@ -19,7 +19,7 @@ pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
 /// The releases matching a pattern.
 pub(super) enum Releases {
-    /// In version order. Never empty.
+    /// At least one release, in version order.
     Found(Vec<Snapshot>),
     /// No releases are expected yet, for the given reason.
     NoneYet(String),
@@ -128,7 +128,7 @@ struct ReleaseSearch<'a> {
     pattern: &'a str,
     /// The first release to include, if specified.
     first: Option<Release<'a>>,
-    /// False in an audit.
+    /// Whether there is a proposed schema. False in an audit.
     has_proposed: bool,
     checked_tag: Option<CheckedTag<'a>>,
     /// One line per matching tag with its tree ID and name: `4b825dc… v1.4.0`. Omits tags that
@@ -205,8 +205,8 @@ impl<'a> ReleaseSearch<'a> {
         tags
     }
 
-    /// Explains why an empty selection is expected. Returns `None` if it could indicate a user
-    /// error or unfetched tags.
+    /// Explains why it is normal that no tag was selected. Returns `None` if the cause could be a
+    /// user error or unfetched tags.
     fn reason_to_expect_no_tag(&self) -> Result<Option<String>> {
         // The release that starts the history has no predecessors.
         if let Some(first) = &self.first
@@ -218,7 +218,8 @@ impl<'a> ReleaseSearch<'a> {
             return Ok(None);
         }
 
-        // An empty audit is an error, and a shallow clone may just be missing the tags.
+        // An audit needs at least one tag, and a shallow clone may simply not have fetched the
+        // tags.
         if !self.has_proposed || self.repository.is_shallow()? {
             return Ok(None);
         }
@@ -289,7 +290,7 @@ impl<'a> ReleaseSearch<'a> {
 /// A tag listed by git. Fields are ordered so that tags sort by version.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ListedTag<'t> {
-    /// `None` if the name contains no number.
+    /// The parsed version, or `None` if the tag name contains no number.
     release: Option<Release<'t>>,
     name: &'t str,
     /// The tree ID. Empty for nested tags, where git doesn't print it.
@@ -322,7 +323,7 @@ impl<'t> ListedTag<'t> {
             .is_some_and(|release| release.is_at_least(other))
     }
 
-    /// Only runs git if the listing had no tree ID.
+    /// Returns the tag's snapshot. Only runs git if the tag listing had no tree ID.
     fn snapshot(&self, repository: &Rc<Repository>) -> Result<Snapshot> {
         if self.tree.is_empty() {
             return repository.snapshot_named(self.name, &format!("refs/tags/{}", self.name));

@@ -48,15 +48,15 @@ pub(super) fn search(
     Ok(walk.archive.into_incomplete())
 }
 
-/// Keyed by path relative to the repository root.
+/// The files being traced through history, keyed by path relative to the repository root.
 type FollowedFiles<'a> = BTreeMap<String, FollowedFile<'a>>;
 
 #[derive(Default)]
 struct FollowedFile<'a> {
     /// Records that exist at the current point in the walk.
     present: Vec<TrackedRecord<'a>>,
-    /// Records missing at this point. They reappear in older versions if they were removed and
-    /// later restored.
+    /// Records that do not exist at the current commit. They reappear in older commits if they were
+    /// removed and later restored.
     absent: Vec<TrackedRecord<'a>>,
     versions_read: usize,
 }
@@ -147,7 +147,8 @@ impl<'a> Walk<'a, '_> {
         Ok(added)
     }
 
-    /// Returns `None` if the version is unneeded, unavailable or invalid.
+    /// Reads and parses an old version of a file. Returns `None` if that version is not needed, is
+    /// unavailable or is invalid.
     fn read_version(
         &mut self,
         file: &mut FollowedFile<'a>,
@@ -166,7 +167,8 @@ impl<'a> Walk<'a, '_> {
 
         file.versions_read += 1;
         let Some(text) = self.archive.read(path, blob, ReadPurpose::Version)? else {
-            // Older versions are also unavailable.
+            // If this version of the file is unavailable, so are older versions. Stop following the
+            // file.
             *file = FollowedFile::default();
             return Ok(None);
         };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use crate::lang::avro::budget::AvroBudget;
@@ -28,7 +28,7 @@ pub(super) struct TrackedRecord<'a> {
     pub name: String,
     /// The record's fields in the oldest version seen so far, sorted.
     pub fields: Vec<FieldKey>,
-    /// The new fields whose names have not been found yet.
+    /// The new fields whose names have not been found in an earlier version yet.
     pending: HashMap<&'a str, &'a AvroField>,
 }
 
@@ -47,25 +47,9 @@ impl<'a> TrackedRecord<'a> {
         let mut records = Vec::new();
         for matched in &matching.types {
             let types = schemas.types(matched.ids);
-            let old_aliases = types
-                .old
-                .kind
-                .fields()
-                .iter()
-                .flat_map(|field| &field.aliases)
-                .map(|alias| &**alias);
-            let old_names: HashSet<_> = types.old.kind.member_names().chain(old_aliases).collect();
-            let fields = types.new.kind.fields().iter().flat_map(|field| {
-                field
-                    .aliases
-                    .iter()
-                    .map(|alias| &**alias)
-                    .chain([&*field.name])
-                    .map(move |name| (name, field))
-            });
-            let pending: HashMap<_, _> = fields
-                .filter(|(name, _)| !old_names.contains(name))
-                .collect();
+            let old_names = fields_by_name(types.old);
+            let mut pending = fields_by_name(types.new);
+            pending.retain(|name, _| !old_names.contains_key(name));
             if !pending.is_empty() {
                 records.push(Self {
                     pair,
@@ -103,6 +87,18 @@ impl<'a> TrackedRecord<'a> {
     }
 }
 
+/// Indexes the fields of a record by their names and aliases.
+fn fields_by_name(record: &AvroType) -> HashMap<&str, &AvroField> {
+    let mut fields = HashMap::default();
+    for field in record.kind.fields() {
+        fields.insert(&*field.name, field);
+        for alias in &field.aliases {
+            fields.entry(&**alias).or_insert(field);
+        }
+    }
+    fields
+}
+
 fn field_keys(record: &AvroType) -> Vec<FieldKey> {
     record
         .kind
@@ -116,7 +112,7 @@ fn field_keys(record: &AvroType) -> Vec<FieldKey> {
 pub(super) struct EarlierSchema<'a> {
     schema: &'a AvroSchema,
     by_name: HashMap<&'a str, TypeId>,
-    /// A phrase such as `in v1.avsc` or `until commit 4f2a91c`.
+    /// Identifies this version in messages, such as `in v1.avsc` or `until commit 4f2a91c`.
     when: String,
 }
 

@@ -145,7 +145,8 @@ struct ValueMeaning<'a> {
     unit: &'a str,
 }
 
-/// Returns `None` for anything but a string, time or decimal type.
+/// Returns how the values of a string, time or decimal type are interpreted, or `None` for any
+/// other type.
 fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
     if matches!(avro_type.kind, AvroKind::Primitive(Primitive::String)) {
         return Some(ValueMeaning {

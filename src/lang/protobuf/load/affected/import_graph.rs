@@ -45,7 +45,8 @@ pub(super) struct GraphFile {
     /// The size of the larger version, in bytes.
     pub(super) size: u64,
     pub(super) packages: OldNew<Option<String>>,
-    /// The maximum across both versions.
+    /// The kind of messages that the file extends. If its versions differ, the kind with the
+    /// greater impact is used.
     pub(super) extends: Extends,
     /// The union of both versions' imports.
     pub(super) imports: Vec<ImportedFile>,
@@ -314,7 +315,7 @@ enum FileTexts {
 }
 
 struct FileScan {
-    /// `None` if the file is missing or unreadable in that version.
+    /// The header of each version, or `None` if the file is missing or unreadable in that version.
     headers: OldNew<Option<Arc<FileHeader>>>,
     is_changed: bool,
     /// The size of the larger version, in bytes.

@@ -194,8 +194,8 @@ impl<'p> Members<'p> {
     }
 
     pub fn named(&self, name: &str) -> Option<Member<'p>> {
-        // Most old versions are only queried once, so don't build the index until the second
-        // lookup.
+        // Most old versions of a message are only queried once, so don't build the name index until
+        // the second lookup.
         if !self.is_enum() && !self.has_looked_up_name.replace(true) {
             let index = self.fields.iter().rposition(|field| field.name == name)?;
             return Some(self.get(index));

@@ -33,7 +33,8 @@ impl<'p> OldNew<Members<'p>> {
         start: usize,
         places: &Places<'_>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
-        // Most edits only append members, so the common prefix needs no lookups.
+        // Most edits only append members, so pair the leading members by position instead of
+        // looking them up.
         let in_place = self.old.iter_from(start).zip(self.new.iter_from(start));
         let in_place_count = in_place
             .take_while(|(old, new)| old.number == new.number && old.name == new.name)

@@ -54,7 +54,8 @@ impl<'p> Candidate<'p> {
         candidates
     }
 
-    /// Returns `None` if the file has errors, since its declarations are incomplete.
+    /// Creates a candidate. Returns `None` if its file has errors, since the file's declarations
+    /// are then incomplete.
     fn new(files: &'p FileSet, id: ElementId, name: &'p str, file_id: FileId) -> Option<Self> {
         let file = &files.pool()[file_id];
         if file.is_broken {
@@ -100,7 +101,7 @@ impl SearchBudget {
         }
     }
 
-    /// Charges for a search over `old_count * new_count` pairs. Returns `false` if that would
+    /// Deducts the cost of searching `old_count * new_count` pairs. Returns `false` if that would
     /// exceed the budget.
     pub(super) fn try_spend(&mut self, old_count: usize, new_count: usize) -> bool {
         let pair_count = old_count.saturating_mul(new_count);

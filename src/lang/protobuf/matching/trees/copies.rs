@@ -45,7 +45,8 @@ pub(super) fn without_surviving(
 /// Identifies a declaration across copies.
 #[derive(PartialEq, Eq, Hash)]
 struct CopyKey {
-    /// Only files in the same package as a deleted file are guaranteed to be parsed.
+    /// The declaration's package. A copy must be in the same package as the deleted file, because
+    /// files in other packages might not be parsed.
     package: Arc<str>,
     noun: &'static str,
     name: String,
@@ -92,7 +93,8 @@ impl Survivors {
         Self { is_in_production }
     }
 
-    /// A test or third-party copy does not replace a production declaration.
+    /// Whether the new version contains a copy of the old declaration `id`. A test or third-party
+    /// copy does not replace a production declaration.
     fn has_copy(&self, old_pool: &Pool, id: ElementId) -> bool {
         match self.is_in_production.get(&CopyKey::new(old_pool, id)) {
             Some(true) => true,

@@ -65,7 +65,8 @@ fn only_in(files: &FileSet, other: &FileSet, mut unmatched: Vec<ElementId>) -> V
     });
     unmatched.extend(stranded_extensions(files, other.pool(), &all));
 
-    // A file with errors could declare anything.
+    // If a declaration's file has errors in the other version, we cannot tell whether the
+    // declaration is absent there.
     unmatched.retain(|&declaration| !other.is_broken(&pool[pool.file(declaration)].name));
     unmatched
 }

@@ -53,7 +53,8 @@ impl<'p> Matching<'p> {
             mut removed,
             mut added,
         } = Leftovers::new(files, &file_matches, unmatched);
-        // If a search was skipped, unmatched declarations may still exist.
+        // If a search was skipped, an unmatched declaration may still exist in the new version, so
+        // do not report it as removed.
         if is_incomplete {
             removed.clear();
         }
@@ -105,7 +106,8 @@ fn match_declarations<'p>(
         history,
     });
     search.match_renamed_services();
-    // The fields and methods of the new pairs can reveal more matches.
+    // Following the fields and methods of the newly matched declarations can reveal more matching
+    // types.
     search.follow_uses();
 
     search.match_only_messages();
@@ -279,7 +281,8 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             .unmatched()
             .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
 
-        // Order pairs by the new version, regardless of which step found them.
+        // Sort the type pairs by their position in the new version, regardless of which matching
+        // step found them.
         let mut types = self.uses.pairs;
         types
             .declared

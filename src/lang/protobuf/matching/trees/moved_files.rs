@@ -30,13 +30,7 @@ pub(super) fn find<'p>(
     let candidates = renamed
         .as_ref()
         .zip(unmatched.as_ref())
-        .map(|(renamed, unmatched)| {
-            let files: HashSet<FileId> = unmatched.iter().map(|open| open.file_id).collect();
-            renamed
-                .iter()
-                .filter(|candidate| files.contains(&candidate.file_id))
-                .collect_vec()
-        });
+        .map(|(renamed, unmatched)| in_files_of(renamed, unmatched));
     let top_level = candidates.old.iter().filter(|old| is_top_level(old));
     let sizes = top_level.counts_by(|old| old.file_id);
 
@@ -52,6 +46,18 @@ pub(super) fn find<'p>(
     let mut pairs = best_moves(moves);
     pairs.retain(|pair| open.old.contains(&pair.old) && open.new.contains(&pair.new));
     pairs
+}
+
+/// Returns the `renamed` declarations whose files also have `unmatched` declarations.
+fn in_files_of<'c, 'p>(
+    renamed: &'c [Candidate<'p>],
+    unmatched: &[Candidate<'p>],
+) -> Vec<&'c Candidate<'p>> {
+    let files: HashSet<FileId> = unmatched.iter().map(|open| open.file_id).collect();
+    renamed
+        .iter()
+        .filter(|candidate| files.contains(&candidate.file_id))
+        .collect_vec()
 }
 
 /// Returns the shared declarations for each pair of deleted and added files with the same base

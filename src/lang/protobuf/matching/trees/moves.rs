@@ -126,8 +126,8 @@ impl<'p> MoveSearch<'_, 'p> {
         renamed
     }
 
-    /// Whether a type kept most of its members. A single matching name is not enough evidence on
-    /// its own.
+    /// Whether a type kept most of its members. A matching type name alone is not enough evidence
+    /// of a move.
     pub(super) fn keeps_most_members(&self, pair: OldNew<&Candidate<'_>>) -> bool {
         let pools: OldNew<&Pool> = self.files.map(|files| &**files.pool());
         let types = pools.zip(pair).map(|(pool, moved)| pool.owner(moved.id));

@@ -33,7 +33,7 @@ impl<'p> NameMatches<'p> {
         let mut matches = Self::default();
         let displaced = matches.pair_in_place(candidates);
 
-        // The map is sorted, so that the budget is always spent on the same names.
+        // Use a sorted map, so that the search budget is spent on the same names in every run.
         let mut by_name: BTreeMap<&str, OldNew<Vec<Candidate<'p>>>> = BTreeMap::new();
         for candidate in displaced.old {
             let copies = by_name.entry(candidate.name).or_default();
@@ -127,7 +127,8 @@ impl<'p> NameMatches<'p> {
             }
         }
 
-        // Merging several copies into one is not a removal.
+        // A declaration is only removed if none of its copies was matched. Merging several copies
+        // into one is not a removal.
         if paired.new.is_empty() {
             let removed = copies.old.iter().filter(|old| old.is_own);
             self.unmatched.old.extend(removed);

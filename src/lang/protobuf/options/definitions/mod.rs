@@ -135,7 +135,8 @@ impl<'p> MessageDefinition<'p> {
         let start = self.fields.partition_point(|field| field.number < number);
         let end = self.fields.partition_point(|field| field.number <= number);
         match &self.fields[start..end] {
-            // Limit the name's length, because it is copied into every value.
+            // Ignore fields with very long names, because the name is copied into every decoded
+            // value.
             [field] if field.name.len() <= MAX_NAME_LENGTH => Some(FieldDefinition {
                 pool: self.pool,
                 field,
@@ -192,7 +193,8 @@ impl<'p> FieldDefinition<'p> {
             let number: i32 = word.parse().ok()?;
             let mut values = self.pool[id].values.iter().take(MAX_SEARCHED);
             let name = &values.find(|value| value.number == number)?.name;
-            // The name is copied into every value, so a huge name could exhaust memory.
+            // An enum value's name is copied into every option value that uses it, so a huge name
+            // could exhaust memory.
             if name.len() > MAX_NAME_LENGTH {
                 return None;
             }

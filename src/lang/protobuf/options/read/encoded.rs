@@ -145,7 +145,7 @@ impl OptionDecoder {
         Some(items)
     }
 
-    /// Returns `None` if there are too many values.
+    /// Counts one decoded value toward the size limit. Returns `None` if the limit is exceeded.
     fn count_value(&mut self) -> Option<()> {
         self.values_left = self.values_left.checked_sub(1)?;
         Some(())

@@ -110,8 +110,8 @@ fn normalize(value: OptionValue, definition: Option<FieldDefinition<'_>>) -> Opt
     }
 }
 
-/// Returns the canonical spelling of an untyped word, if it can have several. Integers are already
-/// decimal.
+/// Returns the canonical spelling of a boolean or float whose declared type is unknown. Integers
+/// are already normalized to decimal.
 fn spell_without_type(word: &str) -> Option<String> {
     if matches!(word, "True" | "False") {
         return Some(word.to_lowercase());

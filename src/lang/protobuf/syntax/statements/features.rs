@@ -79,7 +79,8 @@ impl InvalidFeature {
 
     fn unknown_value(feature: &FeatureDefinition) -> Self {
         let known_values = feature.values.iter().filter(|name| !name.is_empty());
-        // The first value is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
+        // Do not suggest the feature's first value, which is a placeholder such as
+        // `ENUM_TYPE_UNKNOWN`.
         let choices = known_values.skip(1).join(" or ");
         Self {
             message: format!("unknown value for `{}`", feature.name),
@@ -104,8 +105,8 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
             let java_features = encode_features(value, FeatureFamily::Java)?;
             bytes::encode(JAVA, &java_features, &mut encoded);
         } else if name.starts_with('(') {
-            // For other languages, such as `(pb.cpp)`, only presence matters, so encode an empty
-            // message.
+            // For the features of other languages, such as `(pb.cpp)`, it only matters that they
+            // are set, so encode an empty message.
             bytes::encode(language_number(name), &Vec::new(), &mut encoded);
         } else {
             match family {

@@ -32,7 +32,7 @@ pub struct ParsedProto<'a> {
     pub imports: Vec<Span>,
     /// The errors, in source order.
     pub errors: Vec<Diagnostic>,
-    /// The number of declarations, such as messages and fields. Long names carry extra weight.
+    /// The number of declarations, such as messages and fields, plus the extra cost of long names.
     pub declared: usize,
 }
 
@@ -55,8 +55,8 @@ impl<'a> Parser<'a> {
         // Long names are expensive to link, so they count toward the limit on declarations.
         self.count_declarations(file.cost_of_long_names());
 
-        // Only check names and numbers if the whole file parsed. Spans are recorded on a second
-        // pass, by which time the checks have already run.
+        // Check names and numbers only if the whole file parsed. Skip the checks when recording
+        // spans, because that is a second pass over a file that was already checked.
         let is_complete = reached_end && !self.lexer.is_closed;
         let records_spans = self.spans.is_some();
         if is_complete && !records_spans {
@@ -210,7 +210,7 @@ impl<'a> Parser<'a> {
             let message = format!("package names cannot exceed {MAX_PACKAGE_LENGTH} bytes");
             self.report_and_continue(name_span, message, "choose a shorter name");
         } else {
-            // The parser keeps its own copy for resolving custom option names.
+            // The parser keeps its own copy of the package name for resolving custom option names.
             self.package.clone_from(&name);
             file.package = name;
         }

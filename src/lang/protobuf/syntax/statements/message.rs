@@ -184,7 +184,8 @@ impl<'a> Parser<'a> {
         let extendee = self.parse_message_type()?;
         let extendee_span = self.span_from(extendee_start);
 
-        // Descriptors do not represent the block itself. Each field records its own extendee.
+        // Descriptors do not represent the `extend` block itself. Each field records its own
+        // extendee.
         self.parse_block(|parser| {
             parser.enter_element(extensions.tag, extensions.items.len());
             parser.record_span(&[tag::field::EXTENDEE], extendee_span);

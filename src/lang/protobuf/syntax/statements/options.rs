@@ -150,7 +150,7 @@ impl<'a> Parser<'a> {
         let is_behavior = options.target == OptionTarget::Field
             && name.refers_to(Behaviors::OPTION_NAME, &self.package);
         if is_behavior && is_whole_value {
-            // The value is the last token.
+            // The behavior's name is the last token consumed.
             let value = self.text(self.previous_span);
             let is_known = options.behaviors.add_by_name(&value);
             if is_known {

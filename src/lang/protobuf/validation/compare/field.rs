@@ -1,9 +1,9 @@
 //! Compares the validation rules on two versions of a field.
 //!
 //! Each new rule is compared with all old rules combined. A counterexample must satisfy every old
-//! rule, so an opaque old rule, such as a CEL expression, makes it impossible to prove tightening.
-//! The opposite can still be proved, because a value rejected by the other old rules was never
-//! valid.
+//! rule, so an opaque old rule, such as a CEL expression, makes it impossible to prove that the new
+//! rules are tighter. It is still possible to prove that they are not tighter, because a value
+//! rejected by the other old rules was never valid.
 
 use std::collections::BTreeSet;
 
@@ -104,7 +104,8 @@ impl<'a> OldValues<'a> {
         }
 
         let mut if_set = self.compare_not_zero(old, new, rule);
-        // Without presence, zero is not serialized, so the reader sees the field as unset.
+        // Test an explicit zero only if the old field has presence. Otherwise, zero is not
+        // serialized and the reader sees the field as unset.
         if old.has_presence {
             if_set = self.try_sample(old, rule, &Sample::Zero).and(if_set);
         }
@@ -183,7 +184,8 @@ impl<'a> OldValues<'a> {
         if let Domain::Number(scale) = new_domain
             && new_domain != old.value_type.domain
         {
-            // Numbers that do not fit the new type are handled by the type change rules.
+            // Drop samples that are out of range for the new numeric type. The rules for type
+            // changes report those values.
             let kept = scale.positions();
             samples.retain(|sample| {
                 sample
@@ -204,7 +206,8 @@ impl<'a> OldValues<'a> {
 
     /// Compares a new rule with the old rules on a single value.
     fn try_sample(&mut self, old: &'a ValueRules, rule: &Constraint, sample: &Sample) -> Inclusion {
-        // For all other samples, the caller has already checked for implication.
+        // Check whether an old rule implies the new rule. The caller has already done this for all
+        // samples except unset and zero.
         if matches!(sample, Sample::Unset | Sample::Zero) {
             let mut applied = old.constraints.iter().filter(|old| old.applies_to(sample));
             if applied.any(|old| old.check.implies(&rule.check)) {
@@ -279,7 +282,8 @@ impl<'a> OldValues<'a> {
         best
     }
 
-    /// Whether the rules for `part` are known to accept at least `count` distinct values.
+    /// Whether the rules in `part`, which apply to a collection's items, keys or values, are known
+    /// to accept at least `count` distinct values.
     fn has_values(&mut self, part: &'a ValueRules, count: u64) -> bool {
         let is_zero_valid = self.allows(part, &Sample::Zero) == Answer::Yes;
         let others = count - u64::from(is_zero_valid);

@@ -22,13 +22,15 @@ const STEPS_PER_SAMPLE: usize = 8;
 
 /// Returns a sample for each class of values that `checks` distinguish, simplest first.
 ///
-/// Zero is excluded. The cost of testing every sample against every check is charged here too.
+/// Zero is excluded. The cost of testing every sample against every check is deducted from `budget`
+/// in advance.
 pub fn for_checks(
     domain: Domain,
     checks: &[&Check],
     budget: &mut Budget,
 ) -> Result<Vec<Sample>, Undecidable> {
-    // The cost is only known afterwards, but bail out early if the budget is already exhausted.
+    // The real cost depends on the number of samples. Spend one step first, to fail early if the
+    // budget is already exhausted.
     budget.spend(1)?;
     let samples = match domain {
         Domain::Number(scale) => numbers(scale, checks),
@@ -57,7 +59,8 @@ fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
     limits.retain(|limit| range.contains(limit));
     offsets.retain(|offset| Scale::Duration.positions().contains(offset));
 
-    // Offset 0 is a poor example, because that instant has passed by the time it is validated.
+    // A timestamp of exactly "now" is a poor example, because that instant has passed by the time
+    // it is validated.
     let mut offsets = Scale::Duration.around(&offsets);
     offsets.sort_by_key(|offset| *offset == 0);
     let mut numbers: Vec<Number> = offsets.into_iter().map(Number::FromNow).collect();

@@ -16,7 +16,7 @@ use crate::lang::protobuf::validation::text::{Certainty, Encoding, TextCheck, Te
 /// The maximum number of strings to enumerate when proving that enough valid values exist.
 const MAX_ENUMERATED: u64 = 32;
 
-/// A length at which most rules allow more strings than any list needs.
+/// A string length at which most rules accept enough distinct strings to fill any list.
 const ROOMY_LENGTH: u64 = 8;
 
 /// Whether a new check accepts every non-empty string that the old rules accept.
@@ -27,7 +27,8 @@ pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Bud
         encoding_of(domain, old)
     };
 
-    // A new pattern also rejects invalid UTF-8, which this search cannot generate.
+    // A new pattern rule also rejects invalid UTF-8, which a UTF-8 search cannot generate. The
+    // search is therefore not exhaustive if the old rules allowed arbitrary bytes.
     let is_exhaustive = encoding == encoding_of(domain, old);
     if is_exhaustive
         && let Ok(query) = counterexamples(old, new, Certainty::Possibly, encoding, budget)
@@ -51,8 +52,9 @@ pub fn has_values(domain: Domain, rules: &[Constraint], count: u64, budget: &mut
         return false;
     };
 
-    // A witness represents every string obtained by substituting equivalent characters. A long
-    // witness usually has enough of these variants.
+    // Replacing the characters of a valid string with equivalent characters yields more valid
+    // strings. Try a single long string first, since it usually yields at least `count` strings
+    // this way.
     let allowed_lengths = query.characters.clone();
     limit_size(
         &mut query,
@@ -124,7 +126,8 @@ fn passing(
         };
         match condition {
             Ok(condition) => query.conditions.push(condition),
-            // An opaque rule might accept any string.
+            // When over-approximating, skip a rule that cannot be modeled, since it might accept
+            // any string.
             Err(Undecidable) if certainty == Certainty::Possibly => {}
             Err(Undecidable) => return Err(Undecidable),
         }
@@ -150,7 +153,8 @@ fn counterexamples(
             limit_size(&mut query, *measure, rejected);
         }
         Check::Text(check) => {
-            // A string certainly fails if it cannot possibly pass, and vice versa.
+            // Negating the new check flips the certainty: a string certainly fails if it cannot
+            // possibly pass, and vice versa.
             let of_passing = match certainty {
                 Certainty::Certainly => Certainty::Possibly,
                 Certainty::Possibly => Certainty::Certainly,

@@ -26,14 +26,14 @@ pub struct FieldRules {
     pub skipped_by: Option<Family>,
 }
 
-/// The rules for a field as a whole, or for one of its parts.
+/// The rules for a field as a whole, or for its list items, map keys or map values.
 #[derive(Clone, Debug)]
 pub struct ValueRules {
     pub part: FieldPart,
     pub value_type: ValidatedType,
     /// Whether an unset value is distinguishable from zero.
     pub has_presence: bool,
-    /// The rules from both libraries.
+    /// The rules from both protovalidate and protoc-gen-validate.
     pub constraints: Vec<Constraint>,
 }
 
@@ -59,7 +59,7 @@ pub enum FieldPart {
 }
 
 impl FieldPart {
-    /// The option field that holds the rules for this part.
+    /// The name of the option field that holds the rules for this part of a field, such as `items`.
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -117,7 +117,7 @@ impl FieldRules {
         rules
     }
 
-    /// The rules for the whole field and for its parts.
+    /// Iterates over the rules for the whole field and for its items, keys and values.
     pub fn constraints(&self) -> impl Iterator<Item = &Constraint> {
         let of_parts = self.parts.iter().flat_map(|part| &part.constraints);
         self.whole.constraints.iter().chain(of_parts)
@@ -129,9 +129,9 @@ impl FieldRules {
 enum Ignoring {
     /// Skip only an unset field with presence.
     Normal,
-    /// Also skip a zero-valued field without presence.
+    /// Skip an unset field, or a zero-valued field without presence.
     IfUnpopulated,
-    /// Also skip a field with presence that is set to zero.
+    /// Skip an unset or zero-valued field, even if it has presence.
     IfZero,
     Always,
 }
@@ -151,7 +151,7 @@ struct NamedCheck {
 }
 
 impl RuleReader<'_> {
-    /// Adds the rules in `option` to the field and its parts.
+    /// Adds the rules in `option` to the field and to its items, keys and values.
     fn add_to_field(&self, option: &OptionValue, rules: &mut FieldRules) {
         if self.skips_messages(option) {
             rules.skipped_by = Some(self.family);
@@ -183,7 +183,8 @@ impl RuleReader<'_> {
         if option.is_on("ignore_empty") {
             return Some(Ignoring::IfUnpopulated);
         }
-        // protoc-gen-validate nests this setting in the type-specific rules: `string.ignore_empty`.
+        // protoc-gen-validate nests `ignore_empty` in the type-specific rules, as in
+        // `string.ignore_empty`.
         let mut typed_rules = option.fields().map(|(_, typed)| typed);
         if typed_rules.any(|typed| typed.is_on("ignore_empty")) {
             return Some(Ignoring::IfZero);
@@ -287,7 +288,8 @@ impl RuleReader<'_> {
             let is_typed = name == rules.value_type.rules_name
                 || name == "message" && rules.value_type.target.message().is_some();
             match name {
-                // These control when the other rules apply, and are handled by `ignoring`.
+                // The ignore settings control when the other rules apply, and are handled by
+                // `ignoring`.
                 "ignore" | "ignore_empty" | "skipped" => {}
                 "required" => checks.extend(self.required(option.get(name), rules)),
                 "cel" | "cel_expression" => checks.extend(values.into_iter().map(expression)),
@@ -311,7 +313,7 @@ impl RuleReader<'_> {
         for name in field_names(typed) {
             let values: Vec<&OptionValue> = typed.all(name).collect();
             match name {
-                // These reject nothing by themselves.
+                // The following settings do not reject any value by themselves.
                 "example" | "ignore_empty" | "skip" | "strict" => {}
                 // Rules for items, keys and values are handled by `add_to_field`.
                 "items" | "keys" | "values" if is_container => {}
@@ -337,7 +339,8 @@ impl RuleReader<'_> {
         }
 
         if rules.part != FieldPart::Whole {
-            // A message in a list or map is always set. For other types, the rule is not defined.
+            // `required` has no effect on a message in a list or map, which is always set. For
+            // other item types, its meaning is undefined.
             return match rules.value_type.target {
                 Target::Message(_) => None,
                 _ => Some(opaque("required", &[value])),

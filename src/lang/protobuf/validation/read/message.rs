@@ -21,7 +21,7 @@ pub struct MessageRules<'p> {
     groups: Vec<FieldGroup>,
     /// Maps each field number to the indices of the groups that contain it.
     groups_by_field: HashMap<i32, Vec<usize>>,
-    /// The identifiers in the expressions. An expression can only constrain fields that it
+    /// The identifiers in the CEL expressions. An expression can only constrain fields that it
     /// mentions.
     mentioned: HashSet<String>,
     /// The libraries disabled for this message, each with the option that disables it.
@@ -111,7 +111,8 @@ impl<'p> MessageRules<'p> {
     /// Parses the CEL expressions, `oneof` rules and extensions in `(buf.validate.message)`.
     /// Anything else is recorded as malformed.
     fn read_rules(&mut self, option: &OptionValue) {
-        // Only `oneof` rules name fields, and most messages have none.
+        // Index the fields by name only if the message has `oneof` rules. No other rule needs the
+        // index, and most messages have none.
         let mut numbers_by_name = HashMap::default();
         if option.all("oneof").next().is_some() {
             let fields = self.declaration.fields.iter();
@@ -156,7 +157,7 @@ impl<'p> MessageRules<'p> {
         Some(option)
     }
 
-    /// Returns the oneofs, followed by the choices.
+    /// Returns the message's oneofs, followed by its `oneof` rules.
     pub fn groups(&self) -> &[FieldGroup] {
         &self.groups
     }
@@ -172,7 +173,8 @@ impl<'p> MessageRules<'p> {
         self.groups_by_field.get(&number).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether `field` is part of a choice, and is therefore only validated when set.
+    /// Whether `field` is listed in a message-level `oneof` rule, and is therefore only validated
+    /// when set.
     pub fn is_in_choice(&self, field: &Field) -> bool {
         let last = self.groups_of(field.number).last();
         last.is_some_and(|index| *index >= self.declaration.oneofs.len())

@@ -97,7 +97,7 @@ fn number_check(scale: Scale, typed: &OptionValue, name: &str) -> Option<NumberC
         "not_in" => NumberCheck::NotIn(listed().collect::<Option<_>>()?),
         "gt" | "gte" | "lt" | "lte" => range_check(scale, typed, name)?,
         "finite" if scale.is_floating() && typed.is_on(name) => {
-            // The first and the last position are the two infinities.
+            // Exclude the first and last positions, which represent the two infinities.
             let all = scale.positions();
             NumberCheck::Inside(all.start() + 1..=all.end() - 1)
         }

@@ -22,7 +22,7 @@ const WORD: [(char, char); 4] = [('0', '9'), ('A', 'Z'), ('_', '_'), ('a', 'z')]
 /// The code points at which the UTF-8 length changes, plus the bounds of the surrogate range.
 const UTF8_BOUNDARIES: [u32; 7] = [0, 0x80, 0x800, 0xD800, 0xE000, 0x1_0000, 0x11_0000];
 
-/// The number of set lookups that cost one step.
+/// The number of character set lookups that cost one step of the work budget.
 const SETS_PER_STEP: usize = 4;
 
 /// Inclusive character ranges, in ascending order.
@@ -117,8 +117,8 @@ fn collect_sets(pattern: &Hir, sets: &mut BTreeSet<CharacterSet>) {
                 sets.insert(vec![('\n', '\n')]);
             }
         }
-        // Byte classes can be ignored: all patterns match characters, so only the empty class
-        // occurs.
+        // Byte classes can be ignored. All patterns match characters, so the only byte class that
+        // can occur is the empty one.
         other => {
             for inner in other.subs() {
                 collect_sets(inner, sets);

@@ -13,15 +13,15 @@ use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
 /// The memory limit for a compiled pattern and, separately, for its state cache.
 const MAX_BYTES: usize = 2 << 20;
 
-/// The number of bytes of compiled pattern that cost one step.
+/// The number of bytes of compiled pattern that cost one step of the work budget.
 const BYTES_PER_STEP: usize = 16;
 
 /// The state of a match after consuming a prefix of the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum MatchState {
-    /// The result depends on the remaining input.
+    /// Whether the pattern matches depends on the remaining input.
     Open(LazyStateID),
-    /// The result is known regardless of the remaining input.
+    /// Whether the pattern matches is already known, regardless of the remaining input.
     Settled(bool),
 }
 

@@ -75,7 +75,7 @@ impl TextFormat {
     pub fn allows_empty(self) -> Answer {
         match self {
             Self::UriRef | Self::HeaderValue | Self::LooseHeaderValue => Answer::Yes,
-            // The libraries disagree.
+            // The validation libraries disagree on whether a header name can be empty.
             Self::LooseHeaderName => Answer::Unknown,
             _ => Answer::No,
         }

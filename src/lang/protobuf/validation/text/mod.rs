@@ -25,7 +25,7 @@ use super::budget::{Budget, Undecidable};
 /// A constraint on the contents of a string or bytes value. Size limits are separate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextCheck {
-    /// `const` and `in`.
+    /// The value must be in a set. Used for `const` and `in`.
     In(BTreeSet<Vec<u8>>),
     NotIn(BTreeSet<Vec<u8>>),
     Prefix(Vec<u8>),

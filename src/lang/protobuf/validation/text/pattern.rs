@@ -265,7 +265,7 @@ impl<'a> PatternRewriter<'a> {
     }
 
     fn write_literal(&mut self, character: char) {
-        // A colon could turn the start of a class into `[:`.
+        // Also escape colons, because `[:` would start a named class such as `[:alpha:]`.
         if regex_syntax::is_meta_character(character) || character == ':' {
             self.output.push('\\');
         }

@@ -21,13 +21,15 @@ const MAX_WIDTH: u64 = 4;
 /// The maximum message size, which also bounds the length of a string.
 const MAX_BYTES: u64 = 1 << 31;
 
-/// A leap stops this many characters short of the minimum size, to leave room for a suffix.
+/// When the search repeats a character to approach the minimum size, it stops this many characters
+/// short, to leave room for a suffix.
 const LEAP_MARGIN: u64 = 32;
 
-/// The cost of recording a string.
+/// The cost of recording a string that the search has reached, in budget steps.
 const STEPS_PER_STRING: usize = 4;
 
-/// The number of bytes of new automaton states that add one step to the cost of each letter.
+/// The growth of the automata's state caches, in bytes, that adds one budget step to the cost of
+/// each letter tried.
 const STATE_BYTES_PER_STEP: usize = 64;
 
 /// The constraints for a string search.
@@ -42,7 +44,7 @@ pub struct TextQuery {
 
 /// A pattern, and whether it has to match.
 pub struct TextCondition {
-    /// Matches anywhere in the string, unless anchored.
+    /// The pattern, which matches anywhere in the string unless anchored.
     pub pattern: Hir,
     /// If `false`, the pattern must not match.
     pub must_match: bool,
@@ -106,7 +108,7 @@ impl TextQuery {
         let mut letters = alphabet::letters(patterns.clone(), self.encoding, budget)?;
         letters.retain(|letter| is_allowed(letter.character));
 
-        // The allowed characters may be too narrow to reach the minimum byte length.
+        // The allowed characters may encode to too few bytes to reach the minimum byte length.
         let widest = letters.iter().map(|letter| letter.width).max();
         if !self.has_possible_size(widest.unwrap_or(0)) {
             return Ok(None);
@@ -176,7 +178,8 @@ struct TextSearch<'q> {
     automata: Vec<Automaton>,
     /// The strings reached so far. Doubles as the work queue.
     strings: Vec<ReachedText>,
-    /// The sizes seen for each prospect. A prospect is only worth revisiting with a smaller string.
+    /// The sizes of the strings that have reached each search state. A state is only worth
+    /// revisiting with a smaller string.
     seen: HashMap<Prospect, Vec<TextSize>>,
 }
 
@@ -201,7 +204,8 @@ impl TextSearch<'_> {
                 return Ok(Some(self.witness(current)));
             }
 
-            // Large states are slow to build, and every letter is tried on each state.
+            // Large automaton states are slow to build, and every letter is tried on each state, so
+            // include the automata's memory growth in the cost.
             let memory_before = self.memory_usage();
             for &letter in letters {
                 self.continue_with(current, letter, budget)?;
@@ -258,8 +262,9 @@ impl TextSearch<'_> {
             states.push(state);
         }
 
-        // The minimum size can be in the millions. A letter that leaves all states unchanged can be
-        // repeated freely, so also leap to just below the minimum in a single step.
+        // The minimum string size can be in the millions. A letter that leaves all automaton states
+        // unchanged can be repeated freely, so also try appending enough copies to get just below
+        // the minimum.
         let missing = self.missing(string.size);
         let needed = missing.characters.max(missing.bytes.div_ceil(letter.width));
         let appended = Appended {
@@ -297,8 +302,8 @@ impl TextSearch<'_> {
             states: states.clone(),
             missing: self.missing(size),
         };
-        // An earlier string of equal or smaller size with the same prospect accepts all the same
-        // suffixes.
+        // Skip this string if a string of equal or smaller size already reached the same search
+        // state, since that string accepts all the same suffixes.
         let earlier_sizes = self.seen.entry(prospect).or_default();
         budget.spend(1 + earlier_sizes.len())?;
         if earlier_sizes.iter().any(|earlier| earlier.fits_in(size)) {

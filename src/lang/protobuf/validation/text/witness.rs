@@ -44,7 +44,8 @@ impl Witness {
         self.runs.iter().map(|run| run.letter.character)
     }
 
-    /// Returns the number of strings that are equivalent under the rules, including this one.
+    /// Returns the number of strings that the rules cannot distinguish from this string, including
+    /// the string itself.
     pub fn variant_count(&self) -> u64 {
         let mut variants: u64 = 1;
         for run in &self.runs {
@@ -81,7 +82,8 @@ impl Witness {
         pieces.map(|piece| self.show_piece(piece)).join(" + ")
     }
 
-    /// Formats one long run or a sequence of short runs.
+    /// Formats a piece of the string: either one long run of a repeated character or a sequence of
+    /// short runs.
     fn show_piece(&self, runs: &[LetterRun]) -> String {
         match runs {
             [run] if run.count > MAX_REPEATED => {

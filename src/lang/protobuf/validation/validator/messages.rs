@@ -83,7 +83,8 @@ impl<'p> Validator<'p> {
         }
     }
 
-    /// Compares the fields that were removed from a choice and are now validated even when unset.
+    /// Compares the fields that were removed from a `oneof` rule and are now validated even when
+    /// unset.
     fn compare_former_choices(&mut self, messages: OldNew<MessageId>) -> Strictness {
         let old = self.versions.old.message(messages.old);
         let new = self.versions.new.message(messages.new);
@@ -148,7 +149,8 @@ impl<'p> Validator<'p> {
 
         let mut inclusion = Inclusion::Holds;
         for [one, other] in fields.iter().array_combinations() {
-            // Fields that shared a group before were never set together.
+            // Two fields that shared a oneof or `oneof` rule in the old message were never set
+            // together.
             let groups = old.groups_of(one.number);
             self.budget.spend(1 + groups.len())?;
             let has_other = |index: &usize| old.groups()[*index].numbers.contains(&other.number);
@@ -221,7 +223,7 @@ fn dropped_off_switch(old: &MessageRules<'_>, new: &MessageRules<'_>) -> Option<
     enabled.find_map(|family| old.disabled_by(*family))
 }
 
-/// Whether the `old` message's oneofs and choices allow every field in `group` to be unset.
+/// Whether the `old` message's oneofs and `oneof` rules allow every field in `group` to be unset.
 fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
     let mut shared_counts: HashMap<usize, usize> = HashMap::default();
     for &number in &group.numbers {
@@ -232,7 +234,8 @@ fn groups_allow_none_of(old: &MessageRules<'_>, group: &FieldGroup) -> Answer {
 
     let mut answer = Answer::Yes;
     for (index, shared_count) in shared_counts {
-        // A required group with additional fields can be satisfied by one of those instead.
+        // If a required old group also contains fields outside `group`, setting one of those fields
+        // satisfies it.
         let old_group = &old.groups()[index];
         if old_group.required_by.is_some() && shared_count == old_group.numbers.len() {
             return Answer::No;

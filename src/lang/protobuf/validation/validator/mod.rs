@@ -16,7 +16,7 @@ use super::{Proof, Strictness, has_rules};
 use crate::lang::protobuf::schema::{ElementId, Field, Message, MessageId, Pool, Target};
 use crate::model::OldNew;
 
-/// The number of option bytes that cost one step to parse.
+/// The number of option bytes that can be parsed for one step of the work budget.
 const OPTION_BYTES_PER_STEP: usize = 4;
 
 /// Compares the validation of two versions of a schema.
@@ -65,8 +65,8 @@ impl<'p> ValidatedSchema<'p> {
 impl ValidatedField<'_> {
     /// Parses the rules in the field's options.
     fn rules(&self, budget: &mut Budget) -> Result<FieldRules, Undecidable> {
-        // Charge for parsing, since a field can be parsed repeatedly and many fields can share a
-        // large enum.
+        // Deduct the cost of parsing from the budget, since a field's rules can be parsed
+        // repeatedly and many fields can share a large enum.
         let option_size = self.field.options().as_written().map_or(0, <[u8]>::len);
         budget.spend(1 + option_size / OPTION_BYTES_PER_STEP)?;
         if let Target::Enum(id) = self.pool.used_type(self.field) {
@@ -149,7 +149,8 @@ impl<'p> Validator<'p> {
         };
 
         match self.without_field(&field) {
-            // Old messages may have had the field all along.
+            // The old message's fields are unknown, so it may already have contained the added
+            // field.
             Strictness::Tighter(_) if self.versions.old.pool.is_incomplete(old_message) => {
                 Strictness::Undecided
             }
