@@ -158,7 +158,7 @@ impl Planner<'_> {
     }
 
     fn union_files(&self, files: &OldNew<Vec<PairedFile<'_>>>) -> UnionFiles {
-        // Treat a union file as a single schema when checking for a registry, or when comparing it
+        // Treat a union file as a single schema in the `confluent` profile, or when comparing it
         // with an explicitly specified file.
         let has_one_schema = [self.versions.old.set, self.versions.new.set]
             .iter()

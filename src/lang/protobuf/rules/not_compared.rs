@@ -102,7 +102,7 @@ pub fn messages_violation(
 pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let subject = context.subject();
-    let message = format!("{subject} changed from `{old}` to `{new}`, but a type cannot be found");
+    let message = format!("{subject} changed from `{old}` to `{new}`, but an import is missing");
     Description::new(message, SUPPLY_THE_TYPE)
 }
 
