@@ -1,5 +1,5 @@
 name: protoward
-description: Checks whether a change to Protobuf schemas breaks readers or writers on other versions
+description: Checks whether a change to Protobuf or Avro schemas breaks readers or writers on other versions
 inputs:
   args:
     description: The arguments, separated by spaces and without quotes
@@ -37,12 +37,22 @@ runs:
           Windows-*) target=x86_64-pc-windows-msvc ;;
           *) target=unknown ;;
         esac
-        url=$(field repository)/releases/download/v$(field version)/protoward-$target.tar.gz
+        release=$(field repository)/releases/download/v$(field version)
+        archive=protoward-$target.tar.gz
         bin=$RUNNER_TEMP/protoward/bin
         mkdir -p "$bin"
-        # `tar -C` would treat the backslashes of a Windows path as escapes.
-        if ! curl -fsSL --retry 3 "$url" | (cd "$bin" && tar -xz); then
-          echo "No release at $url: building from source"
+        download() { curl -fsL --retry 3 "$release/$1" > "$bin/$1" 2> /dev/null; }
+        sha256() { if command -v sha256sum > /dev/null; then sha256sum; else shasum -a 256; fi; }
+        if download "$archive" && download SHA256SUMS; then
+          checksum=$(sha256 < "$bin/$archive")
+          if ! grep -qFx "${checksum%% *}  $archive" "$bin/SHA256SUMS"; then
+            echo "::error title=protoward::$archive does not match the checksum of its release"
+            exit 2
+          fi
+          # `tar -C` would treat the backslashes of a Windows path as escapes.
+          (cd "$bin" && tar -xzf "$archive")
+        else
+          echo "No prebuilt binary is available: building from source"
           # Not in the user's directory, whose settings for Rust would apply.
           (cd "$GITHUB_ACTION_PATH" && cargo install --locked --path . --root "$RUNNER_TEMP/protoward")
         fi

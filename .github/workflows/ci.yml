@@ -17,6 +17,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      # Each release of Rust adds lints, which must not fail an unrelated pull request.
+      - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt --no-self-update
+      - run: rustup default 1.95.0
       - run: .ci/run
         shell: bash
 

@@ -13,6 +13,7 @@
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
 
 mod subject;
+mod allowed_paths;
 mod context;
 mod compare;
 mod merge;

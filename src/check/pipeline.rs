@@ -7,6 +7,7 @@ use std::mem;
 use std::path::Path;
 use std::sync::Arc;
 
+use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
 use super::context::CheckContext;
@@ -41,7 +42,7 @@ pub fn check(subject: &Subject) -> CheckReport {
             .note("nothing to check: no schemas found");
     }
 
-    let subjects = run(subject, &loaded, Mode::Check, check_latest);
+    let subjects = run(subject, &mut loaded, Mode::Check, check_latest);
     parallel::drop_later(loaded.histories);
     CheckReport {
         subjects,
@@ -60,8 +61,8 @@ pub fn check(subject: &Subject) -> CheckReport {
 /// Each change is reported once, for the version that introduced it. Like [`check`], this never
 /// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
-    let loaded = source::load_history(&subject.inputs, subject.load_options());
-    let histories = run(subject, &loaded, Mode::Audit, check_every_version);
+    let mut loaded = source::load_history(&subject.inputs, subject.load_options());
+    let histories = run(subject, &mut loaded, Mode::Audit, check_every_version);
     parallel::drop_later(loaded.histories);
     AuditReport {
         histories,
@@ -89,7 +90,9 @@ pub fn check_branch(
         .since_commit
         .get(base)
         .map_or(&[][..], |list| list);
-    let mut suppressor = Suppressor::new(subject, &[], Box::new(|_| accept_files));
+    // The subject's own check reports invalid patterns.
+    let allowed_paths = AllowedPaths::new(&subject.allow_entries).unwrap_or_default();
+    let mut suppressor = Suppressor::new(subject, &allowed_paths, &[], Box::new(|_| accept_files));
 
     let pairs = [Pair {
         violations: violations.into_iter().map(AnyViolation::from).collect(),
@@ -126,22 +129,29 @@ pub fn report_incomplete_branch(subject: &Subject, incomplete: Incomplete) -> Ch
 /// Returns one result for each history and root.
 fn run<R>(
     subject: &Subject,
-    loaded: &Loaded,
+    loaded: &mut Loaded,
     mode: Mode,
-    stages: fn(&CheckContext<'_>) -> R,
+    stages: fn(&CheckContext<'_>, &mut Describer<'_>) -> R,
 ) -> Vec<R> {
+    let allowed_paths = AllowedPaths::new(&subject.allow_entries).unwrap_or_else(|error| {
+        loaded.diagnostics.push(error);
+        AllowedPaths::default()
+    });
+
     let mut results = Vec::new();
     for history in &loaded.histories {
         for root in subject.scopes() {
-            results.push(stages(&CheckContext::new(
-                subject, loaded, history, root, mode,
-            )));
+            let context = CheckContext::new(subject, loaded, history, root, mode);
+            results.push(stages(
+                &context,
+                &mut Describer::new(&context, &allowed_paths),
+            ));
         }
     }
     results
 }
 
-fn check_latest(context: &CheckContext<'_>) -> CheckResult {
+fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> CheckResult {
     let request = context.request(context.last());
     let mut diagnostics = coverage::of_check(context, &request);
 
@@ -153,13 +163,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
     pairs.append(&mut registry.rejections);
     pairs.append(&mut registry.warnings);
     pairs.extend(coverage::validate(context, &request, &mut diagnostics));
-    let findings = findings(
-        context,
-        &mut Describer::new(context),
-        &request,
-        &pairs,
-        &mut diagnostics,
-    );
+    let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
 
     let reused = reused.map(|index| context.version(index));
     if let Some(version) = reused {
@@ -206,7 +210,7 @@ fn check_latest(context: &CheckContext<'_>) -> CheckResult {
     }
 }
 
-fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
+fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
     let history = context.history;
     let audit = Audit::new(context);
     let mut diagnostics = coverage::of_audit(context);
@@ -214,7 +218,6 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
         diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
     }
 
-    let mut describer = Describer::new(context);
     let mut verdict = RegistryVerdict::Accepted;
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
@@ -235,7 +238,7 @@ fn check_every_version(context: &CheckContext<'_>) -> AuditResult {
         pairs.extend(coverage::validate(context, &request, &mut diagnostics));
         all_findings.extend(findings(
             context,
-            &mut describer,
+            describer,
             &request,
             &pairs,
             &mut diagnostics,

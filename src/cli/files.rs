@@ -7,6 +7,7 @@ use std::path::{Component, Path, PathBuf, absolute};
 use anyhow::{Context, bail};
 use tempfile::NamedTempFile;
 
+use super::runner_commands::{Syntax, neutralize};
 use super::terminal::print;
 use crate::lang::is_schema;
 use crate::vfs::reject_tracked_symlinks;
@@ -66,10 +67,11 @@ fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
 }
 
 /// Writes `text` to `path`, or to standard output if `path` is `None`.
-pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
+pub fn write(path: Option<&Path>, text: &str, syntax: Syntax) -> anyhow::Result<()> {
     match path {
-        Some(path) => replace(path, text.as_bytes()),
-        None => print(text),
+        // The file can be `/dev/stdout`, or a later step can print it.
+        Some(path) => replace(path, neutralize(text, syntax).as_bytes()),
+        None => print(text, syntax),
     }
 }
 

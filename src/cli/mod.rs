@@ -6,6 +6,7 @@
 //! standard streams.
 
 mod examples;
+mod runner_commands;
 mod terminal;
 mod args;
 mod suggestions;
@@ -17,9 +18,10 @@ mod commands;
 use std::process::ExitCode;
 
 use args::{Cli, Command};
-use clap::{CommandFactory, Parser};
+use clap::{ColorChoice, CommandFactory, Parser};
 use clap_complete::Shell;
 use commands::{accept, audit, check, diff, explain, init, inspect, man};
+use runner_commands::Syntax;
 use terminal::{Stream, print, print_details};
 
 use crate::model::Verdict;
@@ -43,10 +45,18 @@ pub fn main() -> ExitCode {
     ExitCode::from(verdict.exit_code())
 }
 
-/// Suggests a corrected command line if possible. Otherwise, clap prints its error and exits.
+/// Prints the help, a corrected command line or clap's error.
 fn usage_error(error: &clap::Error) -> ExitCode {
-    let Some(message) = suggestions::for_error(error) else {
+    if !error.use_stderr() {
         error.exit()
+    }
+
+    // The error quotes arguments, which can be file names from the checkout.
+    let style = Stream::Stderr.style(ColorChoice::Auto, Verbosity::Normal);
+    let message = match suggestions::for_error(error) {
+        Some(message) => message,
+        None if style.color => error.render().ansi().to_string(),
+        None => error.render().to_string(),
     };
     print_details(&message);
     ExitCode::from(Verdict::Invalid.exit_code())
@@ -60,7 +70,10 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
         Command::Diff(args) => diff::run(&args),
         Command::Audit(args) => audit::run(&args),
         Command::Inspect(args) => inspect::run(&args),
-        Command::Init { print: true } => succeed_with(&init::preview()?),
+        Command::Init { print: true } => {
+            print(&init::preview()?, Syntax::Toml)?;
+            Ok(Verdict::Compatible)
+        }
         Command::Init { print: false } => succeed_with(&init::run()?),
         Command::Explain { rule, color } => {
             let style = Stream::Stdout.style(color, Verbosity::Normal);
@@ -73,7 +86,7 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
 
 /// Prints the output of an informational command, which always exits with 0.
 fn succeed_with(text: &str) -> anyhow::Result<Verdict> {
-    print(text)?;
+    print(text, Syntax::Text)?;
     Ok(Verdict::Compatible)
 }
 

@@ -6,6 +6,7 @@ use std::io::{self, ErrorKind, IsTerminal, Write};
 use anyhow::Context;
 use clap::ColorChoice;
 
+use super::runner_commands::{Syntax, neutralize};
 use crate::output::{Style, Verbosity, escape};
 
 /// An output destination.
@@ -63,8 +64,8 @@ fn terminal_width() -> Option<usize> {
 }
 
 /// Writes to standard output, ignoring a broken pipe (as with `| head`).
-pub fn print(text: &str) -> anyhow::Result<()> {
-    match write_and_flush(io::stdout().lock(), text) {
+pub fn print(text: &str, syntax: Syntax) -> anyhow::Result<()> {
+    match write_and_flush(io::stdout().lock(), &neutralize(text, syntax)) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         result => result.context("cannot write to standard output"),
     }
@@ -77,7 +78,7 @@ fn write_and_flush(mut stream: impl Write, text: &str) -> io::Result<()> {
 
 /// Writes to standard error. Failures are ignored, since there is nowhere to report them.
 pub fn print_details(text: &str) {
-    let _ = io::stderr().write_all(text.as_bytes());
+    let _ = io::stderr().write_all(neutralize(text, Syntax::Text).as_bytes());
 }
 
 /// Writes a note to standard error immediately, so that it appears even if a later step fails.

@@ -181,7 +181,10 @@ impl Loader {
         }
 
         // Read errors are reported later, if the file is compared.
-        let text = tree.read(&path, self.options.max_size).unwrap_or_default();
+        let text = tree
+            .reject_escaping_symlinks(&path)
+            .and_then(|()| tree.read(&path, self.options.max_size))
+            .unwrap_or_default();
         let namespace = language.scan_namespace(&path, &text);
         !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
     }

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use globset::{GlobBuilder, GlobSet};
+use globset::{Glob, GlobBuilder, GlobSet};
 use regex_lite::Regex;
 
 use super::error::InvalidValue;
@@ -19,33 +19,46 @@ pub struct PathPatterns(GlobSet);
 impl PathPatterns {
     /// Compiles the patterns. Fails on an invalid glob.
     pub fn new<'p>(patterns: impl IntoIterator<Item = &'p String>) -> Result<Self, InvalidValue> {
-        let invalid = |error: globset::Error| InvalidValue(error.to_string());
-
         let mut set = GlobSet::builder();
         for pattern in patterns {
-            let glob = match pattern.trim_start_matches("./").trim_matches('/') {
-                "" | "." => "**",
-                glob => glob,
-            };
-            set.add(
-                GlobBuilder::new(glob)
-                    .literal_separator(true)
-                    .backslash_escape(true)
-                    .build()
-                    .map_err(invalid)?,
-            );
+            set.add(parse_glob(pattern)?);
         }
-        set.build().map(Self).map_err(invalid)
+        set.build()
+            .map(Self)
+            .map_err(|error| InvalidValue(error.to_string()))
+    }
+
+    /// Fails if `pattern` is not a valid glob. This is much faster than compiling it.
+    pub fn validate(pattern: &str) -> Result<(), InvalidValue> {
+        parse_glob(pattern).map(drop)
     }
 
     /// Whether a pattern matches a relative path, or one of its parent directories.
     pub fn matches(&self, path: &str) -> bool {
-        if self.0.is_empty() {
-            return false;
-        }
-        let mut parents = path.match_indices('/').map(|(slash, _)| &path[..slash]);
-        self.0.is_match(path) || parents.any(|parent| self.0.is_match(parent))
+        !self.0.is_empty() && with_parents(path).any(|path| self.0.is_match(path))
     }
+
+    /// Returns the indices of the patterns that [match](Self::matches), possibly with duplicates.
+    pub fn matching(&self, path: &str) -> impl Iterator<Item = usize> {
+        with_parents(path).flat_map(|path| self.0.matches(path))
+    }
+}
+
+fn parse_glob(pattern: &str) -> Result<Glob, InvalidValue> {
+    let glob = match pattern.trim_start_matches("./").trim_matches('/') {
+        "" | "." => "**",
+        glob => glob,
+    };
+    GlobBuilder::new(glob)
+        .literal_separator(true)
+        .backslash_escape(true)
+        .build()
+        .map_err(|error| InvalidValue(error.to_string()))
+}
+
+fn with_parents(path: &str) -> impl Iterator<Item = &str> {
+    let parents = path.match_indices('/').map(|(slash, _)| &path[..slash]);
+    parents.chain([path])
 }
 
 /// Excluded files, which are compared only where other files use their types.

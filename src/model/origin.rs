@@ -49,6 +49,12 @@ impl Origin {
         matches!(self, Self::Staged(_) | Self::Commit { .. })
     }
 
+    /// Returns the origin of a file in this directory.
+    pub(crate) fn join(&self, name: &Path) -> Self {
+        let separator = if self.path().is_empty() { "" } else { "/" };
+        self.with_suffix(&format!("{separator}{}", with_slashes(name)))
+    }
+
     /// Appends a suffix that identifies one of several schemas in a file:
     /// `schemas.json#order.proto`, `schemas.json (item 2)`.
     pub(crate) fn with_suffix(&self, suffix: &str) -> Self {

@@ -133,8 +133,10 @@ impl SettingsText<'_> {
         let layers = std::iter::once(top).chain(top.subjects());
         for entry in layers.flat_map(|layer| &layer.allow) {
             let allow = entry.get_ref();
-            if let Err(error) = PathPatterns::new(&allow.path) {
-                return Err(self.error(Some(entry.span()), error.to_string()));
+            for pattern in &allow.path {
+                if let Err(error) = PathPatterns::validate(pattern) {
+                    return Err(self.error(Some(entry.span()), error.to_string()));
+                }
             }
             let patterns = [&allow.element, &allow.path, &allow.property];
             if allow.kind.is_empty()

@@ -55,6 +55,19 @@ pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Resolves `directory` up to its first tracked symlink, whose target a pull request can choose.
+/// Returns the directory that contains that symlink, or the canonical path if there is none.
+pub fn trusted_directory(directory: &Path) -> Result<PathBuf> {
+    let ResolvedPath { real, symlinks } = ResolvedPath::new(directory)?;
+    for mut symlink in symlinks {
+        if may_be_tracked(&symlink)? {
+            symlink.pop();
+            return Ok(symlink);
+        }
+    }
+    Ok(disk::real(directory)?.unwrap_or(real))
+}
+
 /// Fails if a file is untracked and has no input extension. A pull request must not be able to make
 /// us read arbitrary files, because findings would reveal names and values from them.
 pub fn reject_secret(path: &Path, is_input: FileFilter) -> Result<()> {

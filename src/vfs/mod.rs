@@ -21,7 +21,8 @@ mod walk;
 
 pub use cache::{Cache, cached};
 pub use confinement::{
-    conceal, reject_escaping_symlinks, reject_secret, reject_secret_import, reject_tracked_symlinks,
+    conceal, reject_escaping_symlinks, reject_secret, reject_secret_import,
+    reject_tracked_symlinks, trusted_directory,
 };
 pub use environment::Environment;
 pub use file_index::{FileIndex, MatchCertainty, directories};

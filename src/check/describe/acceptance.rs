@@ -4,19 +4,20 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::super::merge::{LeveledViolation, ViolationGroup};
+use crate::check::allowed_paths::AllowedPaths;
 use crate::check::subject::Subject;
 use crate::lang::AnyViolation;
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ChangeClass, ElementKind, Level, Location,
-    Origin, PathPatterns, Rule, SourceFile, Status, SuppressionKey,
+    Origin, Rule, SourceFile, Status, SuppressionKey,
 };
 use crate::source::{Input, Source};
-use crate::vfs::{path_from_directory, repository_top};
+use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
 
 /// The reason shown for findings in test and third-party directories.
@@ -31,8 +32,9 @@ pub struct Suppressor<'a> {
     /// The versions of the history. Empty for findings that apply to the whole run.
     versions: &'a [Input],
     accept_files: AcceptFileLookup<'a>,
-    /// The compiled paths of each `[[allow]]` entry.
-    allowed_paths: Vec<PathPatterns>,
+    allowed_paths: &'a AllowedPaths,
+    /// The indices of the allow entries that match each file seen so far.
+    entries_by_file: HashMap<Origin, HashSet<usize>>,
     /// Lazily built index of accepted breaks for each existing version.
     breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
@@ -49,21 +51,16 @@ pub struct SuppressionStatus<'g> {
 impl<'a> Suppressor<'a> {
     pub fn new(
         subject: &'a Subject,
+        allowed_paths: &'a AllowedPaths,
         versions: &'a [Input],
         accept_files: AcceptFileLookup<'a>,
     ) -> Self {
-        // Settings files are already validated. An invalid pattern from a library caller matches
-        // nothing.
-        let allowed_paths = subject
-            .allow_entries
-            .iter()
-            .map(|allow_entry| PathPatterns::new(&allow_entry.paths).unwrap_or_default())
-            .collect();
         Self {
             subject,
             versions,
             accept_files,
             allowed_paths,
+            entries_by_file: HashMap::default(),
             breaks: HashMap::default(),
         }
     }
@@ -246,63 +243,94 @@ impl<'a> Suppressor<'a> {
 
     /// Returns the first allow entry that matches `group`.
     fn allow_entry_for(
-        &self,
+        &mut self,
         group: &ViolationGroup<'_>,
         suppression_key: &SuppressionKey,
     ) -> Option<&'a AllowEntry> {
-        let main = group.main().violation;
+        let entries = &self.subject.allow_entries;
+        if entries.is_empty() {
+            return None;
+        }
 
-        let mut allow_entries = self.subject.allow_entries.iter().zip(&self.allowed_paths);
-        let (allow_entry, _) = allow_entries.find(|(allow_entry, paths)| {
-            allow_entry.rule.is_none_or(|rule| has_rule(group, rule))
-                && has_class(group, &allow_entry.changes)
-                && meets(&allow_entry.elements, |pattern| {
-                    wording::matches(pattern, &main.element)
-                })
-                && has_kind(main, &allow_entry.kinds)
-                && has_only_properties(group, &allow_entry.properties)
-                && (allow_entry.paths.is_empty()
-                    || self.has_only_paths(
-                        &Self::files_to_match(allow_entry, group, suppression_key),
-                        paths,
-                    ))
-        })?;
-        Some(allow_entry)
+        let main = group.main().violation;
+        let old_name = main.node.element().old_name;
+        let by_file = self.entries_matching(self.declaring_files(group, suppression_key));
+        let by_deleted_file = deleted_files(group).map(|files| self.entries_matching(files));
+
+        for (index, entry) in entries.iter().enumerate() {
+            let by_path = match &by_deleted_file {
+                Some(matching) if !entry.changes.is_empty() => matching,
+                _ => &by_file,
+            };
+            if (entry.paths.is_empty() || by_path.contains(&index))
+                && entry.rule.is_none_or(|rule| has_rule(group, rule))
+                && has_class(group, &entry.changes)
+                && has_name(&main.element, old_name.as_deref(), &entry.elements)
+                && has_kind(main, &entry.kinds)
+                && has_only_properties(group, &entry.properties)
+            {
+                return Some(entry);
+            }
+        }
+        None
     }
 
-    /// Returns the files that the entry's `path` patterns must match.
-    fn files_to_match(
-        allow_entry: &AllowEntry,
+    /// Returns the files that declare the element, before and after the change. A `path` must match
+    /// both, or moving a declaration there would allow its break.
+    fn declaring_files(
+        &self,
         group: &ViolationGroup<'_>,
         suppression_key: &SuppressionKey,
     ) -> Vec<Origin> {
-        if !allow_entry.changes.is_empty() && group.change_class() == Some(ChangeClass::FileDeleted)
-        {
-            let locations = group
-                .errors_and_warnings()
-                .filter_map(|leveled| leveled.violation.node.old_location());
-            return locations.map(|location| location.file).collect();
-        }
-
+        let mut files = suppression_key.files.clone();
         // A declaration in a descriptor has no source file, but its location includes a file name.
-        if suppression_key.files.is_empty() {
-            return Vec::from_iter(group.location().map(|location| location.file));
+        if files.is_empty() {
+            files.extend(group.location().map(|location| location.file));
         }
-        suppression_key.files.clone()
+        files.extend(
+            group
+                .errors_and_warnings()
+                .filter_map(|leveled| self.file_before_move(leveled)),
+        );
+        files
     }
 
-    /// Whether `files` is non-empty and every file matches a pattern.
-    fn has_only_paths(&self, files: &[Origin], patterns: &PathPatterns) -> bool {
-        for file in files {
-            if !self
-                .paths_of(file)
-                .iter()
-                .any(|path| patterns.matches(path))
-            {
-                return false;
-            }
+    /// Returns the file that would declare the element if it had not moved. `None` if the paths of
+    /// the two versions are unrelated, as with `old.proto` and `new.proto`.
+    fn file_before_move(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
+        let old = self.versions.get(leveled.pair.existing?)?;
+        let new = self.versions.get(leveled.pair.proposed)?;
+        let file = leveled.violation.node.old_location()?.file;
+        if old.commit.is_some() || !(old.has_source_files() || new.has_source_files()) {
+            return Some(file);
         }
-        !files.is_empty()
+
+        old.schemas()?
+            .directory
+            .as_ref()
+            .and(new.schemas()?.directory.as_ref())?;
+        let name = path_below(
+            &absolute_path(old.version.origin.path().as_ref())?,
+            file.path().as_ref(),
+        )?;
+        Some(new.version.origin.join(&name))
+    }
+
+    /// Returns the indices of the allow entries whose paths match all of `files`, if there are any.
+    fn entries_matching(&mut self, files: Vec<Origin>) -> HashSet<usize> {
+        let mut common: Option<HashSet<usize>> = None;
+        for file in files {
+            if !self.entries_by_file.contains_key(&file) {
+                let paths = self.paths_of(&file);
+                let entries = paths
+                    .iter()
+                    .flat_map(|path| self.allowed_paths.entries_matching(path));
+                self.entries_by_file.insert(file.clone(), entries.collect());
+            }
+            let entries = &self.entries_by_file[&file];
+            common = Some(common.map_or_else(|| entries.clone(), |common| &common & entries));
+        }
+        common.unwrap_or_default()
     }
 
     /// Returns the paths that settings can use for `file`: relative to the settings directory (or
@@ -354,6 +382,25 @@ fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
         }
     }
     breaks
+}
+
+/// Returns the deleted files, if their deletion is what `group` reports.
+fn deleted_files(group: &ViolationGroup<'_>) -> Option<Vec<Origin>> {
+    if group.change_class() != Some(ChangeClass::FileDeleted) {
+        return None;
+    }
+    let locations = group
+        .errors_and_warnings()
+        .filter_map(|leveled| leveled.violation.node.old_location());
+    Some(locations.map(|location| location.file).collect())
+}
+
+/// Whether `patterns` select an element. Wildcards must also match its old name, or renaming a
+/// declaration into `drafts.*` would allow its break.
+fn has_name(name: &str, old_name: Option<&str>, patterns: &[String]) -> bool {
+    let is_matched = |name| meets(patterns, |pattern| wording::matches(pattern, name));
+    patterns.iter().any(|pattern| pattern == name)
+        || (is_matched(name) && old_name.is_none_or(is_matched))
 }
 
 /// Whether `group` is reported under `rule` and does not mask an undecided violation.

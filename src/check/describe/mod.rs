@@ -13,6 +13,7 @@ use acceptance::SuppressionStatus;
 pub use acceptance::Suppressor;
 use advice::Advice;
 
+use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::release::LatestRelease;
@@ -50,13 +51,13 @@ enum Remedy<'r> {
 }
 
 impl<'a> Describer<'a> {
-    pub fn new(context: &'a CheckContext<'a>) -> Self {
+    pub fn new(context: &'a CheckContext<'a>, allowed_paths: &'a AllowedPaths) -> Self {
         let history = context.history;
         let accept_files = context.accept_files;
         let lookup = Box::new(move |existing| accept_files.since(history, existing));
         Self {
             context,
-            suppressor: Suppressor::new(context.subject, &history.versions, lookup),
+            suppressor: Suppressor::new(context.subject, allowed_paths, &history.versions, lookup),
         }
     }
 

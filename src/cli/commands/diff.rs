@@ -29,7 +29,7 @@ pub fn run(args: &DiffArgs) -> anyhow::Result<Verdict> {
         }
     }
     let text = changelog::render(&report, args.format, args.output.result_style());
-    files::write(output_file, &text)?;
+    files::write(output_file, &text, args.format.into())?;
 
     if report.all_errors().next().is_some() {
         return Ok(Verdict::Invalid);

@@ -4,6 +4,7 @@ use anyhow::bail;
 
 use crate::cli::args::{InspectArgs, InspectFormat};
 use crate::cli::files;
+use crate::cli::runner_commands::Syntax;
 use crate::cli::terminal::{Stream, print_details};
 use crate::model::Verdict;
 use crate::output::inspect::{self, Inspection};
@@ -30,11 +31,14 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     let details = inspect::details(&inspections, args.output.style(Stream::Stderr));
     print_details(&details);
 
-    let text = match args.format {
-        InspectFormat::Text => inspect::text(&inspections, args.output.result_style()),
-        InspectFormat::Json => inspect::json(&inspections),
+    let (text, syntax) = match args.format {
+        InspectFormat::Text => (
+            inspect::text(&inspections, args.output.result_style()),
+            Syntax::Text,
+        ),
+        InspectFormat::Json => (inspect::json(&inspections), Syntax::Json),
     };
-    files::write(output_file, &text)?;
+    files::write(output_file, &text, syntax)?;
 
     let verdicts = inspections.iter().map(|inspection| inspection.verdict);
     Ok(verdicts.max().unwrap_or(Verdict::Compatible))

@@ -7,6 +7,7 @@ use anyhow::bail;
 
 use crate::cli::args::{AuditArgs, CheckArgs, OutputArgs, ReportFile};
 use crate::cli::files;
+use crate::cli::runner_commands::Syntax;
 use crate::cli::terminal::{Stream, print_details};
 use crate::model::{AuditReport, CheckReport, ErrorKind, Verdict};
 use crate::output::{self, AuditLayout, Destination, Format, ReportView, Style};
@@ -50,7 +51,7 @@ fn leak<R>(report: R) -> &'static R {
 }
 
 /// Writes the main result in `format`, and then a file for each `--report`.
-fn write_all<F: Copy>(
+fn write_all<F: Copy + Into<Syntax>>(
     format: F,
     args: &OutputArgs,
     report_files: &[ReportFile<F>],
@@ -58,11 +59,11 @@ fn write_all<F: Copy>(
 ) -> anyhow::Result<()> {
     let paths = RepoPaths::here(&Environment::new(env::vars_os()));
     let result = render(format, args.result_style(), &paths);
-    files::write(args.file.as_deref(), &result)?;
+    files::write(args.file.as_deref(), &result, format.into())?;
 
     for file in report_files {
         let text = render(file.format, args.style(Stream::File), &paths);
-        files::write(Some(&file.path), &text)?;
+        files::write(Some(&file.path), &text, file.format.into())?;
     }
     Ok(())
 }

@@ -12,6 +12,8 @@ pub struct GitBaseline {
     pub branch: Option<String>,
     /// Why the commit was selected, such as `the previous release`.
     pub reason: String,
+    /// The full id, if `commit` is abbreviated.
+    pub(crate) id: Option<String>,
 }
 
 impl GitBaseline {
@@ -24,7 +26,15 @@ impl GitBaseline {
         Self {
             commit: Some(commit),
             branch: Some(branch.to_owned()),
+            id: None,
             reason: reason.to_owned(),
+        }
+    }
+
+    pub(crate) fn with_id(self, id: &str) -> Self {
+        Self {
+            id: Some(id.to_owned()),
+            ..self
         }
     }
 
@@ -32,6 +42,7 @@ impl GitBaseline {
         Self {
             commit: Some(tag),
             branch: None,
+            id: None,
             reason: "the previous release".to_owned(),
         }
     }
@@ -40,6 +51,7 @@ impl GitBaseline {
         Self {
             commit: None,
             branch: None,
+            id: None,
             reason: format!("because {reason}"),
         }
     }

@@ -31,9 +31,7 @@ pub fn print(out: &mut Printer, report: ReportView<'_>, paths: &RepoPaths) {
     // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
     let worst_last = summary::all(report).sorted_by_key(|summary| summary.verdict);
     for summary in worst_last {
-        // The runner treats `##[` as a command even in the middle of a line, so break it up.
-        let summary = summary.to_string().replace("##[", "# #[");
-        out.put("protoward: ").line(summary);
+        out.put("protoward: ").line(summary.to_string());
     }
 }
 

@@ -4,7 +4,10 @@
 //! its script only rearranges elements. Because the template is compiled into this module, some
 //! imports and constants are used only by the template.
 
+use std::fmt;
+
 use askama::Template;
+use askama::filters::{Escaper, Html};
 use foldhash::HashMap;
 use itertools::Itertools;
 
@@ -88,6 +91,16 @@ fn describe_sources(report: &AuditReport) -> String {
 
     let first = sources.iter().copied().take(MAX_NAMED_SOURCES).cloned();
     words::abridged_list(first, sources.len(), "input")
+}
+
+/// Escapes every value in the template: markup, and also control and bidirectional characters.
+#[derive(Clone, Copy)]
+struct VisibleHtml;
+
+impl Escaper for VisibleHtml {
+    fn write_escaped_str<W: fmt::Write>(&self, output: W, text: &str) -> fmt::Result {
+        Html.write_escaped_str(output, &escape(text))
+    }
 }
 
 #[derive(Template)]

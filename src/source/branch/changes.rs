@@ -110,7 +110,9 @@ impl<'a> Branch<'a> {
 
     /// Maps an on-disk source to the same path in the base commit.
     pub fn on_target(&self, source: &Source) -> Source {
-        source.at_revision(&Revision::Commit(self.old.name.to_string()))
+        source.at_revision(&Revision::parse(
+            self.old.commit.as_deref().unwrap_or_default(),
+        ))
     }
 }
 
@@ -172,16 +174,15 @@ fn default_base(repository: &Repository) -> Result<DefaultBase> {
         }
         Err(error) => return Err(error),
     };
-    let Some(commit) = base.commit else {
+    if base.commit.is_none() {
         return Ok(DefaultBase::Nothing);
-    };
+    }
 
     // A tag as the baseline indicates a release build. All of its commits are already merged, so
     // use `HEAD` as the base.
-    if repository.is_tag(&commit)? {
-        return Ok(DefaultBase::Commit("HEAD".to_owned()));
-    }
-    Ok(DefaultBase::Commit(commit))
+    Ok(DefaultBase::Commit(
+        base.id.unwrap_or_else(|| "HEAD".to_owned()),
+    ))
 }
 
 /// Changes to settings.

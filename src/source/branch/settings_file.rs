@@ -9,7 +9,7 @@ use crate::model::{Result, is_test_or_third_party};
 use crate::source::request::{Inputs, Source};
 use crate::vfs::{
     FileTree, GitPath, LocatedPath, MaxSize, Repositories, Snapshot, absolute_path, disk,
-    reject_escaping_symlinks, relative_to_here, repository_top,
+    reject_escaping_symlinks, relative_to_here, repository_top, trusted_directory,
 };
 
 /// An unparsed settings file.
@@ -100,8 +100,8 @@ pub fn place_of(source: &Source) -> Option<PathBuf> {
     }
 }
 
-/// Returns the nearest existing directory at or above `place`. Symlinks are resolved so that every
-/// path to a directory finds the same settings.
+/// Returns the nearest existing directory at or above `place`. Only the user's own symlinks are
+/// resolved, so that a pull request cannot borrow the settings of another project.
 fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
     let Some(absolute) = absolute_path(place) else {
         return Ok(None);
@@ -109,7 +109,7 @@ fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
     for ancestor in absolute.ancestors() {
         if disk::is_dir(ancestor)? {
             reject_escaping_symlinks(ancestor)?;
-            return disk::real(ancestor);
+            return trusted_directory(ancestor).map(Some);
         }
     }
     Ok(None)

@@ -84,7 +84,7 @@ fn read_both(
     paths: &OldNew<PathBuf>,
 ) -> OldNew<Option<Vec<u8>>> {
     trees.as_ref().zip(paths.as_ref()).map(|(tree, path)| {
-        tree.reject_escaping_symlinks(path).ok()?;
+        tree.reject_symlinks_to_secrets(path).ok()?;
         tree.read(path, context.inputs.max_size).ok()
     })
 }

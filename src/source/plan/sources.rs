@@ -154,7 +154,7 @@ impl Plan {
                 *source = source.at_revision(&revision);
             }
         }
-        if let Some(commit) = base.commit.clone() {
+        if let Some(commit) = base.id.clone().or(base.commit.clone()) {
             self.against.push(Source::Git {
                 revision: Revision::Commit(commit),
                 path: None,

@@ -123,7 +123,7 @@ impl<'a> Reader<'a> {
             return Err(error.into());
         }
 
-        if self.tree.is_confidential(path, is_input_name)? {
+        if self.tree.is_confidential(path, is_schema)? {
             self.tree.reject_symlinks_to_secrets(path)?;
         }
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;

@@ -14,8 +14,8 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, Exclusions, InputError, Result, with_slashes};
 use crate::source::request::Source;
 use crate::vfs::{
-    GitPath, Listing, LocatedPath, MaxSize, NamedCommits, RenamedFile, Repositories, Repository,
-    Revision, Snapshot, disk, is_commit_id, name_or_head,
+    FileTree, GitPath, Listing, LocatedPath, MaxSize, NamedCommits, RenamedFile, Repositories,
+    Repository, Revision, Snapshot, is_commit_id, name_or_head,
 };
 
 /// A path in the working tree, the index or a commit. It need not exist.
@@ -159,7 +159,11 @@ impl TrackedPath {
     pub fn read(&self, file: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         match &self.snapshot {
             Some(snapshot) => snapshot.read(file, max_size),
-            None => disk::read(&self.repository.directory().join(file), max_size),
+            None => {
+                let path = self.repository.directory().join(file);
+                FileTree::Disk.reject_symlinks_to_secrets(&path)?;
+                FileTree::Disk.read(&path, max_size)
+            }
         }
     }
 
@@ -333,7 +337,7 @@ impl TrackedPath {
         }
 
         let name = &latest.name;
-        if self.repository.commit_id(name)? != self.repository.commit_id(checked)? {
+        if latest.commit.as_deref() != self.repository.commit_id(checked)?.as_deref() {
             return Ok(None);
         }
 

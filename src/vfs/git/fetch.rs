@@ -7,6 +7,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use super::command::shell_quote;
+use super::refs::{ANCESTOR_OPERATORS, FULL_ID_LENGTH, MIN_ID_LENGTH, is_commit_id};
 use super::repository::{REFETCH_HELP, Repository};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, InputError, MissingData, Result};
@@ -15,15 +16,6 @@ use crate::wording;
 /// `git fetch` options for the full history. Unlike `--unshallow`, they work in any clone. Without
 /// `--tags`, the clone would look complete while missing releases on other branches.
 const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
-
-/// The minimum number of hex digits for a name to be treated as a commit ID.
-const MIN_ID_LENGTH: usize = 7;
-
-/// The number of hex digits in a full commit ID.
-const FULL_ID_LENGTH: usize = 40;
-
-/// The characters that select an ancestor of a commit, as in `main~2` and `main^`.
-const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
 
 /// How much history to fetch for a commit missing from a shallow clone.
 #[derive(Clone, Copy)]
@@ -36,17 +28,18 @@ pub(super) enum FetchDepth {
 impl Repository {
     /// Returns the snapshot of `commit`. If it is missing, the error explains how to fetch it.
     pub fn snapshot(self: &Rc<Self>, commit: &str) -> Result<Snapshot> {
+        if is_commit_id(commit) && commit.len() >= FULL_ID_LENGTH {
+            return self.snapshot_named(&self.abbreviate(commit)?, commit);
+        }
         self.snapshot_named(commit, commit)
     }
 
     /// Like [`Self::snapshot`], but uses `name` in diagnostics.
     pub(super) fn snapshot_named(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
+        let commit = self.require_commit(commit, FetchDepth::OneCommit)?;
         if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
-            return Ok(Snapshot::of_tree(self, name, &tree));
+            return Ok(Snapshot::of_commit(self, name, &commit, &tree));
         }
-
-        // Prefer the more specific error for an unknown commit.
-        self.require_commit(commit, FetchDepth::OneCommit)?;
 
         // The commit exists, so this is a partial clone that has not fetched its tree.
         let message = format!("this clone is missing the files of `{name}`");
@@ -138,7 +131,7 @@ impl Repository {
             name.len() < FULL_ID_LENGTH
         } else {
             // If `HEAD~99` is unknown but `HEAD` exists, the history is too short.
-            self.object_id(name)?.is_some()
+            self.commit_id(name)?.is_some()
         };
         if lacks_history {
             return self.missing_history_error(message);
@@ -236,11 +229,6 @@ fn starting_name(revision: &str) -> &str {
         None => revision,
     };
     name.strip_prefix("refs/remotes/").unwrap_or(name)
-}
-
-/// Whether `name` looks like a full or abbreviated commit ID.
-pub fn is_commit_id(name: &str) -> bool {
-    name.len() >= MIN_ID_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 #[cfg(test)]

@@ -116,7 +116,7 @@ impl Repository {
     /// Returns the blob ID at `path` in `commit`. Returns `None` for directories, submodules and
     /// missing paths.
     pub fn file_id(self: &Rc<Self>, commit: &str, path: &str) -> Result<Option<Rc<str>>> {
-        let snapshot = Snapshot::of_tree(self, commit, &self.tree_of(commit)?);
+        let snapshot = Snapshot::of_commit(self, commit, commit, &self.tree_of(commit)?);
         let path = Path::new(path);
         if snapshot.is_dir(path)? || snapshot.enclosing_submodule(path)?.is_some() {
             return Ok(None);

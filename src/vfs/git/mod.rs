@@ -21,6 +21,7 @@
 mod command;
 mod objects;
 mod repository;
+mod refs;
 mod discovery;
 mod snapshot;
 mod text_symlink;
@@ -36,9 +37,9 @@ pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
 pub use commits::{BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head};
 pub use discovery::{LocatedPath, Repositories};
-pub use fetch::is_commit_id;
 pub use listing::Listing;
 pub use log::{ChangedFile, LoggedCommit};
 pub use objects::{EntryKind, short_id};
+pub use refs::is_commit_id;
 pub use repository::Repository;
 pub use snapshot::{Snapshot, SnapshotId};

@@ -128,19 +128,10 @@ impl Repository {
         self.query(&["rev-parse", "--verify", "--quiet", "--end-of-options", name])
     }
 
-    /// Resolves a name such as `main` to a commit ID, if it exists.
-    pub fn commit_id(&self, name: &str) -> Result<Option<String>> {
-        self.object_id(&format!("{name}^{{commit}}"))
-    }
-
     /// Returns git's abbreviation of a commit ID, such as `71aa48a`.
     pub(super) fn abbreviate(&self, commit: &str) -> Result<String> {
         let output = self.output(&["rev-parse", "--short", commit])?;
         Ok(output.trim().to_owned())
-    }
-
-    pub fn is_tag(&self, name: &str) -> Result<bool> {
-        Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
     }
 
     /// Returns the ids of the commits that are being merged into `HEAD`.
@@ -166,6 +157,24 @@ impl Repository {
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
         let files = self.output(&["ls-files", "-z", "--", &with_slashes(path)])?;
         Ok(!files.is_empty())
+    }
+
+    /// Returns the value that the staged `.gitattributes` files assign to an attribute of `path`.
+    pub fn staged_attribute(&self, path: &Path, name: &str) -> Result<Option<String>> {
+        let output = self.output(&[
+            "check-attr",
+            "--cached",
+            "-z",
+            name,
+            "--",
+            &with_slashes(path),
+        ])?;
+        // `order.proto\0eol\0crlf\0`
+        let value = output
+            .split('\0')
+            .nth(2)
+            .filter(|value| !["unspecified", "unset"].contains(value));
+        Ok(value.map(str::to_owned))
     }
 
     /// Whether this is a partial clone (`git clone --filter`).

@@ -6,6 +6,7 @@
 use std::mem;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::discovery::Repositories;
 use super::objects::{Directory, EntryKind, INDEX_ID, TreeEntry};
@@ -22,8 +23,10 @@ const MAX_SYMLINK_LENGTH: usize = 4096;
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub repository: Rc<Repository>,
-    /// The display name: either a valid revision such as `v1.4`, or "the index".
+    /// The name for display only, such as `v1.4` or "the index".
     pub name: Rc<str>,
+    /// The full commit ID, or `None` for the index.
+    pub commit: Option<Arc<str>>,
     /// The root tree ID.
     root: Rc<str>,
 }
@@ -35,16 +38,22 @@ pub struct SnapshotId {
     /// The repository's directory.
     directory: PathBuf,
     name: String,
+    commit: Option<Arc<str>>,
     root: String,
 }
 
 impl SnapshotId {
     pub fn open(&self, repositories: &Repositories) -> Result<Snapshot> {
         let repository = repositories.open(&self.directory)?;
-        if self.root == INDEX_ID {
-            return Snapshot::of_index(&repository);
+        match &self.commit {
+            Some(commit) => Ok(Snapshot::of_commit(
+                &repository,
+                &self.name,
+                commit,
+                &self.root,
+            )),
+            None => Snapshot::of_index(&repository),
         }
-        Ok(Snapshot::of_tree(&repository, &self.name, &self.root))
     }
 }
 
@@ -55,11 +64,17 @@ struct ResolvedEntry {
 }
 
 impl Snapshot {
-    /// Creates a snapshot from a tree ID. `name` appears in diagnostics.
-    pub(super) fn of_tree(repository: &Rc<Repository>, name: &str, tree: &str) -> Self {
+    /// Creates a snapshot from the IDs of a commit and its tree. `name` appears in diagnostics.
+    pub(super) fn of_commit(
+        repository: &Rc<Repository>,
+        name: &str,
+        commit: &str,
+        tree: &str,
+    ) -> Self {
         Self {
             repository: Rc::clone(repository),
             name: name.into(),
+            commit: Some(commit.into()),
             root: tree.into(),
         }
     }
@@ -67,7 +82,12 @@ impl Snapshot {
     /// Creates a snapshot of the staged files.
     pub fn of_index(repository: &Rc<Repository>) -> Result<Self> {
         repository.load_index()?;
-        Ok(Self::of_tree(repository, "the index", INDEX_ID))
+        Ok(Self {
+            repository: Rc::clone(repository),
+            name: "the index".into(),
+            commit: None,
+            root: INDEX_ID.into(),
+        })
     }
 
     /// Returns a handle for reopening this snapshot on another thread.
@@ -75,6 +95,7 @@ impl Snapshot {
         SnapshotId {
             directory: self.repository.directory().to_owned(),
             name: self.name.to_string(),
+            commit: self.commit.clone(),
             root: self.root.to_string(),
         }
     }

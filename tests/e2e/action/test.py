@@ -1,4 +1,5 @@
 """Runs the scripts of `action.yml` with stand-ins for `curl` and `gh`. `.ci/test-reports` runs this."""
+import hashlib
 import json
 import os
 import subprocess
@@ -45,7 +46,8 @@ class Action(unittest.TestCase):
     def setUpClass(cls):
         cls.tools = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         (cls.tools / "protoward").write_text(f'#!/bin/sh\nexec "{ROOT}/target/debug/protoward" "$@"\n')
-        (cls.tools / "curl").write_text(f'#!/bin/sh\ncat "{cls.tools}/release.tar.gz"\n')
+        (cls.tools / "curl").write_text('#!/bin/sh\nfor url; do :; done\ncat "$RUNNER_TEMP/release/${url##*/}"\n')
+        (cls.tools / "cargo").write_text(f'#!/bin/sh\ncp "{cls.tools}/protoward" "$RUNNER_TEMP/protoward/bin"\n')
         (cls.tools / "gh").write_text(GH)
         for tool in cls.tools.iterdir():
             tool.chmod(0o755)
@@ -57,6 +59,11 @@ class Action(unittest.TestCase):
         self.temp = Path(self.enterContext(tempfile.TemporaryDirectory(suffix=r"\a\_temp")))
         self.comments = self.temp / "comments.json"
         self.comments.write_text("[]")
+        self.archive = self.temp / "release/protoward-x86_64-unknown-linux-gnu.tar.gz"
+        self.archive.parent.mkdir()
+        self.archive.write_bytes((self.tools / "release.tar.gz").read_bytes())
+        self.checksums = self.archive.with_name("SHA256SUMS")
+        self.checksums.write_text(f"{hashlib.sha256(self.archive.read_bytes()).hexdigest()}  {self.archive.name}\n")
 
     def run_action(self, matrix="null", pull_request="7", **inputs):
         """The result of each step, or None if it is skipped, and the summary of the job."""
@@ -89,6 +96,23 @@ class Action(unittest.TestCase):
         self.assertEqual((check.returncode, comment), (1, None), check.stderr)
         self.assertIn("::error file=", check.stdout)
         self.assertRegex(summary, r"\(https://github.com/shop/schemas/blob/abc123/.*order.proto#L7\)")
+
+    def test_a_verified_release_is_not_built(self):
+        self.assertNotIn("from source", self.run_action(args=PASSES)[0].stdout)
+
+    def test_a_modified_release_is_not_run(self):
+        self.archive.write_bytes(self.archive.read_bytes() + b"\0")
+        check, _, summary = self.run_action(args=PASSES)
+        self.assertEqual(check.returncode, 2)
+        self.assertIn("checksum", check.stdout)
+        self.assertIn("no report", summary)
+
+    def test_a_missing_download_is_built_quietly(self):
+        for missing in [self.checksums, self.archive]:
+            missing.unlink()
+            check, _, _ = self.run_action(args=PASSES)
+            self.assertEqual((check.returncode, check.stderr), (0, ""))
+            self.assertIn("building from source", check.stdout)
 
     def test_the_summary_can_be_turned_off(self):
         check, _, summary = self.run_action(args=PASSES, summary="false")

@@ -232,6 +232,13 @@ impl<'a> Indexer<'a> {
         self.index
             .symlink_targets
             .insert(symlink.to_owned(), target.to_owned());
+        if !is_schema(target)
+            && let Err(error) = self
+                .tree
+                .reject_symlinks_to_secrets(&self.locate(symlink).path)
+        {
+            return self.add_tracked(symlink, ScannedText::new(AvroForm::Schema, Err(error)));
+        }
         self.add_reference(symlink, &self.locate(target), None)
     }
 

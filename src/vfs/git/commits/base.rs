@@ -288,7 +288,7 @@ impl CheckedBranch<'_> {
         };
         if fork_point != self.head {
             let commit = self.repository.abbreviate(&fork_point)?;
-            return Ok(GitBaseline::fork_point(commit, &tip.name));
+            return Ok(GitBaseline::fork_point(commit, &tip.name).with_id(&fork_point));
         }
 
         // The target branch already contains the checked commit. If the user named that commit,
@@ -425,7 +425,7 @@ impl CheckedBranch<'_> {
     /// Creates a baseline named by the abbreviated ID of `commit`.
     fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<GitBaseline> {
         let abbreviated = self.repository.abbreviate(commit)?;
-        Ok(GitBaseline::on_branch(abbreviated, branch, reason))
+        Ok(GitBaseline::on_branch(abbreviated, branch, reason).with_id(commit))
     }
 
     /// Returns the pull request's target branch, falling back to the default branch. The name has
@@ -471,7 +471,7 @@ impl CheckedBranch<'_> {
         // No default branch is configured, so try the usual names.
         for branch in ["main", "master"] {
             let name = self.with_remote(branch);
-            if self.repository.commit_id(&name)?.is_some() {
+            if self.find_tip(&name)?.is_some() {
                 return Ok(Some(branch.to_owned()));
             }
         }
@@ -512,9 +512,14 @@ impl CheckedBranch<'_> {
     /// if it is unknown or missing from the clone.
     fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
-            return self
-                .find_tip(start)?
-                .ok_or_else(|| self.missing_tip_error(start));
+            let id = self
+                .repository
+                .commit_id(start)?
+                .ok_or_else(|| self.missing_tip_error(start))?;
+            return Ok(BranchTip {
+                name: start.to_owned(),
+                id,
+            });
         }
 
         let Some(branch) = target_branch else {
@@ -547,20 +552,17 @@ impl CheckedBranch<'_> {
 
     /// Resolves `name` to a commit, or `None` if it is missing from the clone.
     fn find_tip(&self, name: &str) -> Result<Option<BranchTip>> {
-        // A tag can shadow a branch, so try the fully qualified branch name first.
         let as_branch = if self.remote.is_some() {
             format!("refs/remotes/{name}")
         } else {
             format!("refs/heads/{name}")
         };
 
-        for candidate in [as_branch.as_str(), name] {
-            if let Some(id) = self.repository.commit_id(candidate)? {
-                let name = name.to_owned();
-                return Ok(Some(BranchTip { name, id }));
-            }
-        }
-        Ok(None)
+        let id = self.repository.ref_target(&as_branch)?;
+        Ok(id.map(|id| BranchTip {
+            name: name.to_owned(),
+            id,
+        }))
     }
 
     /// Turns `main` into `origin/main`, if there is a remote.

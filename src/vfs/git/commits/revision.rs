@@ -108,19 +108,13 @@ pub fn name_or_head(name: &str) -> &str {
 
 /// Fails if the revisions have no common ancestor.
 fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String> {
-    match repository.query(&["merge-base", "--end-of-options", one, other]) {
-        Ok(Some(commit)) => Ok(commit),
-        Ok(None) => {
-            let message = format!("`{one}` and `{other}` have no common ancestor");
-            Err(repository.missing_history_error(message)?)
-        }
-        Err(error) => {
-            // If a name is unknown, prefer the error with fetch instructions.
-            repository.require_commit(one, FetchDepth::WholeHistory)?;
-            repository.require_commit(other, FetchDepth::WholeHistory)?;
-            Err(error)
-        }
+    let one_id = repository.require_commit(one, FetchDepth::WholeHistory)?;
+    let other_id = repository.require_commit(other, FetchDepth::WholeHistory)?;
+    if let Some(commit) = repository.query(&["merge-base", &one_id, &other_id])? {
+        return Ok(commit);
     }
+    let message = format!("`{one}` and `{other}` have no common ancestor");
+    Err(repository.missing_history_error(message)?)
 }
 
 /// Returns the commit where the range `from..to` starts, followed by the commits in the range that
@@ -161,7 +155,12 @@ fn snapshots_in_range(
     // Git prints two lines per commit: `commit 71aa48a…`, then the tree ID.
     for (header, tree) in output.lines().tuples() {
         let commit = header.trim_start_matches("commit ");
-        snapshots.push(Snapshot::of_tree(repository, &short_id(commit), tree));
+        snapshots.push(Snapshot::of_commit(
+            repository,
+            &short_id(commit),
+            commit,
+            tree,
+        ));
     }
     Ok(snapshots)
 }

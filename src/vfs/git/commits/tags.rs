@@ -7,6 +7,8 @@ use std::collections::HashSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::ci::built_tag;
 use super::release::Release;
 use crate::model::{InputError, Result};
@@ -131,7 +133,7 @@ struct ReleaseSearch<'a> {
     /// Whether there is a proposed schema. False in an audit.
     has_proposed: bool,
     checked_tag: Option<CheckedTag<'a>>,
-    /// One line per matching tag with its tree ID and name: `4b825dc… v1.4.0`. Omits tags that
+    /// One line per matching tag in the format of [`ListedTag::parse`]. Omits tags that
     /// contain the checked tag.
     listing: Arc<str>,
 }
@@ -159,7 +161,7 @@ impl<'a> ReleaseSearch<'a> {
 
         // Print tree IDs to avoid a git invocation per tag. Git fills in `%(tree)` for lightweight
         // tags and `%(*tree)` for annotated tags.
-        let format = "--format=%(tree)%(*tree) %(refname:strip=2)";
+        let format = "--format=%(tree)%(*tree) %(objectname) %(*objectname) %(refname:strip=2)";
         let mut args = vec!["tag", "--list", format];
         if let Some(tag) = &checked_tag {
             // A tag that contains the checked commit is not an earlier release.
@@ -295,16 +297,18 @@ struct ListedTag<'t> {
     name: &'t str,
     /// The tree ID. Empty for nested tags, where git doesn't print it.
     tree: &'t str,
+    commit: &'t str,
 }
 
 impl<'t> ListedTag<'t> {
-    /// Parses a line such as `4b825dc… v1.4.0`.
+    /// Parses a line with the IDs of the tree, the tag and an annotated tag's target, and the name.
     fn parse(line: &'t str) -> Option<Self> {
-        let (tree, name) = line.split_once(' ')?;
+        let [tree, object, target, name] = line.split(' ').collect_array()?;
         Some(Self {
             release: Release::parse(name),
             name,
             tree,
+            commit: if target.is_empty() { object } else { target },
         })
     }
 
@@ -328,7 +332,12 @@ impl<'t> ListedTag<'t> {
         if self.tree.is_empty() {
             return repository.snapshot_named(self.name, &format!("refs/tags/{}", self.name));
         }
-        Ok(Snapshot::of_tree(repository, self.name, self.tree))
+        Ok(Snapshot::of_commit(
+            repository,
+            self.name,
+            self.commit,
+            self.tree,
+        ))
     }
 }
 

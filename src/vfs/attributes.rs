@@ -1,0 +1,75 @@
+//! Keeps `.gitattributes` from hiding a change.
+//!
+//! Two attributes make git rewrite a file as it checks it out, without any configuration: `ident`
+//! replaces everything between `$Id:` and `$`, and `working-tree-encoding` can turn one character
+//! into another. The file on disk can then look like the baseline, although the commit differs.
+
+use std::path::Path;
+
+use memchr::memmem;
+
+use super::disk;
+use super::git::{Repositories, Snapshot};
+use super::max_size::MaxSize;
+use crate::model::{ErrorKind, InputError, Result};
+
+const ENCODING: &str = "working-tree-encoding";
+
+/// Whether the attributes in `directory` may rewrite files. Does not run git.
+pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
+    let path = directory.join(".gitattributes");
+    match disk::file_type(&path)? {
+        Some(file_type) if file_type.is_file() => {}
+        // During a checkout, git reads the text of a symlink as attributes.
+        other => return Ok(other.is_some()),
+    }
+
+    // The attributes can also apply to the file that sets them.
+    let Ok(text) = String::from_utf8(disk::read(&path, MaxSize::default())?) else {
+        return Ok(true);
+    };
+    Ok(["ident", ENCODING, "\0"].iter().any(|word| text.contains(word)))
+}
+
+/// Returns the contents of a file as they would be committed, given those on disk. Fails if git has
+/// re-encoded them.
+pub(super) fn undo_rewrites(repositories: &Repositories, path: &Path, on_disk: Vec<u8>, max_size: MaxSize) -> Result<Vec<u8>> {
+    let Some(located) = repositories.try_locate(path)? else {
+        return Ok(on_disk);
+    };
+    let index = Snapshot::of_index(&located.repository)?;
+    let staged = match index.read(&located.path, max_size) {
+        Ok(staged) => staged,
+        // The file is untracked or has conflicts.
+        Err(error) if matches!(error.kind, ErrorKind::NotFound | ErrorKind::Unreadable) => return Ok(on_disk),
+        Err(error) => return Err(error),
+    };
+
+    if normalize(&staged) == normalize(&on_disk) {
+        let has_lost_text = memmem::find(&staged, b"$Id:").is_some();
+        return Ok(if has_lost_text { staged } else { on_disk });
+    }
+    match located.repository.staged_attribute(&located.path, ENCODING)? {
+        Some(encoding) if !encoding.eq_ignore_ascii_case("UTF-8") => {
+            let message = format!("`.gitattributes` converts this file to {encoding}, which can hide changes");
+            let error = InputError::new(ErrorKind::Unreadable, &path.into(), message);
+            Err(error.help("check the original text with `protoward check --staged`"))
+        }
+        _ => Ok(on_disk),
+    }
+}
+
+/// Removes carriage returns, and collapses each `$Id:…$` to `$Id$`.
+fn normalize(text: &[u8]) -> Vec<u8> {
+    let mut normalized = Vec::with_capacity(text.len());
+    for line in text.split_inclusive(|byte| *byte == b'\n') {
+        for (index, part) in line.split_inclusive(|byte| *byte == b'$').enumerate() {
+            if index > 0 && part.starts_with(b"Id:") && part.ends_with(b"$") {
+                normalized.extend(b"Id$");
+            } else {
+                normalized.extend(part.iter().filter(|byte| **byte != b'\r'));
+            }
+        }
+    }
+    normalized
+}
