@@ -75,6 +75,8 @@ mod vfs;
 )]
 mod lang;
 mod registry;
+mod history;
+mod client;
 mod source;
 mod rules;
 mod check;
@@ -93,6 +95,8 @@ pub use check::{Subject, audit, check};
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use cli::main;
+#[cfg(feature = "registries")]
+pub use client::Registries;
 pub use model::{
     Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Cell, Change,
     ChangeClass, ChangeKind, CheckReport, CheckResult, Checker, Comparison, Component, Description,
@@ -104,7 +108,6 @@ pub use model::{
     Work, WriterReader,
 };
 pub use output::{Format, Style, Verbosity};
-#[cfg(feature = "registries")]
-pub use source::Registries;
-pub use source::{InputType, Inputs, Locator, Source, Topic};
+pub use registry::{Locator, Topic};
+pub use source::{InputType, Inputs, Source};
 pub use vfs::{Environment, GitPath, MaxSize, MemoryFiles, Revision};

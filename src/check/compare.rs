@@ -6,17 +6,17 @@ use super::context::CheckContext;
 use crate::lang::{Engines, Pair};
 use crate::model::rules::{always_incompatible, unknown_strategy};
 use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, Strategy};
-use crate::registry::{CheckRequest, Comparisons, Scope, compare_language};
+use crate::registry::{CheckRequest, Scope, SelectedPairs, compare_language};
 
 /// Compares the proposed version with the existing versions, which are selected by the registry for
 /// a topic and by the strategy otherwise.
-pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> Comparisons {
+pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedPairs {
     let engines = match context.scope() {
         Scope::Topic(topic) => return topic.compare(request),
         Scope::Files(engines) => engines,
     };
     if !context.is_readable(request.proposed) {
-        return Comparisons::default();
+        return SelectedPairs::default();
     }
 
     let mut pairs = Vec::from_iter(rejection_by_strategy(context, request));
@@ -26,7 +26,7 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> Comparison
     {
         pairs.push(compare_files(engines, request, existing));
     }
-    Comparisons {
+    SelectedPairs {
         pairs,
         reused: None,
     }

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use super::subject::Subject;
+use crate::history::{AcceptFiles, History, ResolvedHistory, RootOptions};
 use crate::lang::{AnyViolation, EngineOptions, Mode, Pair, Schemas};
 use crate::model::{
     ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy,
     Version,
 };
 use crate::registry::{CheckRequest, Registry, Scope, select_registry};
-use crate::source::{AcceptFiles, History, Loaded, ResolvedHistory, RootOptions};
+use crate::source::Loaded;
 
 /// A history with its settings, engines and registry.
 pub struct CheckContext<'a> {
@@ -59,8 +60,11 @@ impl<'a> CheckContext<'a> {
             mode,
             exclusions: Arc::clone(&loaded.exclusions),
             is_brief: subject.is_brief,
-            repository: history.repository.clone(),
-            environment: subject.inputs.environment.clone(),
+            trees: history
+                .versions
+                .iter()
+                .map(|loaded| loaded.tree.clone())
+                .collect(),
             max_size: subject.inputs.max_size,
         });
 

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
+use crate::history::Baseline;
 use crate::lang::{InvalidFile, Mode, Pair};
 use crate::model::rules::{file_skipped, name_reused, number_reused, settings_changed};
 use crate::model::{
@@ -13,7 +14,6 @@ use crate::model::{
     LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
-use crate::source::Baseline;
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;

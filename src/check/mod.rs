@@ -2,12 +2,12 @@
 //!
 //! | stage | module | job |
 //! |---|---|---|
+//! | plan | [`source`](crate::source) | decides what to compare |
 //! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | validate | `coverage` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
-//! | look back | `release` | finds the changes that restore the latest release |
 //! | describe | `describe` | applies suppressions, and builds the findings |
 //!
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
@@ -17,12 +17,12 @@ mod allowed_paths;
 mod context;
 mod compare;
 mod merge;
-mod release;
+
 mod describe;
 mod audit;
 mod coverage;
 mod summary;
 mod pipeline;
 
-pub use pipeline::{audit, check, check_branch, report_incomplete_branch};
+pub use pipeline::{audit, check, execute, plan};
 pub use subject::Subject;

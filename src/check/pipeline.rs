@@ -4,27 +4,24 @@
 
 use std::cmp::Reverse;
 use std::mem;
-use std::path::Path;
+use std::slice;
 use std::sync::Arc;
 
 use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
 use super::context::CheckContext;
-use super::describe::{Describer, Suppressor, run_level_finding};
+use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
-use super::release::LatestRelease;
 use super::subject::Subject;
 use super::{coverage, summary};
-use crate::lang::{AnyViolation, Mode, Pair};
+use crate::lang::{Mode, Pair};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics, ErrorKind,
-    FileViolation, Finding, Incomplete, InputLog, Level, Matrix, Profile, RejectedClients, Rule,
-    SubjectResult, Verdict,
+    Finding, InputLog, Level, Matrix, RejectedClients, SubjectResult, Verdict,
 };
-use crate::registry::{CheckRequest, Comparisons, RegistryVerdict};
-use crate::source::{Loaded, load_accept_files};
-use crate::vfs::SnapshotId;
+use crate::registry::{CheckRequest, RegistryVerdict, SelectedPairs};
+use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
 use crate::{parallel, source};
 
 /// Maximum findings per version. More would not be useful, and malicious input could exhaust
@@ -35,18 +32,49 @@ const MAX_FINDINGS: usize = 20_000;
 ///
 /// Never fails. Unreadable inputs are recorded as errors in the report and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    let mut loaded = source::load(&subject.checked_inputs(), subject.load_options());
+    execute(
+        &plan(slice::from_ref(subject), BranchChanges::default()),
+        0,
+        subject,
+    )
+}
+
+/// Decides what the checks of `subjects` compare.
+pub fn plan(subjects: &[Subject], branch: BranchChanges) -> Plan {
+    let plan_one = |subject: &Subject| {
+        SubjectPlan::for_check(subject.checked_inputs(), subject.load_options())
+    };
+    Plan {
+        subjects: subjects.iter().map(plan_one).collect(),
+        branch,
+    }
+}
+
+/// Checks `subject`, which is at `index` in `plan`.
+pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
+    let mut loaded = source::load(plan, index, subject.load_options(), Mode::Check);
+    let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
             .diagnostics
             .note("nothing to check: no schemas found");
     }
 
-    let subjects = run(subject, &mut loaded, Mode::Check, check_latest);
+    let subjects = run(subject, &loaded, &allowed_paths, Mode::Check, check_latest);
+    let mut findings = Vec::new();
+    if let Some(history) = &loaded.unowned {
+        let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
+        let (found, diagnostics) =
+            report_unowned(&context, &mut Describer::new(&context, &allowed_paths));
+        drop(context);
+        findings = found;
+        loaded.diagnostics.extend(diagnostics);
+    }
+
     parallel::drop_later(loaded.histories);
     CheckReport {
         subjects,
-        findings: Vec::new(),
+        findings,
         diagnostics: loaded.diagnostics,
         inputs: InputLog {
             lines: loaded.log,
@@ -61,8 +89,19 @@ pub fn check(subject: &Subject) -> CheckReport {
 /// Each change is reported once, for the version that introduced it. Like [`check`], this never
 /// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
-    let mut loaded = source::load_history(&subject.inputs, subject.load_options());
-    let histories = run(subject, &mut loaded, Mode::Audit, check_every_version);
+    let plan = Plan {
+        subjects: vec![SubjectPlan::for_audit(subject.inputs.clone())],
+        branch: BranchChanges::default(),
+    };
+    let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
+    let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
+    let histories = run(
+        subject,
+        &loaded,
+        &allowed_paths,
+        Mode::Audit,
+        check_every_version,
+    );
     parallel::drop_later(loaded.histories);
     AuditReport {
         histories,
@@ -74,77 +113,46 @@ pub fn audit(subject: &Subject) -> AuditReport {
     }
 }
 
-/// Reports violations that belong to no subject, such as changed settings, using the levels and
-/// suppressions of `subject`. `base` is the branch's base commit.
-pub fn check_branch(
-    subject: &Subject,
-    base: &SnapshotId,
-    violations: Vec<FileViolation>,
-) -> CheckReport {
-    if violations.is_empty() {
-        return CheckReport::default();
-    }
-    let loaded = load_accept_files(&subject.inputs, Rule::named, base);
-    let accept_files = loaded
-        .accept_files
-        .since_commit
-        .get(base)
-        .map_or(&[][..], |list| list);
-    // The subject's own check reports invalid patterns.
-    let allowed_paths = AllowedPaths::new(&subject.allow_entries).unwrap_or_default();
-    let mut suppressor = Suppressor::new(subject, &allowed_paths, &[], Box::new(|_| accept_files));
-
-    let pairs = [Pair {
-        violations: violations.into_iter().map(AnyViolation::from).collect(),
-        ..Pair::default()
-    }];
-    let groups = merge(
-        &subject.level_policy(subject.profile.unwrap_or_default()),
-        &pairs,
-    );
-    CheckReport {
-        findings: groups
-            .iter()
-            .map(|group| run_level_finding(&mut suppressor, group))
-            .collect(),
-        diagnostics: loaded.diagnostics,
-        ..CheckReport::default()
-    }
+fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPaths {
+    AllowedPaths::new(&subject.allow_entries).unwrap_or_else(|error| {
+        diagnostics.push(error);
+        AllowedPaths::default()
+    })
 }
 
-/// Reports that the commit needed by [`check_branch`] is missing from the clone.
-pub fn report_incomplete_branch(subject: &Subject, incomplete: Incomplete) -> CheckReport {
-    let levels = subject.level_policy(Profile::default());
-    let diagnostics = coverage::enforce_denied_rules(
-        Diagnostics::from_iter([incomplete]),
-        &levels,
-        &Path::new(".").into(),
+/// Describes the violations of a history that has nothing to compare.
+fn report_unowned(
+    context: &CheckContext<'_>,
+    describer: &mut Describer<'_>,
+) -> (Vec<Finding>, Diagnostics) {
+    let request = context.request(0);
+    let mut diagnostics = coverage::enforce_denied_rules(
+        context.history.diagnostics.clone(),
+        context.levels(),
+        &context.version(0).origin,
     );
-    CheckReport {
+    let pairs = coverage::validate(context, &request, &mut diagnostics);
+    (
+        findings(context, describer, &request, &pairs, &mut diagnostics),
         diagnostics,
-        ..CheckReport::default()
-    }
+    )
 }
 
 /// Returns one result for each history and root.
 fn run<R>(
     subject: &Subject,
-    loaded: &mut Loaded,
+    loaded: &Loaded,
+    allowed_paths: &AllowedPaths,
     mode: Mode,
     stages: fn(&CheckContext<'_>, &mut Describer<'_>) -> R,
 ) -> Vec<R> {
-    let allowed_paths = AllowedPaths::new(&subject.allow_entries).unwrap_or_else(|error| {
-        loaded.diagnostics.push(error);
-        AllowedPaths::default()
-    });
-
     let mut results = Vec::new();
     for history in &loaded.histories {
         for root in subject.scopes() {
             let context = CheckContext::new(subject, loaded, history, root, mode);
             results.push(stages(
                 &context,
-                &mut Describer::new(&context, &allowed_paths),
+                &mut Describer::new(&context, allowed_paths),
             ));
         }
     }
@@ -159,12 +167,17 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let mut registry = context
         .registry
         .evaluate(context.scope(), &request, &compared);
-    let Comparisons { mut pairs, reused } = compared;
+    let SelectedPairs { mut pairs, reused } = compared;
     pairs.append(&mut registry.rejections);
     pairs.append(&mut registry.warnings);
     pairs.extend(coverage::validate(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
 
+    if let Some(hint) = &context.history.hint
+        && findings.iter().any(Finding::fails)
+    {
+        diagnostics.note(hint);
+    }
     let reused = reused.map(|index| context.version(index));
     if let Some(version) = reused {
         diagnostics.note(format!(
@@ -223,7 +236,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
     let mut all_findings = Vec::new();
     for (proposed, pairs) in audit.rounds.into_iter().enumerate() {
         let request = context.request(proposed);
-        let compared = Comparisons {
+        let compared = SelectedPairs {
             pairs,
             reused: None,
         };
@@ -326,8 +339,8 @@ fn findings(
             diagnostics.note(message);
         }
     }
-    let release = LatestRelease::compare(context, listed);
-    describer.findings(request.proposed, pairs, listed, release.as_ref())
+
+    describer.findings(request.proposed, pairs, listed)
 }
 
 /// Builds the part of a result that checks and audits share, without a summary.

@@ -7,10 +7,10 @@ use std::path::{Component, Path, PathBuf, absolute};
 use anyhow::{Context, bail};
 use tempfile::NamedTempFile;
 
+use super::args::new_workspace;
 use super::runner_commands::{Syntax, neutralize};
 use super::terminal::print;
 use crate::lang::is_schema;
-use crate::vfs::reject_tracked_symlinks;
 
 /// Fails if two outputs are the same file, or an output is an input or goes through a tracked
 /// symlink. Call this before writing any output.
@@ -107,7 +107,7 @@ fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
 
 /// Prevents a pull request from redirecting the write by committing a symlink.
 fn ensure_no_tracked_symlink(path: &Path) -> anyhow::Result<()> {
-    let Err(error) = reject_tracked_symlinks(path) else {
+    let Err(error) = new_workspace().repositories().reject_tracked_symlinks(path) else {
         return Ok(());
     };
     let help = error.help.map(|help| format!(": {help}"));

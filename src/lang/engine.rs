@@ -1,21 +1,20 @@
 //! The interface the pipeline uses to compare versions.
 
 use std::ops::Range;
-use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::job::ComparisonJob;
+use super::job::PairRequest;
 use super::pair::Pair;
 use crate::model::{
-    Diagnostics, Exclusions, InputError, LevelPolicy, SchemaSize, Strategy, Version,
+    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
 };
-use crate::vfs::{Environment, MaxSize};
+use crate::vfs::{FileTree, MaxSize};
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
 /// first. A version with no files in the language is treated as empty.
 pub trait Engine: Sync {
     /// Compares two readable versions.
-    fn compare(&self, job: &ComparisonJob<'_>) -> Pair;
+    fn compare(&self, job: &PairRequest<'_>) -> Pair;
 
     /// Finds problems that prevent parts of the `proposed` version from being compared with the
     /// `existing` versions. Unchanged invalid files are ignored.
@@ -61,9 +60,8 @@ pub struct EngineOptions {
     pub exclusions: Arc<Exclusions>,
     /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,
-    /// The repository to search for previously used numbers and names, if the baseline is in git.
-    pub repository: Option<PathBuf>,
-    pub environment: Environment,
+    /// The tree that each version was read from, if any.
+    pub trees: Vec<Option<FileTree>>,
     pub max_size: MaxSize,
 }
 
@@ -84,5 +82,9 @@ impl EngineOptions {
             Mode::Check => None,
             Mode::Audit => Some(Arc::clone(&self.versions[index])),
         }
+    }
+
+    pub fn trees_of(&self, indices: OldNew<usize>) -> OldNew<Option<&FileTree>> {
+        indices.map(|index| self.trees[index].as_ref())
     }
 }

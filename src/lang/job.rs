@@ -5,7 +5,7 @@ use super::pair::Pair;
 use crate::model::{Component, Direction, Level, LevelPolicy, Levels, OldNew, Rule, Strategy};
 
 /// The parameters of a single comparison.
-pub struct ComparisonJob<'a> {
+pub struct PairRequest<'a> {
     pub levels: &'a LevelPolicy,
     /// Whether to apply all rules, not just the readability rules.
     pub is_about_edits: bool,
@@ -16,7 +16,7 @@ pub struct ComparisonJob<'a> {
     pub strategy: Strategy,
 }
 
-impl ComparisonJob<'_> {
+impl PairRequest<'_> {
     /// Returns the directions required by the strategy.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.directions()

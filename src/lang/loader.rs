@@ -1,23 +1,17 @@
 //! Options and caches for loading schema files.
 
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 use std::sync::Arc;
 
-use super::{Language, LanguageCaches, LoadSelection, is_schema};
-use crate::model::{Exclusions, Result, Version, is_test_or_third_party, with_slashes};
-use crate::vfs::{
-    Cache, FileFilter, FileIndex, FileTree, FileTreeId, LocatedPath, MaxSize, Repositories,
-    Repository, Snapshot, absolute_path, cached, path_below, repository_top, walk_files,
-};
+use super::{Language, LanguageCaches, LoadSelection};
+use crate::model::{Exclusions, Result, Version, is_test_or_third_party};
+use crate::vfs::{DirectoryFile, FileTree, MaxSize, Workspace, absolute_path, path_below};
 
-/// Reads schema files on one thread.
+/// Reads schema files.
 pub struct Loader {
     pub options: FileOptions,
-    pub repositories: Rc<Repositories>,
+    pub workspace: Workspace,
     pub(super) caches: LanguageCaches,
-    /// The schema files in git, by tree and repository.
-    file_indexes: Cache<(FileTreeId, PathBuf), Rc<FileIndex>>,
 }
 
 /// Options that apply to all languages.
@@ -82,74 +76,18 @@ impl DirectoryListing {
     }
 }
 
-/// A file in a directory tree.
-pub struct DirectoryFile {
-    /// The path relative to the directory, with `/` as the separator.
-    pub name: String,
-    /// The path relative to the repository, with symlinks resolved. `None` unless git listed it.
-    pub path_in_git: Option<String>,
-}
-
 impl Loader {
-    pub fn new(options: FileOptions, repositories: Rc<Repositories>) -> Self {
+    pub fn new(options: FileOptions, workspace: Workspace) -> Self {
         Self {
             options,
-            repositories,
+            workspace,
             caches: LanguageCaches::default(),
-            file_indexes: Cache::default(),
         }
     }
 
-    /// Returns the schema files in `snapshot`, or in the working tree if it is `None`.
-    pub fn file_index(
-        &self,
-        repository: &Rc<Repository>,
-        snapshot: Option<&Snapshot>,
-    ) -> Result<Rc<FileIndex>> {
-        let key = (
-            FileTree::of_snapshot(snapshot).id(),
-            repository.directory().to_owned(),
-        );
-        cached(&self.file_indexes, &key, || match snapshot {
-            Some(snapshot) => snapshot.index_files(is_schema).map(Rc::new),
-            None => repository.index_files(is_schema).map(Rc::new),
-        })
-    }
-
-    /// Finds the repository containing `path`, if any. Directory symlinks are resolved, because git
-    /// only knows files by their real paths.
-    pub fn locate(&self, tree: &FileTree, path: &Path) -> Result<Option<LocatedPath>> {
-        let real = if tree.is_dir(path)? {
-            tree.real_path(path)?
-        } else {
-            None
-        };
-        let path = real.unwrap_or_else(|| path.to_owned());
-
-        match tree {
-            FileTree::Git(snapshot) => Ok(Some(LocatedPath {
-                repository: Rc::clone(&snapshot.repository),
-                path,
-            })),
-            FileTree::Disk
-                if repository_top(&path).is_some()
-                    || self.repositories.has_explicit_work_tree() =>
-            {
-                self.repositories.try_locate(&path)
-            }
-            FileTree::Disk | FileTree::Memory(_) => Ok(None),
-        }
-    }
-
-    /// Lists the schema files known to git under a directory, sorted by name. If there are none, as
-    /// in an ignored directory, lists all files matching `fallback`.
-    pub fn list(
-        &self,
-        tree: &FileTree,
-        directory: &Path,
-        fallback: FileFilter,
-    ) -> Result<DirectoryListing> {
-        let files = self.list_files(tree, directory, fallback)?;
+    /// Lists the schema files under a directory, sorted by name.
+    pub fn list(&self, tree: &FileTree, directory: &Path) -> Result<DirectoryListing> {
+        let files = tree.files_below(directory)?;
         let has_only_tests = !files.is_empty()
             && !files
                 .iter()
@@ -181,41 +119,9 @@ impl Loader {
         }
 
         // Read errors are reported later, if the file is compared.
-        let text = tree
-            .reject_escaping_symlinks(&path)
-            .and_then(|()| tree.read(&path, self.options.max_size))
-            .unwrap_or_default();
+        let text = tree.read(&path, self.options.max_size).unwrap_or_default();
         let namespace = language.scan_namespace(&path, &text);
         !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
-    }
-
-    fn list_files(
-        &self,
-        tree: &FileTree,
-        directory: &Path,
-        fallback: FileFilter,
-    ) -> Result<Vec<DirectoryFile>> {
-        if let Some(LocatedPath { repository, path }) = self.locate(tree, directory)? {
-            let index = self.file_index(&repository, tree.snapshot())?;
-            let known = index.below(&with_slashes(&path));
-
-            // The repository root is never ignored.
-            if known.is_some() || path.as_os_str().is_empty() {
-                let files = known.into_iter().flatten().map(|file| DirectoryFile {
-                    name: file.name.to_owned(),
-                    path_in_git: Some(file.path.to_owned()),
-                });
-                return Ok(files.collect());
-            }
-        }
-
-        let names = walk_files(tree, directory, fallback)?.into_iter();
-        Ok(names
-            .map(|name| DirectoryFile {
-                name,
-                path_in_git: None,
-            })
-            .collect())
     }
 }
 
@@ -223,8 +129,12 @@ impl Loader {
 ///
 /// This is the first of the following that contains `directory`: the repository root, the outermost
 /// `-I` directory, the directory of the settings file, or `directory` itself.
-pub(super) fn highest_importable_directory(directory: &Path, options: &FileOptions) -> PathBuf {
-    if let Some(top) = repository_top(directory) {
+pub(super) fn highest_importable_directory(
+    tree: &FileTree,
+    directory: &Path,
+    options: &FileOptions,
+) -> PathBuf {
+    if let Some(top) = tree.root_around(directory) {
         return top;
     }
     let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());

@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
-pub use job::ComparisonJob;
+pub use job::PairRequest;
 pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
 pub use pair::{Pair, Rollout};
@@ -135,6 +135,9 @@ impl Language {
 pub fn is_schema(path: &Path) -> bool {
     Language::of(path).is_some()
 }
+
+/// The extensions of all languages.
+pub const SCHEMA_SUFFIXES: &[&str] = &[".proto", ".avsc", ".avdl", ".avpr"];
 
 /// Whether a file can be imported even if git does not track it.
 fn is_importable(path: &Path) -> bool {

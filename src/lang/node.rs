@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::Language;
 use crate::model::{
-    ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Signature,
-    SourceFile, UsedBy, Violation,
+    ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Origin,
+    Signature, SourceFile, UsedBy, Violation,
 };
 
 /// A violation in any language.
@@ -34,6 +34,11 @@ pub trait Node: Any + Send + Sync {
 
     /// Returns the position in the existing version.
     fn old_location(&self) -> Option<Location>;
+
+    /// Returns the file of the declaration, or of its parent, in the existing version.
+    fn old_file(&self) -> Option<Origin> {
+        Some(self.old_location()?.file)
+    }
 
     /// Returns the position in the proposed version.
     fn new_location(&self) -> Option<Location>;

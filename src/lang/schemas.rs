@@ -1,11 +1,9 @@
 //! The schemas of one version, in all languages.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 
 use super::{Language, SchemaSet};
 use crate::model::{DeclaredNames, InputError, OldNew, Origin, Result};
-use crate::vfs::FileTreeId;
 
 /// Information about a [`SchemaSet`] that the pipeline needs before comparing it.
 pub trait SetContents {
@@ -49,8 +47,6 @@ pub struct Schemas {
 /// A directory that was loaded as one version.
 #[derive(Clone, Debug)]
 pub struct SchemaDirectory {
-    pub tree: FileTreeId,
-    pub path: PathBuf,
     /// Whether the directory has schemas, but only in test or vendor directories. Derived from the
     /// listing, so it does not depend on which files were parsed.
     pub has_only_tests: bool,

@@ -1,11 +1,13 @@
 //! Patterns for `--exclude` and for the paths in `[[allow]]`.
 
+use std::path::Path;
 use std::sync::LazyLock;
 
 use globset::{Glob, GlobBuilder, GlobSet};
 use regex_lite::Regex;
 
 use super::error::InvalidValue;
+use super::origin::with_slashes;
 use crate::wording;
 
 /// The `--exclude` pattern that matches alpha, beta and test packages.
@@ -98,6 +100,12 @@ impl Exclusions {
 
     pub fn has_path(&self, path: &str) -> bool {
         self.paths.matches(path)
+    }
+
+    /// Whether a pattern matches `file`, either as it is or relative to the `checked` directory.
+    pub fn has_file(&self, file: &Path, checked: &Path) -> bool {
+        let mut paths = std::iter::once(file).chain(file.strip_prefix(checked));
+        self.has_paths() && paths.any(|path| self.has_path(&with_slashes(path)))
     }
 
     pub fn has_namespace(&self, namespace: &str) -> bool {

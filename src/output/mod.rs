@@ -23,6 +23,7 @@ pub mod inspect;
 use ci::{github, gitlab, junit, sarif};
 #[cfg(feature = "html")]
 pub use html::MAX_HTML_VERSIONS;
+pub use parts::document::escape_controls;
 use parts::printer::Printer;
 pub use parts::printer::{Style, Verbosity, escape};
 pub use parts::view::{AuditLayout, ReportView};

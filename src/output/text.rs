@@ -136,7 +136,8 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
         let has_fix = subjects().any(has_error_with_fix);
         let fix_option = if has_fix { " --fix" } else { "" };
         hints.push(format!(
-            "if a change is intended, run `protoward accept{fix_option} --reason TEXT` \
+            "if a change is intended, or repairs an earlier break, \
+             run `protoward accept{fix_option} --reason TEXT` \
              with the same arguments"
         ));
     }

@@ -4,18 +4,20 @@
 //! [`Scope`]). It also gives its own verdict, which settings cannot override (see [`Registry`]).
 //! The clients for live registries are in `source`, because they load versions.
 
+mod locator;
 mod request;
 mod verdict;
 pub mod pulsar;
 pub mod confluent;
 
 use confluent::{Confluent, LiveResponse};
+pub use locator::{Locator, Topic, is_name};
 pub use pulsar::TopicHistory;
 use pulsar::{Pulsar, native_checker};
-pub use request::{CheckRequest, Comparisons};
+pub use request::{CheckRequest, SelectedPairs};
 pub use verdict::{Evaluation, RegistryVerdict};
 
-use crate::lang::{ComparisonJob, EngineOptions, Engines, Language, Pair};
+use crate::lang::{EngineOptions, Engines, Language, Pair, PairRequest};
 use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients, Strategy};
 
 /// A registry's compatibility rules. The default methods describe a check without a registry.
@@ -25,7 +27,7 @@ pub trait Registry: Sync {
         &self,
         _scope: &Scope,
         _request: &CheckRequest,
-        _compared: &Comparisons,
+        _compared: &SelectedPairs,
     ) -> Evaluation {
         Evaluation::from(RegistryVerdict::Unknown)
     }
@@ -108,7 +110,7 @@ impl Scope {
 pub fn compare_language(
     engines: &Engines,
     language: Language,
-    job: &ComparisonJob<'_>,
+    job: &PairRequest<'_>,
     checker: Checker,
 ) -> Pair {
     let is_pulsar = job.levels.profile == Profile::Pulsar;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::lang::{ComparisonJob, Pair};
+use crate::lang::{Pair, PairRequest};
 use crate::model::{Broker, Checker, LevelPolicy, OldNew, Operation, Strategy};
 
 /// A proposed version and the history to check it against.
@@ -46,8 +46,8 @@ impl CheckRequest {
     }
 
     /// Returns the job that compares the proposed version with an existing one.
-    pub fn job<'a>(&self, levels: &'a LevelPolicy, existing: usize) -> ComparisonJob<'a> {
-        ComparisonJob {
+    pub fn job<'a>(&self, levels: &'a LevelPolicy, existing: usize) -> PairRequest<'a> {
+        PairRequest {
             levels,
             is_about_edits: self.is_about_edits,
             indices: OldNew {
@@ -93,7 +93,7 @@ pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) 
 
 /// The comparison results for a request.
 #[derive(Default)]
-pub struct Comparisons {
+pub struct SelectedPairs {
     pub pairs: Vec<Pair>,
     /// The index of the existing version that the topic reuses, if any.
     pub reused: Option<usize>,

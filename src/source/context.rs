@@ -1,16 +1,15 @@
-//! State shared by all loading steps. It is not synchronized, so each thread needs its own context.
+//! State shared by the steps that plan or load one subject.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
-use super::request::Inputs;
+use super::arguments::{Inputs, Source};
 use crate::lang::{FileOptions, Loader};
-use crate::model::{Exclusions, Result};
-use crate::vfs::Repositories;
+use crate::model::{ErrorKind, Exclusions, InputError, Result};
+use crate::vfs::{GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
 pub struct LoadContext<'a> {
     pub inputs: &'a Inputs,
-    pub repositories: Rc<Repositories>,
+
     pub loader: Loader,
 }
 
@@ -25,7 +24,6 @@ impl<'a> LoadContext<'a> {
 
     /// Creates a context from precompiled exclusions.
     pub fn with_exclusions(inputs: &'a Inputs, exclusions: Arc<Exclusions>) -> Self {
-        let repositories = Rc::new(Repositories::new(&inputs.environment));
         let options = FileOptions {
             import_paths: inputs.proto_paths.clone(),
             base: inputs.base.clone(),
@@ -34,12 +32,53 @@ impl<'a> LoadContext<'a> {
         };
         Self {
             inputs,
-            loader: Loader::new(options, Rc::clone(&repositories)),
-            repositories,
+            loader: Loader::new(options, inputs.workspace()),
         }
     }
 
     pub fn exclusions(&self) -> &Arc<Exclusions> {
         &self.loader.options.exclusions
+    }
+
+    pub fn workspace(&self) -> &Workspace {
+        &self.loader.workspace
+    }
+
+    /// Resolves a source to a file tree and path. Returns `None` for stdin and registries.
+    pub fn locate(&self, source: &Source) -> Result<Option<TreePath>> {
+        Ok(match source {
+            Source::Path(path) | Source::Tree(path) => Some(self.workspace().disk().at(path)),
+            Source::Memory { files, path } => Some(self.workspace().memory(files).at(path)),
+            Source::Git { .. } => Some(self.track(source)?.place()),
+            Source::Stdin | Source::Registry(_) => None,
+        })
+    }
+
+    /// Locates a source in git. Fails unless it has a path, and names exactly one version.
+    pub fn track(&self, source: &Source) -> Result<TrackedPath> {
+        if let Some(path) = source.path() {
+            return self.workspace().track(&GitPath::OnDisk(path.to_owned()));
+        }
+        let Source::Git {
+            revision,
+            path: Some(path),
+            ..
+        } = source
+        else {
+            let message = "has no path in git: add one to the revision, as in `git:REF:PATH`";
+            return Err(InputError::new(ErrorKind::Usage, &source.origin(), message));
+        };
+
+        let tracked = self.workspace().track(path)?;
+        let snapshots =
+            NamedCommits::find(&tracked.repository, revision, &tracked.path, None)?.snapshots;
+        if let [only] = &snapshots[..] {
+            return Ok(tracked.in_snapshot(only));
+        }
+        let message = format!(
+            "matches {} versions, but only one can be checked",
+            snapshots.len()
+        );
+        Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
     }
 }

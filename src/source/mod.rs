@@ -1,48 +1,33 @@
-//! Resolves arguments to an ordered list of versions from files, git or a live registry.
+//! Turns arguments into ordered versions from files, git or a live registry.
 //!
-//! A [`Source`] names a schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. The
-//! entry point is [`load()`], which fills in defaults and builds a [`History`] for each proposed
-//! schema. Each module depends only on the modules listed above it:
+//! A [`Source`] names a schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. A
+//! [`Plan`] decides what to compare, and [`load()`] then reads it. Start at `plan/planner.rs`.
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `http` | HTTP client for live registries |
-//! | `request` | the inputs as specified by the user |
-//! | `tracked` | follows a path through git history |
-//! | `history` | loaded versions |
-//! | `registry` | live and saved registry responses |
-//! | `read` | reads a file or directory in any format |
-//! | `plan` | selects the proposed sources, the baseline and the files to parse |
-//! | `load` | runs the steps above |
-//! | `roots` | selects each version's root type when comparing a single type |
-//! | `branch` | settings files and branch-wide changes |
+//! | `arguments` | the inputs as specified by the user |
+//! | `formats` | detects and parses the format of a file |
+//! | `layout` | recognizes directories of numbered versions |
+//! | `project` | settings files, and the branch or commit being checked |
+//! | `plan` | chooses the versions, and accounts for every changed file |
+//! | `load` | reads the versions of a plan |
 
-#[cfg(feature = "registries")]
-mod http;
-mod request;
+mod arguments;
 mod context;
-mod tracked;
-mod history;
-mod registry;
-mod read;
+mod formats;
+mod layout;
+mod project;
 mod plan;
 mod load;
-mod roots;
-mod branch;
 
-pub use branch::{
+pub use arguments::{
+    Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
+};
+pub use formats::accept_file::text as accept_file_text;
+pub use layout::are_versions_of_one_schema;
+pub use load::{Loaded, load, load_all};
+pub use plan::{BranchChanges, Plan, SubjectPlan};
+pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
     proto_files_in,
 };
-pub use history::{AcceptFiles, Baseline, History, Input};
-#[cfg(feature = "registries")]
-pub use http::Registries;
-pub use load::{Loaded, load, load_accept_files, load_all, load_history};
-pub use read::accept_file::text as accept_file_text;
-pub use read::are_versions_of_one_schema;
-#[cfg(feature = "registries")]
-pub use registry::expand;
-pub use request::{
-    Extent, InputType, Inputs, LoadOptions, Locator, NameResolver, Source, Topic, is_input_name,
-};
-pub use roots::{ResolvedHistory, RootOptions};

@@ -28,12 +28,19 @@ pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
     let Ok(text) = String::from_utf8(disk::read(&path, MaxSize::default())?) else {
         return Ok(true);
     };
-    Ok(["ident", ENCODING, "\0"].iter().any(|word| text.contains(word)))
+    Ok(["ident", ENCODING, "\0"]
+        .iter()
+        .any(|word| text.contains(word)))
 }
 
 /// Returns the contents of a file as they would be committed, given those on disk. Fails if git has
 /// re-encoded them.
-pub(super) fn undo_rewrites(repositories: &Repositories, path: &Path, on_disk: Vec<u8>, max_size: MaxSize) -> Result<Vec<u8>> {
+pub(super) fn undo_rewrites(
+    repositories: &Repositories,
+    path: &Path,
+    on_disk: Vec<u8>,
+    max_size: MaxSize,
+) -> Result<Vec<u8>> {
     let Some(located) = repositories.try_locate(path)? else {
         return Ok(on_disk);
     };
@@ -41,7 +48,9 @@ pub(super) fn undo_rewrites(repositories: &Repositories, path: &Path, on_disk: V
     let staged = match index.read(&located.path, max_size) {
         Ok(staged) => staged,
         // The file is untracked or has conflicts.
-        Err(error) if matches!(error.kind, ErrorKind::NotFound | ErrorKind::Unreadable) => return Ok(on_disk),
+        Err(error) if matches!(error.kind, ErrorKind::NotFound | ErrorKind::Unreadable) => {
+            return Ok(on_disk);
+        }
         Err(error) => return Err(error),
     };
 
@@ -49,10 +58,19 @@ pub(super) fn undo_rewrites(repositories: &Repositories, path: &Path, on_disk: V
         let has_lost_text = memmem::find(&staged, b"$Id:").is_some();
         return Ok(if has_lost_text { staged } else { on_disk });
     }
-    match located.repository.staged_attribute(&located.path, ENCODING)? {
+    match located
+        .repository
+        .staged_attribute(&located.path, ENCODING)?
+    {
         Some(encoding) if !encoding.eq_ignore_ascii_case("UTF-8") => {
-            let message = format!("`.gitattributes` converts this file to {encoding}, which can hide changes");
-            let error = InputError::new(ErrorKind::Unreadable, &path.into(), message);
+            let message = format!(
+                "`.gitattributes` converts this file to {encoding}, which can hide changes"
+            );
+            let error = InputError::new(
+                ErrorKind::Unreadable,
+                &located.repository.origin_on_disk(&located.path),
+                message,
+            );
             Err(error.help("check the original text with `protoward check --staged`"))
         }
         _ => Ok(on_disk),

@@ -1,16 +1,17 @@
 //! Memoization for results shared between schemas or imports.
 
-use std::cell::RefCell;
 use std::hash::Hash;
+use std::sync::Mutex;
 
 use foldhash::HashMap;
 
 use crate::model::Result;
+use crate::parallel::lock;
 
-pub type Cache<K, V> = RefCell<HashMap<K, V>>;
+pub type Cache<K, V> = Mutex<HashMap<K, V>>;
 
 /// Returns the cached value for `key`, calling `make` on a miss. `make` can re-enter the cache.
-/// Errors are not cached.
+/// If two threads miss at once, both get the first value. Errors are not cached.
 pub fn cached<K, V: Clone>(
     cache: &Cache<K::Owned, V>,
     key: &K,
@@ -19,10 +20,9 @@ pub fn cached<K, V: Clone>(
 where
     K: ?Sized + Eq + Hash + ToOwned<Owned: Eq + Hash>,
 {
-    if let Some(known) = cache.borrow().get(key) {
+    if let Some(known) = lock(cache).get(key) {
         return Ok(known.clone());
     }
     let value = make()?;
-    cache.borrow_mut().insert(key.to_owned(), value.clone());
-    Ok(value)
+    Ok(lock(cache).entry(key.to_owned()).or_insert(value).clone())
 }

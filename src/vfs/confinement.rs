@@ -8,94 +8,144 @@ use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 use super::disk;
-use super::environment::Environment;
+
 use super::git::Repositories;
 use super::paths::{
     FileFilter, MAX_SYMLINKS, is_in_git_directory, relative_to_here, repository_top,
 };
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// Fails if `path` traverses a tracked symlink that points outside its repository or into `.git`.
-/// The path need not exist.
-///
-/// Git only runs if a symlink actually escapes.
-pub fn reject_escaping_symlinks(path: &Path) -> Result<()> {
-    for symlink in ResolvedPath::new(path)?.symlinks {
-        let Some(top) = symlink.parent().and_then(repository_top) else {
-            continue;
+impl Repositories {
+    /// Fails if `path` traverses a tracked symlink that points outside its repository or into `.git`.
+    /// The path need not exist.
+    ///
+    /// Git only runs if a symlink actually escapes.
+    pub(super) fn reject_escaping_symlinks(&self, path: &Path) -> Result<()> {
+        for symlink in ResolvedPath::new(path)?.symlinks {
+            let Some(top) = symlink.parent().and_then(repository_top) else {
+                continue;
+            };
+            let target = ResolvedPath::new(&symlink)?.real;
+            let stays_inside = target
+                .strip_prefix(&top)
+                .is_ok_and(|inside| !is_in_git_directory(inside));
+
+            // Assume the symlink is tracked if git won't read the repository, as when a different user
+            // owns it.
+            if !stays_inside && self.is_tracked(&symlink)? != Some(false) {
+                return Err(escaping_symlink(&Origin::from(&*relative_to_here(
+                    &symlink,
+                ))));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if `path` traverses any tracked symlink, even within the repository. Writing through it
+    /// would let a pull request choose which file to overwrite.
+    pub fn reject_tracked_symlinks(&self, path: &Path) -> Result<()> {
+        self.reject_escaping_symlinks(path)?;
+        for symlink in ResolvedPath::new(path)?.symlinks {
+            if self.may_be_tracked(&symlink)? {
+                let symlink = Origin::from(&*relative_to_here(&symlink));
+                let message = format!("`{symlink}` is a tracked symlink");
+                let error = InputError::new(ErrorKind::Usage, &symlink, message);
+                return Err(error.help("choose a different path"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Resolves `directory` up to its first tracked symlink, whose target a pull request can choose.
+    /// Returns the directory that contains that symlink, or the canonical path if there is none.
+    pub fn trusted_directory(&self, directory: &Path) -> Result<PathBuf> {
+        let ResolvedPath { real, symlinks } = ResolvedPath::new(directory)?;
+        for mut symlink in symlinks {
+            if self.may_be_tracked(&symlink)? {
+                symlink.pop();
+                return Ok(symlink);
+            }
+        }
+        Ok(disk::real(directory)?.unwrap_or(real))
+    }
+
+    /// Fails if a file is untracked and has no input extension. A pull request must not be able to make
+    /// us read arbitrary files, because findings would reveal names and values from them.
+    pub fn reject_secret(&self, path: &Path, is_input: FileFilter) -> Result<()> {
+        let Some(real) = disk::real(path)? else {
+            return Ok(());
         };
-        let target = ResolvedPath::new(&symlink)?.real;
-        let stays_inside = target
-            .strip_prefix(&top)
-            .is_ok_and(|inside| !is_in_git_directory(inside));
-
-        // Assume the symlink is tracked if git won't read the repository, as when a different user
-        // owns it.
-        if !stays_inside && is_tracked(&symlink)? != Some(false) {
-            return Err(escaping_symlink(&Origin::from(&*relative_to_here(
-                &symlink,
-            ))));
+        if is_input(&real) || !self.is_untracked_file(&real)? {
+            return Ok(());
         }
-    }
-    Ok(())
-}
 
-/// Fails if `path` traverses any tracked symlink, even within the repository. Writing through it
-/// would let a pull request choose which file to overwrite.
-pub fn reject_tracked_symlinks(path: &Path) -> Result<()> {
-    reject_escaping_symlinks(path)?;
-    for symlink in ResolvedPath::new(path)?.symlinks {
-        if may_be_tracked(&symlink)? {
-            let symlink = Origin::from(&*relative_to_here(&symlink));
-            let message = format!("`{symlink}` is a tracked symlink");
-            let error = InputError::new(ErrorKind::Usage, &symlink, message);
-            return Err(error.help("choose a different path"));
+        let origin = Origin::from(path);
+        let message = format!("`{origin}` is untracked and has no schema file extension");
+        let help = "add it to git, or give it a schema file extension";
+        Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
+    }
+
+    /// Fails if a tracked symlink points to an untracked file that is not named like a schema, such as
+    /// `.env` or `key.json`.
+    ///
+    /// Git only runs if `path` traverses a symlink inside a repository.
+    pub(super) fn reject_symlinks_to_secrets(&self, path: &Path) -> Result<()> {
+        let ResolvedPath { real, symlinks } = ResolvedPath::new(path)?;
+        if self.file_types.is_schema(&real) {
+            return Ok(());
         }
-    }
-    Ok(())
-}
-
-/// Resolves `directory` up to its first tracked symlink, whose target a pull request can choose.
-/// Returns the directory that contains that symlink, or the canonical path if there is none.
-pub fn trusted_directory(directory: &Path) -> Result<PathBuf> {
-    let ResolvedPath { real, symlinks } = ResolvedPath::new(directory)?;
-    for mut symlink in symlinks {
-        if may_be_tracked(&symlink)? {
-            symlink.pop();
-            return Ok(symlink);
+        for symlink in symlinks {
+            if self.may_be_tracked(&symlink)? && self.is_untracked_file(&real)? {
+                let symlink = Origin::from(&*relative_to_here(&symlink));
+                let message = format!(
+                    "tracked symlink `{}` points to an untracked file",
+                    symlink.path()
+                );
+                let help = "replace the symlink with a file, or add its target to git";
+                return Err(InputError::new(ErrorKind::Unreadable, &symlink, message).help(help));
+            }
         }
-    }
-    Ok(disk::real(directory)?.unwrap_or(real))
-}
-
-/// Fails if a file is untracked and has no input extension. A pull request must not be able to make
-/// us read arbitrary files, because findings would reveal names and values from them.
-pub fn reject_secret(path: &Path, is_input: FileFilter) -> Result<()> {
-    let Some(real) = disk::real(path)? else {
-        return Ok(());
-    };
-    if is_input(&real) || !is_untracked_file(&real)? {
-        return Ok(());
+        Ok(())
     }
 
-    let origin = Origin::from(path);
-    let message = format!("`{origin}` is untracked and has no schema file extension");
-    let help = "add it to git, or give it a schema file extension";
-    Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
-}
+    /// Whether errors must avoid quoting a file because it is untracked and has no schema extension.
+    /// Symlinks are resolved first.
+    pub fn is_confidential(&self, path: &Path, is_schema: FileFilter) -> Result<bool> {
+        let Some(real) = disk::real(path)? else {
+            return Ok(false);
+        };
 
-/// Like [`reject_secret`], but allows any file outside a repository, where nothing can be tracked.
-pub fn reject_secret_import(path: &Path, is_input: FileFilter) -> Result<()> {
-    match repository_top(path) {
-        Some(_) => reject_secret(path, is_input),
-        None => Ok(()),
+        Ok(!is_schema(&real) && self.is_untracked_file(&real)?)
     }
-}
 
-/// Whether a symlink is tracked, or is in a repository that git won't read.
-fn may_be_tracked(symlink: &Path) -> Result<bool> {
-    let is_in_repository = symlink.parent().and_then(repository_top).is_some();
-    Ok(is_in_repository && is_tracked(symlink)? != Some(false))
+    /// Whether a symlink is tracked, or is in a repository that git won't read.
+    fn may_be_tracked(&self, symlink: &Path) -> Result<bool> {
+        let is_in_repository = symlink.parent().and_then(repository_top).is_some();
+        Ok(is_in_repository && self.is_tracked(symlink)? != Some(false))
+    }
+
+    /// Whether the canonical path `real` is an untracked regular file. Pipes are exempt because they
+    /// come from the user's shell.
+    fn is_untracked_file(&self, real: &Path) -> Result<bool> {
+        Ok(real.is_file() && self.is_tracked(real)? != Some(true))
+    }
+
+    /// Whether git tracks `path`, whose parent must be canonical. Returns `None` if git finds no usable
+    /// repository.
+    fn is_tracked(&self, path: &Path) -> Result<Option<bool>> {
+        let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
+            return Ok(None);
+        };
+        if is_in_git_directory(directory) {
+            return Ok(Some(false));
+        }
+
+        let Some(located) = self.try_locate(directory)? else {
+            return Ok(None);
+        };
+        let is_tracked = located.repository.is_tracked(&located.path.join(name))?;
+        Ok(Some(is_tracked))
+    }
 }
 
 fn escaping_symlink(symlink: &Origin) -> InputError {
@@ -107,64 +157,11 @@ fn escaping_symlink(symlink: &Origin) -> InputError {
     InputError::new(ErrorKind::Unreadable, symlink, message).help(help)
 }
 
-/// Fails if a tracked symlink points to an untracked file, such as `.env`.
-///
-/// Git only runs if `path` traverses a symlink inside a repository.
-pub fn reject_symlinks_to_secrets(path: &Path) -> Result<()> {
-    let ResolvedPath { real, symlinks } = ResolvedPath::new(path)?;
-    for symlink in symlinks {
-        if may_be_tracked(&symlink)? && is_untracked_file(&real)? {
-            let symlink = Origin::from(&*relative_to_here(&symlink));
-            let message = format!(
-                "tracked symlink `{}` points to an untracked file",
-                symlink.path()
-            );
-            let help = "replace the symlink with a file, or add its target to git";
-            return Err(InputError::new(ErrorKind::Unreadable, &symlink, message).help(help));
-        }
-    }
-    Ok(())
-}
-
-/// Whether errors must avoid quoting a file because it is untracked and has no schema extension.
-/// Symlinks are resolved first.
-pub fn is_confidential(path: &Path, is_schema: FileFilter) -> Result<bool> {
-    let Some(real) = disk::real(path)? else {
-        return Ok(false);
-    };
-
-    Ok(!is_schema(&real) && is_untracked_file(&real)?)
-}
-
-/// Whether the canonical path `real` is an untracked regular file. Pipes are exempt because they
-/// come from the user's shell.
-fn is_untracked_file(real: &Path) -> Result<bool> {
-    Ok(real.is_file() && is_tracked(real)? != Some(true))
-}
-
-/// Returns a generic error to replace the errors of a [confidential](is_confidential) file.
+/// Returns a generic error to replace the errors of a [confidential](Repositories::is_confidential) file.
 pub fn conceal(file: &Origin) -> InputError {
     let help = "to see the errors, give it a schema file extension or add it to git";
     let message = format!("`{}` is not a valid schema", file.path());
     InputError::new(ErrorKind::InvalidSchema, file, message).help(help)
-}
-
-/// Whether git tracks `path`, whose parent must be canonical. Returns `None` if git finds no usable
-/// repository.
-fn is_tracked(path: &Path) -> Result<Option<bool>> {
-    let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
-        return Ok(None);
-    };
-    if is_in_git_directory(directory) {
-        return Ok(Some(false));
-    }
-
-    let repositories = Repositories::new(&Environment::default());
-    let Some(located) = repositories.try_locate(directory)? else {
-        return Ok(None);
-    };
-    let is_tracked = located.repository.is_tracked(&located.path.join(name))?;
-    Ok(Some(is_tracked))
 }
 
 /// A resolved path, which need not exist.

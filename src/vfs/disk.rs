@@ -107,6 +107,12 @@ pub fn real(path: &Path) -> Result<Option<PathBuf>> {
     found(dunce::canonicalize(path), path)
 }
 
+/// Returns the error for a path that leads nowhere, with the reason that the system gives.
+pub fn missing(path: &Path) -> InputError {
+    let why = fs::metadata(path).err();
+    failure(&why.unwrap_or(io::ErrorKind::NotFound.into()), path)
+}
+
 /// Maps errors for nonexistent paths to `None` and propagates the rest.
 fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
     use io::ErrorKind::{InvalidFilename, NotADirectory, NotFound, PermissionDenied};

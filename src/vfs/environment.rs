@@ -6,8 +6,6 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::commands::Commands;
-
 /// Variables that only CI systems set. Not all of them set `CI`, and some builds turn it off.
 const CI: [&str; 10] = [
     "CI",
@@ -22,22 +20,17 @@ const CI: [&str; 10] = [
     "CODEBUILD_BUILD_ID",
 ];
 
-/// The environment of a single run. The default value has no variables and no shared git cache.
+/// The environment of a single run. The default value has no variables.
 #[derive(Clone, Default)]
 pub struct Environment {
     variables: Arc<HashMap<OsString, OsString>>,
-    commands: Option<Arc<Commands>>,
 }
 
 impl Environment {
     /// Creates an environment with the given variables.
-    ///
-    /// It shares a cache of git output with its clones, so each command runs once and all subjects
-    /// see the same commits. Create a new environment after a repository changes.
     pub fn new(variables: impl IntoIterator<Item = (OsString, OsString)>) -> Self {
         Self {
             variables: Arc::new(variables.into_iter().collect()),
-            commands: Some(Arc::default()),
         }
     }
 
@@ -69,7 +62,7 @@ impl Environment {
     /// Whether the program is running in a `git commit` or `git merge` hook. Always false in CI,
     /// where a stray variable must not disable the check.
     pub fn is_commit_hook(&self) -> bool {
-        self.get("GIT_INDEX_FILE").is_some() && !self.is_ci()
+        self.get("GIT_INDEX_FILE").is_some() && !self.is_ci() && self.end_of_range().is_none()
     }
 
     /// Returns the ids in the `GITHEAD_<id>` variables, which `git merge` sets for its hooks.
@@ -79,8 +72,9 @@ impl Environment {
             .filter_map(|name| name.to_str()?.strip_prefix("GITHEAD_"))
     }
 
-    pub(crate) fn commands(&self) -> Arc<Commands> {
-        self.commands.clone().unwrap_or_default()
+    /// Returns the end of the range of commits that pre-commit passes, if any.
+    pub(crate) fn end_of_range(&self) -> Option<&str> {
+        self.get("PRE_COMMIT_TO_REF")
     }
 }
 

@@ -1,23 +1,23 @@
-//! Indexes a repository's schema files for import resolution.
+//! Indexes the schema files of a repository or directory for import resolution.
 
-use std::cell::RefCell;
 use std::cmp::Ordering;
 
 use foldhash::{HashMap, HashSet};
 
+use super::cache::Cache;
 use crate::model::is_for_tests;
+use crate::parallel::lock;
 
-/// The source files of a repository. All paths are relative to the repository root.
+/// The source files of a repository or directory. All paths are relative to it.
 #[derive(Debug)]
 pub struct FileIndex {
     /// The regular files, sorted by reversed path so that files with the same name are adjacent.
     files: Vec<String>,
     /// The symlinks, sorted by path.
     symlinks: Vec<IndexedSymlink>,
-    /// Files that exist only in the git index because of a sparse checkout.
-    pub left_out: HashSet<String>,
+
     /// Cached results of [`Self::nearest_files`], keyed by import.
-    nearest: RefCell<HashMap<String, NearestFiles>>,
+    nearest: Cache<String, NearestFiles>,
 }
 
 /// A symlink with a source file extension.
@@ -56,18 +56,13 @@ pub enum MatchCertainty {
 }
 
 impl FileIndex {
-    pub fn new(
-        mut files: Vec<String>,
-        mut symlinks: Vec<IndexedSymlink>,
-        left_out: HashSet<String>,
-    ) -> Self {
+    pub fn new(mut files: Vec<String>, mut symlinks: Vec<IndexedSymlink>) -> Self {
         files.sort_unstable_by(|one, other| compare_ends(one, other));
         symlinks.sort_unstable();
         Self {
             files,
             symlinks,
-            left_out,
-            nearest: RefCell::default(),
+            nearest: Cache::default(),
         }
     }
 
@@ -83,6 +78,15 @@ impl FileIndex {
     /// Whether a path is a source or a symlink to one.
     pub fn contains(&self, path: &str) -> bool {
         self.file(path).is_some() || self.symlink(path).is_some()
+    }
+
+    /// Whether there is a file or symlink under `directory`.
+    pub fn has_any_below(&self, directory: &str) -> bool {
+        let mut paths = self
+            .files
+            .iter()
+            .chain(self.symlinks.iter().map(|symlink| &symlink.path));
+        paths.any(|path| path_from(directory, path).is_some())
     }
 
     pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
@@ -137,7 +141,7 @@ impl FileIndex {
 
     /// Like [`Self::find`], but also reports whether other files match.
     pub fn find_match(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
-        let mut known = self.nearest.borrow_mut();
+        let mut known = lock(&self.nearest);
         if !known.contains_key(import) {
             known.insert(import.to_owned(), self.nearest_files(import));
         }

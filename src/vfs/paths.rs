@@ -1,7 +1,7 @@
 //! Converts between absolute paths and paths relative to the working directory or repository root.
 
 use std::env;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 
 use super::environment::Environment;
 use crate::model::{Origin, with_slashes};
@@ -92,6 +92,23 @@ fn gitlab_address(environment: &Environment) -> Option<String> {
 /// Selects files by their paths.
 pub type FileFilter = fn(&Path) -> bool;
 
+/// The file names that the caller supports.
+#[derive(Clone, Copy, Debug)]
+pub struct FileTypes {
+    /// The suffixes of schema sources, each with its dot.
+    pub schema_suffixes: &'static [&'static str],
+    /// Selects schema sources, and all other files that can contain a schema.
+    pub is_input: FileFilter,
+}
+
+impl FileTypes {
+    pub fn is_schema(self, path: &Path) -> bool {
+        self.schema_suffixes
+            .iter()
+            .any(|suffix| has_suffix(path, suffix))
+    }
+}
+
 /// Whether a path ends with a suffix, ignoring ASCII case. This runs for every file of a
 /// repository, and is much faster than [`Path::extension`].
 pub fn has_suffix(path: &Path, suffix: &str) -> bool {
@@ -135,6 +152,20 @@ pub fn absolute_path(path: &Path) -> Option<PathBuf> {
     Some(absolute)
 }
 
+/// Resolves `.` and `..` in a path. Returns `None` if the path escapes its base directory.
+pub fn without_dots(path: &Path) -> Option<PathBuf> {
+    let mut resolved = PathBuf::new();
+    for part in path.components() {
+        match part {
+            Component::CurDir => {}
+            Component::ParentDir if resolved.pop() => {}
+            Component::ParentDir => return None,
+            part => resolved.push(part),
+        }
+    }
+    Some(resolved)
+}
+
 /// Makes `path` relative to the working directory.
 pub fn relative_to_here(path: &Path) -> PathBuf {
     let Some(working) = working_directory() else {
@@ -145,6 +176,15 @@ pub fn relative_to_here(path: &Path) -> PathBuf {
 
 /// Makes `path` relative to `working`. Both must be absolute.
 pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
+    // Most paths are below the working directory, and comparing strings is much faster.
+    if let (Some(working), Some(path)) = (working.to_str(), path.to_str())
+        && let Some(rest) = path.strip_prefix(working)
+        && let Some(inside) = rest.strip_prefix(MAIN_SEPARATOR)
+        && !inside.is_empty()
+    {
+        return inside.into();
+    }
+
     let shared = working
         .components()
         .zip(path.components())

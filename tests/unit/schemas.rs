@@ -9,7 +9,7 @@ use super::encode::encode_set;
 use crate::lang::protobuf::descriptor::FileDescriptor;
 use crate::lang::protobuf::link::{Declarations, link};
 use crate::lang::protobuf::schema::{Pool, Schema};
-use crate::lang::protobuf::{Compared, ComparisonRequest, Diff, Matching};
+use crate::lang::protobuf::{Diff, Matching, RuleOptions, RuleResults};
 use crate::model::{Direction, Impact, OldNew};
 use crate::registry::pulsar::native_checker::{self, BrokerReading};
 use crate::source::InputType;
@@ -85,14 +85,14 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         old: writer,
         new: reader,
     });
-    let request = ComparisonRequest {
+    let request = RuleOptions {
         directions: &[Direction::Backward],
         is_wanted: &|_| false,
         earlier: &|_| Vec::new(),
     };
 
     let mut worst = Impact::None;
-    for violation in Compared::new(&Diff::new(&matching), request).violations {
+    for violation in RuleResults::new(&Diff::new(&matching), request).violations {
         if violation.counts_for(Direction::Backward) {
             worst = worst.max(violation.impact?);
         }

@@ -13,6 +13,7 @@ use super::reference::compare::compare_sets;
 use super::render;
 use super::schemas::can_read;
 use crate::cli::edit::apply;
+use crate::history::LoadedVersion;
 use crate::lang::avro;
 use crate::lang::protobuf::descriptor::decode::decode_set;
 use crate::lang::protobuf::objection;
@@ -20,7 +21,7 @@ use crate::lang::protobuf::schema::{ElementId, MessageId, Schema};
 use crate::lang::protobuf::syntax::{self, Span};
 use crate::model::{Direction, Levels, OldNew, Origin, Property};
 use crate::output::{self, AuditLayout, Format, ReportView, Style};
-use crate::source::{self, Input, InputType};
+use crate::source::{self, InputType};
 use crate::{
     AuditReport, CheckReport, Finding, Profile, Source, Status, Strategy, Subject, Verdict, audit,
     check, settings,
@@ -265,7 +266,7 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
     let roots = inputs
         .last()
         .into_iter()
-        .flat_map(Input::roots)
+        .flat_map(LoadedVersion::roots)
         .take(1)
         .collect();
     let subjects = [
@@ -302,7 +303,7 @@ fn write_all(report: &CheckReport) {
     }
 }
 
-fn inspect(input: &Input) {
+fn inspect(input: &LoadedVersion) {
     if let Some(files) = input.files() {
         for message in (0..).take(files.pool().messages.len().min(8)) {
             let _ = files.locate(ElementId::Message(MessageId(message)));

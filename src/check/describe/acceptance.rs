@@ -9,29 +9,27 @@ use itertools::Itertools;
 
 use super::super::merge::{LeveledViolation, ViolationGroup};
 use crate::check::allowed_paths::AllowedPaths;
+use crate::check::context::CheckContext;
 use crate::check::subject::Subject;
+use crate::history::{AcceptFiles, History, LoadedVersion};
 use crate::lang::AnyViolation;
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ChangeClass, ElementKind, Level, Location,
     Origin, Rule, SourceFile, Status, SuppressionKey,
 };
-use crate::source::{Input, Source};
+use crate::source::Source;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
 
 /// The reason shown for findings in test and third-party directories.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
 
-/// Returns the accept files that apply to an existing version, or to the baseline for `None`.
-pub type AcceptFileLookup<'a> = Box<dyn Fn(Option<usize>) -> &'a [Arc<AcceptFile>] + 'a>;
-
 /// Finds the suppressions that apply to findings.
 pub struct Suppressor<'a> {
     subject: &'a Subject,
-    /// The versions of the history. Empty for findings that apply to the whole run.
-    versions: &'a [Input],
-    accept_files: AcceptFileLookup<'a>,
+    history: &'a History,
+    accept_files: &'a AcceptFiles,
     allowed_paths: &'a AllowedPaths,
     /// The indices of the allow entries that match each file seen so far.
     entries_by_file: HashMap<Origin, HashSet<usize>>,
@@ -49,16 +47,11 @@ pub struct SuppressionStatus<'g> {
 }
 
 impl<'a> Suppressor<'a> {
-    pub fn new(
-        subject: &'a Subject,
-        allowed_paths: &'a AllowedPaths,
-        versions: &'a [Input],
-        accept_files: AcceptFileLookup<'a>,
-    ) -> Self {
+    pub fn new(context: &CheckContext<'a>, allowed_paths: &'a AllowedPaths) -> Self {
         Self {
-            subject,
-            versions,
-            accept_files,
+            subject: context.subject,
+            history: context.history,
+            accept_files: context.accept_files,
             allowed_paths,
             entries_by_file: HashMap::default(),
             breaks: HashMap::default(),
@@ -96,9 +89,10 @@ impl<'a> Suppressor<'a> {
 
     /// Returns the file of `location`, or `None` if the version is a descriptor without sources.
     fn source_file(&self, index: usize, location: Location) -> Option<Origin> {
-        self.versions
+        self.history
+            .versions
             .get(index)
-            .is_none_or(Input::has_source_files)
+            .is_none_or(LoadedVersion::has_source_files)
             .then_some(location.file)
     }
 
@@ -106,9 +100,10 @@ impl<'a> Suppressor<'a> {
     fn affects_only_tests(&self, group: &ViolationGroup<'_>) -> bool {
         // If the input contains only test schemas, the user wants them checked.
         if self
+            .history
             .versions
             .get(group.main().pair.proposed)
-            .is_none_or(Input::has_only_tests)
+            .is_none_or(LoadedVersion::has_only_tests)
         {
             return false;
         }
@@ -200,7 +195,7 @@ impl<'a> Suppressor<'a> {
         group: &ViolationGroup<'_>,
     ) -> Vec<(&'a AcceptFile, &'a AcceptedBreak)> {
         let existing = leveled.pair.existing;
-        let accept_files = (self.accept_files)(existing);
+        let accept_files = self.accept_files.since(self.history, existing);
         if accept_files.is_empty() {
             return Vec::new();
         }
@@ -298,9 +293,9 @@ impl<'a> Suppressor<'a> {
     /// Returns the file that would declare the element if it had not moved. `None` if the paths of
     /// the two versions are unrelated, as with `old.proto` and `new.proto`.
     fn file_before_move(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
-        let old = self.versions.get(leveled.pair.existing?)?;
-        let new = self.versions.get(leveled.pair.proposed)?;
-        let file = leveled.violation.node.old_location()?.file;
+        let old = self.history.versions.get(leveled.pair.existing?)?;
+        let new = self.history.versions.get(leveled.pair.proposed)?;
+        let file = leveled.violation.node.old_file()?;
         if old.commit.is_some() || !(old.has_source_files() || new.has_source_files()) {
             return Some(file);
         }

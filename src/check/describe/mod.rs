@@ -9,20 +9,17 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use acceptance::SuppressionStatus;
-pub use acceptance::Suppressor;
+use acceptance::{SuppressionStatus, Suppressor};
 use advice::Advice;
 
 use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
-use super::release::LatestRelease;
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
     Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
 };
 use crate::parallel;
-use crate::vfs::shell_quote;
 
 /// Above this many messages, both versions are parsed for locations in parallel.
 const MANY_MESSAGES: usize = 1_000;
@@ -41,23 +38,11 @@ enum Examples {
     Withheld,
 }
 
-/// The action suggested in a finding's help.
-enum Remedy<'r> {
-    FromRule {
-        alternative: Option<String>,
-    },
-    /// The change restores the release with this tag.
-    AcceptUndo(&'r str),
-}
-
 impl<'a> Describer<'a> {
     pub fn new(context: &'a CheckContext<'a>, allowed_paths: &'a AllowedPaths) -> Self {
-        let history = context.history;
-        let accept_files = context.accept_files;
-        let lookup = Box::new(move |existing| accept_files.since(history, existing));
         Self {
             context,
-            suppressor: Suppressor::new(context.subject, allowed_paths, &history.versions, lookup),
+            suppressor: Suppressor::new(context, allowed_paths),
         }
     }
 
@@ -70,7 +55,6 @@ impl<'a> Describer<'a> {
         proposed: usize,
         pairs: &[Pair],
         groups: &[ViolationGroup<'_>],
-        release: Option<&LatestRelease>,
     ) -> Vec<Finding> {
         let context = self.context;
         let Some(first) = groups.first() else {
@@ -93,15 +77,11 @@ impl<'a> Describer<'a> {
             } else {
                 main.node.usage()
             };
-            let undone = release.filter(|release| release.is_restored_by(group));
-            let remedy = match (group.level(), undone) {
-                (_, Some(release)) => Remedy::AcceptUndo(&release.tag),
-                (Level::Error, None) => Remedy::FromRule {
-                    alternative: advice.for_error(group, usage.as_ref()),
-                },
-                _ => Remedy::FromRule { alternative: None },
+            let alternative = match group.level() {
+                Level::Error => advice.for_error(group, usage.as_ref()),
+                _ => None,
             };
-            findings.push(self.finding(group, usage.as_ref(), remedy));
+            findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
         if size.is_some() || context.history.versions[proposed].is_empty() {
@@ -114,7 +94,7 @@ impl<'a> Describer<'a> {
         &mut self,
         group: &ViolationGroup<'_>,
         usage: Option<&Usage>,
-        remedy: Remedy<'_>,
+        alternative: Option<String>,
     ) -> Finding {
         let main = group.main();
         let suppression_key = self.suppressor.suppression_key(group);
@@ -126,7 +106,7 @@ impl<'a> Describer<'a> {
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
-        let description = self.description(group, unaccepted.unwrap_or(main), remedy);
+        let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
         // Omit example values if the description is for a different violation or already states the
         // consequence, since they could contradict it.
@@ -175,26 +155,14 @@ impl<'a> Describer<'a> {
         &self,
         group: &ViolationGroup<'_>,
         shown: LeveledViolation<'_>,
-        remedy: Remedy<'_>,
+        alternative: Option<String>,
     ) -> Description {
-        let mut description = shown.violation.node.describe(shown.violation);
-        match remedy {
-            Remedy::FromRule { alternative } => {
-                description = self.adapt_help(group, description);
-                description.alternatives.extend(alternative);
-                description
-                    .alternatives
-                    .extend(acceptance::suggest_allow_entry(group));
-            }
-            Remedy::AcceptUndo(release) => {
-                description.help = format!(
-                    "this reverts to the latest release, {release}; if no later version is in \
-                     use, run `protoward accept {} --reason TEXT` with the same arguments",
-                    shell_quote(&shown.violation.element)
-                );
-                description.alternatives.clear();
-            }
-        }
+        let mut description =
+            self.adapt_help(group, shown.violation.node.describe(shown.violation));
+        description.alternatives.extend(alternative);
+        description
+            .alternatives
+            .extend(acceptance::suggest_allow_entry(group));
         description
     }
 
@@ -327,39 +295,6 @@ fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect
         FixEffect::RemovesFinding
     } else {
         FixEffect::LeavesFinding
-    }
-}
-
-/// Builds a finding that applies to the whole run, such as a settings change.
-pub fn run_level_finding(suppressor: &mut Suppressor<'_>, group: &ViolationGroup<'_>) -> Finding {
-    let LeveledViolation {
-        violation, level, ..
-    } = group.main();
-    let suppression_key = suppressor.suppression_key(group);
-    let occurrence = Occurrence {
-        changes: violation.changes.clone(),
-        ..Occurrence::default()
-    };
-
-    Finding {
-        rule: violation.rule,
-        level,
-        status: suppressor.status(group, &suppression_key).status,
-        element: violation.element.clone(),
-        blocks_deployment: false,
-        package: None,
-        signature: None,
-        used_types: Vec::new(),
-        component: None,
-        description: violation.node.describe(violation),
-        changes: group.changes(),
-        registry_reasons: Vec::new(),
-        suppression_key,
-        fix: None,
-        location: group.location(),
-        used_by: None,
-        methods: None,
-        occurrences: vec![occurrence],
     }
 }
 

@@ -14,7 +14,7 @@ use std::sync::LazyLock;
 use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 pub use diff::DiffArgs;
-pub use shared::{ComparisonArgs, InputArgs, OutputArgs};
+pub use shared::{ComparisonArgs, InputArgs, OutputArgs, new_workspace};
 use shared::{OUTPUT, REGISTRIES};
 pub use values::{Denial, InspectFormat, ReportFile};
 use values::{one_of, parse_reason};

@@ -9,11 +9,12 @@ use clap::{Args, ColorChoice, ValueHint};
 use super::values::{Denial, one_of};
 use crate::check::Subject;
 use crate::cli::terminal::Stream;
+use crate::client::Registries;
 use crate::model::{Level, Profile, Strategy};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
-use crate::source::{InputType, Inputs, Registries};
-use crate::vfs::{Environment, MaxSize};
+use crate::source::{FILE_TYPES, InputType, Inputs};
+use crate::vfs::{Environment, MaxSize, Workspace};
 
 // Help headings.
 const RULES: &str = "Rules";
@@ -129,6 +130,14 @@ pub struct InputArgs {
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600))]
     #[arg(hide_short_help = true, help_heading = REGISTRIES)]
     pub timeout: Option<u64>,
+
+    #[arg(skip = new_workspace())]
+    pub workspace: Workspace,
+}
+
+/// Creates a workspace for the current state of the disk.
+pub fn new_workspace() -> Workspace {
+    Workspace::new(&Environment::new(env::vars_os()), FILE_TYPES)
 }
 
 impl InputArgs {
@@ -143,7 +152,8 @@ impl InputArgs {
         Inputs {
             input_type: self.input_type,
             max_size: self.max_input_size,
-            environment: Environment::new(env::vars_os()),
+            environment: self.workspace.repositories().environment.clone(),
+            workspace: Some(self.workspace.clone()),
             registries,
             ..Inputs::default()
         }

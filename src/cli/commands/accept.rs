@@ -39,7 +39,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
 
-    let run = check::fix(&args, run)?;
+    let run = check::fix(&mut args, run)?;
     let breaks = chosen_breaks(
         &run.report,
         &elements,
@@ -51,7 +51,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     }
 
     write_accept_file(&directory, &reason.0, &breaks, &args)?;
-    let run = run::check(&args, Purpose::Edit)?;
+    let run = check::check_again(&mut args)?;
     check::finish(&args, run)
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::bail;
 
 use super::reports;
-use crate::cli::args::CheckArgs;
+use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
 use crate::model::{AcceptFile, CheckReport, CheckResult, Profile, Verdict};
@@ -15,6 +15,14 @@ use crate::source::{NextCommit, Source};
 use crate::vfs::{repository_top, shell_quote};
 
 pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
+    // A range from pre-commit replaces the staged files.
+    args.staged &= args
+        .comparison
+        .reading
+        .inputs()
+        .environment
+        .end_of_range()
+        .is_none();
     let commit = next_commit(&args)?;
     if let Some(commit) = &commit {
         if !commit.affects_check()? {
@@ -33,7 +41,8 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     } else {
         Purpose::Report
     };
-    let mut run = fix(&args, run::check(&args, purpose)?)?;
+    let run = run::check(&args, purpose)?;
+    let mut run = fix(&mut args, run)?;
     if let Some(commit) = &commit
         && args.staged
         && run.report.verdict() != Verdict::Compatible
@@ -65,7 +74,7 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
         .chain(args.comparison.config.as_deref())
         .collect();
     Ok(NextCommit::find(
-        &environment,
+        &args.comparison.reading.workspace,
         FILE_NAME,
         &checked,
         &others,
@@ -73,11 +82,17 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
 }
 
 /// With `--fix`, applies the fixes and reruns the check if a file changed. Returns the last run.
-pub fn fix(args: &CheckArgs, run: Run) -> anyhow::Result<Run> {
+pub fn fix(args: &mut CheckArgs, run: Run) -> anyhow::Result<Run> {
     if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
-        return run::check(args, Purpose::Edit);
+        return check_again(args);
     }
     Ok(run)
+}
+
+/// Repeats the check after files were written.
+pub fn check_again(args: &mut CheckArgs) -> anyhow::Result<Run> {
+    args.comparison.reading.workspace = new_workspace();
+    run::check(args, Purpose::Edit)
 }
 
 /// Returns the canonical paths that `--fix` can edit: the arguments, and each project's repository

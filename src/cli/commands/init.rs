@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::bail;
 
 use crate::cli::files;
-use crate::output::escape;
+use crate::output::{escape, escape_controls};
 use crate::settings::{FILE_NAME, NEW_FILE, Translation};
 use crate::source::{Inputs, SettingsFile};
 use crate::vfs::{absolute_path, repository_top};
@@ -18,7 +18,7 @@ const BELOW_THE_TOP: &str =
 /// Returns the text of a new settings file, for `--print`.
 pub fn preview() -> anyhow::Result<String> {
     Ok(match Translation::find()? {
-        Some(translation) => translation.text,
+        Some(translation) => escape_controls(&translation.text),
         None => NEW_FILE.to_owned(),
     })
 }

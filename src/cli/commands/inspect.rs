@@ -6,22 +6,23 @@ use crate::cli::args::{InspectArgs, InspectFormat};
 use crate::cli::files;
 use crate::cli::runner_commands::Syntax;
 use crate::cli::terminal::{Stream, print_details};
+use crate::history::LoadedVersion;
 use crate::model::Verdict;
 use crate::output::inspect::{self, Inspection};
-use crate::source::{Input, Inputs, load_all};
+use crate::source::{Inputs, load_all};
 
 /// Prints the given schemas and returns the worst verdict.
 pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     let schemas = load_schemas(args);
 
     // Schema data from Pulsar names its own root message, so `--root` has no effect on it.
-    let all_have_roots = schemas.iter().all(Input::names_root);
+    let all_have_roots = schemas.iter().all(LoadedVersion::names_root);
     if all_have_roots && !args.root.is_empty() {
         bail!("--root cannot be used: every input specifies its own root message");
     }
 
     let output_file = args.output.file.as_deref();
-    let input_files: Vec<_> = schemas.iter().flat_map(Input::paths).collect();
+    let input_files: Vec<_> = schemas.iter().flat_map(LoadedVersion::paths).collect();
     files::reject_overwrite(output_file.as_slice(), &input_files)?;
 
     let inspections: Vec<_> = schemas
@@ -45,7 +46,7 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
 }
 
 /// Loads the schemas. One argument can expand to several, such as all versions in a directory.
-fn load_schemas(args: &InspectArgs) -> Vec<Input> {
+fn load_schemas(args: &InspectArgs) -> Vec<LoadedVersion> {
     let inputs = Inputs {
         proto_paths: args.reading.proto_path.clone(),
         ..args.reading.inputs()

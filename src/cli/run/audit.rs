@@ -8,10 +8,12 @@ use super::projects::Project;
 use super::setup::{RunReport, named_files, with_settings};
 use crate::check;
 use crate::cli::args::AuditArgs;
+use crate::client;
 use crate::model::AuditReport;
 use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
+use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
-use crate::source::{self, Locator, Source};
+use crate::source::Source;
 
 /// Audits one history, or several registry topics or subjects.
 ///
@@ -99,7 +101,7 @@ fn audit_each(
     let mut histories = Vec::new();
     let mut errors = Vec::new();
     for locator in locators {
-        match source::expand(locator, &selection.template.inputs) {
+        match client::expand(locator, selection.template.inputs.connection()) {
             Ok(matches) => histories.extend(matches),
             Err(error) => errors.push(error),
         }
@@ -107,10 +109,14 @@ fn audit_each(
 
     let mut subjects = Vec::new();
     for history in histories.into_iter().unique() {
-        subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
+        subjects.push(
+            selection
+                .to_audit(&[Source::Registry(history)])
+                .map_err(Error::msg)?,
+        );
     }
 
-    let mut report = run_all(&subjects, check::audit, verbosity);
+    let mut report = run_all(&subjects, |_, subject| check::audit(subject), verbosity);
     report.diagnostics.extend(errors);
     Ok(report)
 }

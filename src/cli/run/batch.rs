@@ -2,17 +2,40 @@
 
 use indicatif::ProgressBar;
 
-use crate::check::Subject;
+use crate::check::{self, Subject};
+use crate::model::CheckReport;
 use crate::output::Verbosity;
 use crate::parallel;
+use crate::source::BranchChanges;
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
+
+/// Plans and checks `subjects`.
+pub(super) fn check_all(
+    subjects: &[Subject],
+    branch: BranchChanges,
+    verbosity: Verbosity,
+) -> CheckReport {
+    let plan = check::plan(subjects, branch);
+    let mut report = run_all(
+        subjects,
+        |index, subject| check::execute(&plan, index, subject),
+        verbosity,
+    );
+    if verbosity == Verbosity::Verbose {
+        report
+            .inputs
+            .lines
+            .extend(plan.files().iter().map(ToString::to_string));
+    }
+    report
+}
 
 /// Checks or audits subjects in parallel and merges their reports. Shows a progress bar on a
 /// terminal if there are several subjects.
 pub(super) fn run_all<R: FromIterator<R> + Send>(
     subjects: &[Subject],
-    run: impl Fn(&Subject) -> R + Sync,
+    run: impl Fn(usize, &Subject) -> R + Sync,
     verbosity: Verbosity,
 ) -> R {
     let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
@@ -20,8 +43,8 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
     } else {
         ProgressBar::hidden()
     };
-    let run_and_count = |subject| {
-        let report = run(subject);
+    let run_and_count = |(index, subject)| {
+        let report = run(index, subject);
         progress.inc(1);
         report
     };
@@ -30,7 +53,7 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
     let asks_registry = subjects
         .iter()
         .any(|subject| subject.inputs.live().is_some());
-    let subjects = subjects.iter().collect();
+    let subjects = subjects.iter().enumerate().collect();
     let reports = if asks_registry {
         parallel::map_requests(subjects, run_and_count)
     } else {

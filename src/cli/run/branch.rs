@@ -1,52 +1,52 @@
 //! Finds changes on the current branch that no subject covers: settings files, and schemas outside
 //! all subjects. Either could let a break go unnoticed.
 
-use foldhash::HashSet;
-
 use super::setup::named_inputs;
-use crate::check::{Subject, check_branch, report_incomplete_branch};
+use crate::check::Subject;
 use crate::model::rules::settings_changed;
-use crate::model::{CheckReport, InputError, Level};
+use crate::model::{InputError, Level};
 use crate::settings::{FILE_NAME, Selection};
-use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, SettingsScope, Source};
+use crate::source::{Branch, BranchChanges, BranchSearch, SettingsFile, SettingsScope, Source};
 
-/// Reports changes outside `subjects`, using the first subject's settings. `reported` deduplicates
-/// files across calls.
-pub(super) fn check_outside_subjects(
+/// Compares the branch with its base, if that can matter to the check of `subjects`.
+pub(super) fn branch_changes(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
-    reported: &mut HashSet<String>,
-) -> Result<CheckReport, InputError> {
+) -> Result<BranchChanges, InputError> {
     let inputs = named_inputs(&selection.command_line, &selection.template);
-    let first = subjects.first().unwrap_or(&selection.template);
+    let mut changes = BranchChanges::default();
 
     // Even if no settings file was found, the branch may have deleted it or added one elsewhere.
     // Finding out requires git, so only check with `--deny SETTINGS_CHANGED` or if git runs anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
     let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
     if !settings_matter && !runs_git_anyway {
-        return Ok(CheckReport::default());
+        return Ok(changes);
     }
 
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            let mut violations = branch.changed_settings(FILE_NAME, scope)?;
-
-            if may_miss_schemas(selection, subjects) {
-                let checked: Vec<&Inputs> =
-                    subjects.iter().map(|subject| &subject.inputs).collect();
-                violations.extend(branch.uncovered(&checked)?);
+            changes.violations = branch.changed_settings(settings_file, FILE_NAME, scope)?;
+            // Settings shared between repositories are not expected to cover every schema.
+            let repository = &branch.base.repository;
+            if may_miss_schemas(selection, subjects)
+                && let Some(path) = repository.path_from_top(&inputs.base)
+            {
+                changes.project = repository.path_on_disk(&path);
             }
-            violations.retain(|violation| reported.insert(violation.element.clone()));
-            Ok(check_branch(first, &branch.base(), violations))
+            let checks_commit = inputs
+                .proposed
+                .iter()
+                .any(|source| source.commit().is_some());
+            changes.diff = (!checks_commit).then_some(branch.diff);
+            changes.base = Some(branch.base);
         }
-        BranchSearch::Hidden(incomplete) if settings_matter => {
-            Ok(report_incomplete_branch(first, incomplete))
-        }
-        BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(CheckReport::default()),
+        BranchSearch::Hidden(incomplete) if settings_matter => changes.diagnostics.push(incomplete),
+        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
     }
+    Ok(changes)
 }
 
 /// Whether `--deny SETTINGS_CHANGED` was passed.

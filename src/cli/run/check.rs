@@ -5,16 +5,16 @@ use std::path::{Path, PathBuf};
 use anyhow::{Error, bail};
 use foldhash::HashSet;
 
-use super::batch::run_all;
-use super::branch::check_outside_subjects;
+use super::batch::check_all;
+use super::branch::branch_changes;
 use super::projects::{self, Project};
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
-use crate::check::{self, Subject};
+use crate::check::Subject;
 use crate::cli::args::CheckArgs;
 use crate::model::{Broker, CheckReport};
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
-use crate::source::{Inputs, SettingsFile, Source, are_versions_of_one_schema};
+use crate::source::{BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema};
 use crate::vfs::{Revision, repository_top, shell_quote};
 
 /// The result of checking all projects.
@@ -87,7 +87,7 @@ struct ProjectChecker<'a> {
     args: &'a CheckArgs,
     purpose: Purpose,
     template: Subject,
-    /// Changed files outside all subjects that were already reported for an earlier project.
+    /// Changed settings files that were already reported for an earlier project.
     reported_files: HashSet<String>,
 }
 
@@ -156,23 +156,18 @@ impl ProjectChecker<'_> {
             }
         }
 
-        // If the branch cannot be examined, the subjects are still checked.
-        let mut outside = CheckReport::default();
+        let mut branch = BranchChanges::default();
         if !self.args.comparison.no_config {
-            match check_outside_subjects(
-                selection,
-                settings_file,
-                &subjects,
-                &mut self.reported_files,
-            ) {
-                Ok(report) => outside = report,
-                Err(error) => outside.diagnostics.push(error),
+            match branch_changes(selection, settings_file, &subjects) {
+                Ok(changes) => branch = changes,
+                // The subjects can still be checked.
+                Err(error) => branch.diagnostics.push(error),
             }
         }
-
-        let of_subjects = run_all(&subjects, check::check, self.args.output.verbosity());
-        let report = CheckReport::from_iter([of_subjects, outside]);
-        Ok(report)
+        branch
+            .violations
+            .retain(|violation| self.reported_files.insert(violation.element.clone()));
+        Ok(check_all(&subjects, branch, self.args.output.verbosity()))
     }
 }
 

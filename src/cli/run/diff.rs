@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Error;
 
-use super::batch::run_all;
+use super::batch::check_all;
 use super::projects::{self, Project};
 use super::setup::{RunReport, named_inputs, with_settings};
-use crate::check::{self, Subject};
+use crate::check::Subject;
 use crate::cli::args::DiffArgs;
 use crate::lang::is_schema;
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
-use crate::source::{Inputs, NameResolver, Source, place_of};
+use crate::source::{BranchChanges, Inputs, NameResolver, Source, place_of};
 use crate::vfs::{Revision, absolute_path, name_or_head, path_below};
 
 /// Compares the two given versions.
@@ -44,7 +44,11 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
         |selection, _| {
             let subjects = selection.to_check().map_err(Error::msg)?;
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
-            Ok(run_all(&subjects, check::check, args.output.verbosity()))
+            Ok(check_all(
+                &subjects,
+                BranchChanges::default(),
+                args.output.verbosity(),
+            ))
         },
     )
 }

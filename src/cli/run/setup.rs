@@ -6,7 +6,7 @@ use crate::check::Subject;
 use crate::model::{AuditReport, CheckReport, Diagnostics, InputError, InputLog};
 use crate::settings::{self, Selection, Settings};
 use crate::source::{Inputs, SettingsFile, Source, is_input_name};
-use crate::vfs::{reject_secret, repository_top};
+use crate::vfs::repository_top;
 
 /// Access to the diagnostics and input log of a check or audit report, for recording the settings
 /// file and its errors.
@@ -99,7 +99,10 @@ fn parse_settings(file: &SettingsFile, inputs: &Inputs) -> Result<Settings, Inpu
             .chain([&top_level])
             .flat_map(named_files)
         {
-            reject_secret(&path, is_input_name)?;
+            inputs
+                .workspace()
+                .repositories()
+                .reject_secret(&path, is_input_name)?;
         }
     }
     Ok(top_level)

@@ -6,13 +6,13 @@ use super::options::has_uncompared_options;
 use super::read::{self, Audience};
 use super::rollout;
 use super::rules::{self, added};
-use super::violation::{Collector, ComparisonRequest, ProtobufViolation, Renames};
+use super::violation::{Collector, ProtobufViolation, Renames, RuleOptions};
 use crate::lang::pair::Rollout;
 use crate::model::{Direction, Work};
 
 /// The result of a comparison.
 #[derive(Default)]
-pub struct Compared {
+pub struct RuleResults {
     /// The violations found. Violations of the reading rules come first, ordered by direction.
     pub violations: Vec<ProtobufViolation>,
     /// The number of additions not reported because `ADDED` was not requested.
@@ -27,9 +27,9 @@ pub struct Compared {
     pub work: Vec<(Direction, Work)>,
 }
 
-impl Compared {
+impl RuleResults {
     /// Checks a diff using the semantics of the Protobuf specification.
-    pub fn new(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Self {
+    pub fn new(diff: &Diff<'_>, request: RuleOptions<'_>) -> Self {
         let mut violations = Collector::new(request);
         for violation in read::violations(diff, &request, Renames::Recognized) {
             violations.add(violation);

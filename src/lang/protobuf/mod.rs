@@ -38,7 +38,7 @@ mod load;
 mod history_search;
 mod engine;
 
-pub use comparison::Compared;
+pub use comparison::RuleResults;
 pub use diff::{
     Diff, Earlier, Edit, NodePair, Occasion, TypeAddress, oneof_membership, type_texts,
 };
@@ -60,5 +60,5 @@ pub use load::{
 pub use matching::{Coverage, Matching, former_root};
 pub use taken_members::TakenMembers;
 pub use violation::{
-    Collector, ComparisonRequest, FieldPair, MessagePair, ProtobufViolation, Reading, Renames,
+    Collector, FieldPair, MessagePair, ProtobufViolation, Reading, Renames, RuleOptions,
 };

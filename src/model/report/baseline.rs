@@ -12,8 +12,6 @@ pub struct GitBaseline {
     pub branch: Option<String>,
     /// Why the commit was selected, such as `the previous release`.
     pub reason: String,
-    /// The full id, if `commit` is abbreviated.
-    pub(crate) id: Option<String>,
 }
 
 impl GitBaseline {
@@ -26,24 +24,17 @@ impl GitBaseline {
         Self {
             commit: Some(commit),
             branch: Some(branch.to_owned()),
-            id: None,
+
             reason: reason.to_owned(),
         }
     }
 
-    pub(crate) fn with_id(self, id: &str) -> Self {
-        Self {
-            id: Some(id.to_owned()),
-            ..self
-        }
-    }
-
-    pub(crate) fn previous_release(tag: String) -> Self {
+    pub(crate) fn release(tag: String, reason: &str) -> Self {
         Self {
             commit: Some(tag),
             branch: None,
-            id: None,
-            reason: "the previous release".to_owned(),
+
+            reason: reason.to_owned(),
         }
     }
 
@@ -51,7 +42,7 @@ impl GitBaseline {
         Self {
             commit: None,
             branch: None,
-            id: None,
+
             reason: format!("because {reason}"),
         }
     }

@@ -48,11 +48,6 @@ pub enum IncompleteCause {
 }
 
 impl Incomplete {
-    pub(crate) fn in_partial_clone(what: MissingData) -> Self {
-        let why = IncompleteCause::PartialClone("git fetch --refetch --no-filter".to_owned());
-        Self { what, why }
-    }
-
     /// Describes the missing data and its cause, in lowercase and without a trailing period.
     pub fn message(&self) -> String {
         let subject = match self.why {

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use crate::history::LoadedVersion;
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
 use crate::registry::pulsar::native_checker::Scan;
 use crate::registry::pulsar::{SchemaType, StoredSchema, Unreadable};
-use crate::source::Input;
 
 /// Passed in place of a name to select the input's only possible root message.
 const ONLY_ROOT: Option<&str> = None;
@@ -35,7 +35,7 @@ impl Inspection {
     ///
     /// If `roots` is empty, inspects the root message if it is unambiguous, and whole files
     /// otherwise. `roots` is ignored for registry data, which specifies its own root.
-    pub fn new(input: &Input, roots: &[String]) -> Self {
+    pub fn new(input: &LoadedVersion, roots: &[String]) -> Self {
         let mut inspection = Self {
             input: input.version.origin.clone(),
             candidates: input.roots(),
@@ -86,7 +86,7 @@ impl Inspection {
     }
 
     /// Adds a root message as a registry would store it. `root` is its name, or [`ONLY_ROOT`].
-    fn add_root(&mut self, input: &Input, root: Option<&str>) {
+    fn add_root(&mut self, input: &LoadedVersion, root: Option<&str>) {
         match input.topic(root) {
             Ok(stored) => {
                 // Show the key and the value of a `KEY_VALUE` schema separately.

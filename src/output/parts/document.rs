@@ -50,8 +50,13 @@ impl<'a, T, S: Serialize, F: Fn(&'a T) -> S> Serialize for LazyArray<'a, T, F> {
 pub fn to_string(document: &impl Serialize) -> String {
     let json = serde_json::to_string_pretty(document).expect("all keys are strings");
 
-    let mut escaped = String::with_capacity(json.len() + 1);
-    for c in json.chars() {
+    escape_controls(&json) + "\n"
+}
+
+/// Replaces the control characters in a JSON or TOML document with Unicode escapes.
+pub fn escape_controls(document: &str) -> String {
+    let mut escaped = String::with_capacity(document.len() + 1);
+    for c in document.chars() {
         // Newlines inside strings are already escaped, so any that remain are formatting.
         if is_control(c) && c != '\n' {
             let sequence = format!("\\u{:04x}", u32::from(c));
@@ -60,6 +65,6 @@ pub fn to_string(document: &impl Serialize) -> String {
             escaped.push(c);
         }
     }
-    escaped.push('\n');
+
     escaped
 }

@@ -8,7 +8,7 @@ use super::words;
 use crate::model::{CheckResult, GitBaseline, Origin, Profile, Strategy, SubjectResult};
 
 /// The user-facing name of the versions that a result covers.
-pub enum Compared {
+pub enum ComparedScope {
     /// One baseline: `main (4f2a91c)`.
     One(String),
     /// Several baselines: `3 versions of pulsar:shop/prod/orders`.
@@ -22,7 +22,7 @@ pub enum Compared {
     Nothing,
 }
 
-impl Compared {
+impl ComparedScope {
     pub fn new(result: ResultView<'_>) -> Self {
         if let Some(matrix) = result.matrix() {
             return Self::History(words::count(matrix.versions.len(), "version"));

@@ -5,7 +5,7 @@ use std::iter;
 
 use super::entry::{self, Entry, Severity};
 use super::printer::{Color, Printer, Style};
-use super::scope::{self, Compared};
+use super::scope::{self, ComparedScope};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
@@ -181,7 +181,7 @@ pub fn describe(result: ResultView<'_>, advice: UpgradeAdvice) -> VerdictSentenc
 }
 
 fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
-    let since = Compared::new(result).after_changes();
+    let since = ComparedScope::new(result).after_changes();
     VerdictSentence {
         verdict: Verdict::Compatible,
         start: describe_summary(Summary::Unchanged).to_owned(),
@@ -194,13 +194,13 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 }
 
 fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
-    let (baseline, separator) = match Compared::new(result) {
-        Compared::One(name) | Compared::Several(name) => (format!(" with {name}"), ':'),
-        Compared::History(versions) => (format!(" across {versions}"), ':'),
-        Compared::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
-        Compared::New(None) => (": the schema is new".to_owned(), ','),
-        Compared::Reused(number) => (format!(": already registered as v{number}"), ','),
-        Compared::Nothing => (": nothing was compared".to_owned(), ','),
+    let (baseline, separator) = match ComparedScope::new(result) {
+        ComparedScope::One(name) | ComparedScope::Several(name) => (format!(" with {name}"), ':'),
+        ComparedScope::History(versions) => (format!(" across {versions}"), ':'),
+        ComparedScope::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
+        ComparedScope::New(None) => (": the schema is new".to_owned(), ','),
+        ComparedScope::Reused(number) => (format!(": already registered as v{number}"), ','),
+        ComparedScope::Nothing => (": nothing was compared".to_owned(), ','),
     };
 
     let passing = PassingCounts::from_result(result);
@@ -225,9 +225,9 @@ fn describe_failure(result: ResultView<'_>) -> VerdictSentence {
     VerdictSentence {
         verdict,
         start: wording::join_with_and(&counts),
-        rest: match Compared::new(result) {
+        rest: match ComparedScope::new(result) {
             // Avoid "since", because an input error can predate the baseline.
-            Compared::One(name) if verdict == Verdict::Invalid => {
+            ComparedScope::One(name) if verdict == Verdict::Invalid => {
                 format!(" while comparing with {name}")
             }
             compared => compared.after_changes(),

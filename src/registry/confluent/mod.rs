@@ -21,7 +21,7 @@ pub use answer::{LiveReason, LiveRejection, LiveResponse};
 use foldhash::HashMap;
 use subjects::KnownSubjects;
 
-use super::request::{CheckRequest, Comparisons};
+use super::request::{CheckRequest, SelectedPairs};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{Registry, Scope};
 use crate::lang::{Engines, Mode, Pair};
@@ -88,7 +88,7 @@ impl Registry for Confluent<'_> {
         &self,
         scope: &Scope,
         request: &CheckRequest,
-        _compared: &Comparisons,
+        _compared: &SelectedPairs,
     ) -> Evaluation {
         match self.live {
             None if !is_registered(scope, request.proposed) => {

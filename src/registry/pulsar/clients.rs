@@ -10,7 +10,7 @@ use crate::model::{
 };
 use crate::parallel;
 use crate::registry::pulsar::{Action, PlannedStep, ReturningClient};
-use crate::registry::request::{CheckRequest, Comparisons};
+use crate::registry::request::{CheckRequest, SelectedPairs};
 
 /// Below this many versions, spawning threads costs more than checking the consumers.
 const MIN_PARALLEL_VERSIONS: usize = 16;
@@ -20,7 +20,7 @@ const MIN_PARALLEL_VERSIONS: usize = 16;
 pub(super) fn advice(
     topic: Option<&TopicHistory>,
     request: &CheckRequest,
-    compared: &Comparisons,
+    compared: &SelectedPairs,
 ) -> (Diagnostics, Option<Rejection>) {
     let violations = compared.pairs.iter().flat_map(|pair| &pair.violations);
     let rejected: Vec<&BrokerFacts> = violations

@@ -5,7 +5,7 @@ use super::rules::registry_rejects::RejectionReason;
 use super::{Pulsar, clients};
 use crate::lang::Pair;
 use crate::model::{Operation, Profile, Strategy};
-use crate::registry::request::{CheckRequest, Comparisons};
+use crate::registry::request::{CheckRequest, SelectedPairs};
 use crate::registry::verdict::{Evaluation, RegistryVerdict};
 use crate::registry::{Registry, Scope};
 
@@ -21,7 +21,7 @@ impl Registry for LiveTopic {
         &self,
         scope: &Scope,
         request: &CheckRequest,
-        compared: &Comparisons,
+        compared: &SelectedPairs,
     ) -> Evaluation {
         let is_reported = RegistryVerdict::from_pairs(&compared.pairs) == RegistryVerdict::Rejected;
         if !is_reported && let Some(reason) = self.missed_rejection(scope, request) {

@@ -29,7 +29,7 @@ pub use registry::{Action, PlannedStep, ReturningClient};
 pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
 pub use topic::TopicHistory;
 
-use super::request::{CheckRequest, Comparisons};
+use super::request::{CheckRequest, SelectedPairs};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{Registry, Scope};
 use crate::lang::Mode;
@@ -45,7 +45,7 @@ impl Registry for Pulsar {
         &self,
         scope: &Scope,
         request: &CheckRequest,
-        compared: &Comparisons,
+        compared: &SelectedPairs,
     ) -> Evaluation {
         let mut evaluation = Evaluation::from(match RegistryVerdict::from_pairs(&compared.pairs) {
             RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,

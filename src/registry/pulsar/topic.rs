@@ -9,10 +9,10 @@ use super::{line, notes};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
 use crate::lang::protobuf::schema::{ElementId, Schema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
-use crate::lang::{AnyViolation, ComparisonJob, EngineOptions, Engines, Language, Pair};
+use crate::lang::{AnyViolation, EngineOptions, Engines, Language, Pair, PairRequest};
 use crate::model::{Component, Fingerprint, Location, Profile};
 use crate::registry::compare_language;
-use crate::registry::request::{CheckRequest, Comparisons};
+use crate::registry::request::{CheckRequest, SelectedPairs};
 
 /// The schemas of a topic, oldest first. The key and the value of a `KEY_VALUE` schema can be in
 /// different languages, so each has its own engines.
@@ -68,13 +68,13 @@ impl TopicHistory {
     }
 
     /// Runs all of the registry's comparisons, without stopping at the first failure.
-    pub fn compare(&self, request: &CheckRequest) -> Comparisons {
+    pub fn compare(&self, request: &CheckRequest) -> SelectedPairs {
         let RegistryPlan { steps, reused } = self.plan(request);
         let pairs = steps
             .into_iter()
             .map(|step| self.run(request, step))
             .collect();
-        Comparisons { pairs, reused }
+        SelectedPairs { pairs, reused }
     }
 
     /// Returns notes about changes that the broker overlooks, or that it will reject later.
@@ -141,7 +141,7 @@ impl TopicHistory {
 
         match (action, existing) {
             (Action::Compare(strategy), Some(existing)) => {
-                let job = ComparisonJob {
+                let job = PairRequest {
                     component,
                     strategy,
                     ..request.job(levels, existing)

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::loaded::Loaded;
+use crate::history::{AcceptFileList, AcceptFiles, History};
 use crate::model::{AcceptFile, InputError, Result};
+use crate::source::arguments::RuleLookup;
 use crate::source::context::LoadContext;
-use crate::source::history::{AcceptFileList, AcceptFiles, History};
-use crate::source::read::{accept_file, proposed};
-use crate::source::request::{Inputs, RuleLookup};
-use crate::vfs::{Child, FileTree, Snapshot, SnapshotId, TreePath};
+use crate::source::formats::accept_file;
+use crate::vfs::{Child, FileTree, Snapshot, TreePath, relative_to_here};
 
 /// The `.protoward/` directory, with a cache of parsed files.
 struct AcceptDirectory<'a> {
@@ -40,7 +40,7 @@ pub(super) fn load(
     context: &LoadContext<'_>,
     find_rule: RuleLookup,
     loaded: &mut Loaded,
-    base: Option<&SnapshotId>,
+    base: Option<&Snapshot>,
 ) -> Result<()> {
     let Some(mut directory) = AcceptDirectory::open(context, find_rule)? else {
         return Ok(());
@@ -51,7 +51,11 @@ pub(super) fn load(
     if base.is_some() {
         directory.read_since(base)?;
     }
-    for history in &loaded.histories {
+    let unowned = loaded
+        .unowned
+        .iter()
+        .filter(|history| !history.violations.is_empty());
+    for history in loaded.histories.iter().chain(unowned) {
         directory.read_for(history)?;
     }
     loaded.accept_files = mem::take(&mut directory.applying);
@@ -65,20 +69,13 @@ pub(super) fn load(
     Ok(())
 }
 
-/// Loads only the accepted breaks that a branch has added since `base`.
-pub fn load_accept_files(inputs: &Inputs, find_rule: RuleLookup, base: &SnapshotId) -> Loaded {
-    Loaded::with(inputs, |context, loaded| {
-        load(context, find_rule, loaded, Some(base))
-    })
-}
-
 impl<'a> AcceptDirectory<'a> {
     /// Lists the directory. Returns `None` if it contains no accept files.
     fn open(context: &'a LoadContext<'a>, find_rule: RuleLookup) -> Result<Option<Self>> {
         let Some(source) = &context.inputs.accept_files else {
             return Ok(None);
         };
-        let Some(TreePath { tree, path }) = proposed::locate(context, source)? else {
+        let Some(TreePath { tree, path }) = context.locate(source)? else {
             return Ok(None);
         };
         let files = list(&tree, &path)?;
@@ -86,14 +83,12 @@ impl<'a> AcceptDirectory<'a> {
             return Ok(None);
         }
 
-        let on_disk = tree
-            .snapshot()
-            .and_then(|git| git.repository.display_path(&path));
+        let path = relative_to_here(&tree.location(&path));
         Ok(Some(Self {
             context,
             find_rule,
             tree,
-            path: on_disk.unwrap_or(path),
+            path,
             files,
             read: HashMap::default(),
             applying: AcceptFiles::default(),
@@ -113,10 +108,10 @@ impl<'a> AcceptDirectory<'a> {
     }
 
     /// Reads and caches the accept files added since `commit`, or all files if it is `None`.
-    fn read_since(&mut self, commit: Option<&SnapshotId>) -> Result<()> {
+    fn read_since(&mut self, commit: Option<&Snapshot>) -> Result<()> {
         match commit {
             Some(commit) if !self.applying.since_commit.contains_key(commit) => {
-                let known = self.names_in(&commit.open(&self.context.repositories)?)?;
+                let known = self.names_in(commit)?;
                 let list = self.accept_files_except(&known);
                 self.applying.since_commit.insert(commit.clone(), list);
             }
@@ -143,7 +138,7 @@ impl<'a> AcceptDirectory<'a> {
         let Some(path) = snapshot.repository.path_from_top(&self.path) else {
             return Ok(HashSet::default());
         };
-        let files = list(&FileTree::Git(snapshot.clone()), &path)?;
+        let files = list(&self.context.workspace().snapshot(snapshot), &path)?;
         if !files.is_empty() {
             return Ok(files.into_iter().map(|file| file.name).collect());
         }
@@ -151,7 +146,7 @@ impl<'a> AcceptDirectory<'a> {
         // The `.protoward/` directory may have moved since the snapshot, so search the whole
         // repository for it.
         let mut names = HashSet::default();
-        for path in snapshot.repository.files(Some(snapshot))?.paths() {
+        for path in snapshot.all_files()?.paths() {
             if let Some((directory, name)) = path.rsplit_once('/')
                 && Path::new(directory).ends_with(AcceptFile::DIRECTORY)
             {
@@ -180,8 +175,6 @@ impl<'a> AcceptDirectory<'a> {
     }
 
     fn parse(&self, file: &Child) -> Result<AcceptFile> {
-        // Parse errors quote a line of the accept file, so a symlink could leak a secret.
-        self.tree.reject_symlinks_to_secrets(&file.path)?;
         let bytes = self.tree.read(&file.path, self.context.inputs.max_size)?;
         accept_file::parse(&bytes, &self.path.join(&file.name), self.find_rule)
     }
@@ -189,7 +182,6 @@ impl<'a> AcceptDirectory<'a> {
 
 /// Returns the `.toml` files in a directory, which need not exist.
 fn list(tree: &FileTree, directory: &Path) -> Result<Vec<Child>> {
-    tree.reject_escaping_symlinks(directory)?;
     if !tree.is_dir(directory)? {
         return Ok(Vec::new());
     }

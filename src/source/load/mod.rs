@@ -1,27 +1,22 @@
-//! Loads all versions that a command compares. Start at `check`.
+//! Reads the versions of a plan. Start at `subject`.
 //!
 //! Errors are part of the result, because one unreadable version must not hide breaks in the
 //! others.
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `loaded` | the result type |
-//! | `commits`, `existing` | read the baseline versions |
-//! | `history_directories` | loads new history directory entries and their predecessors |
-//! | `json_files` | reports changed schemas in `.json` files |
+//! | `links`, `json_files` | report changes that the loaded schemas do not cover |
+//! | `job` | turns a job into a history |
 //! | `accept_files` | finds the applicable accepted breaks |
-//! | `check`, `audit` | entry points for each command |
+//! | `subject` | runs the steps above for each job |
 
-mod loaded;
-mod commits;
-mod existing;
-mod history_directories;
+mod links;
 mod json_files;
+mod job;
+mod loaded;
 mod accept_files;
-mod check;
-mod audit;
+mod subject;
 
-pub use accept_files::load_accept_files;
-pub use audit::{load_all, load_history};
-pub use check::load;
+pub use job::load_all;
 pub use loaded::Loaded;
+pub use subject::load;

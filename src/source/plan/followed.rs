@@ -3,14 +3,19 @@
 //! This applies to `git:REF` without a path, and is the default without `--against`.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use crate::lang::Language;
-use crate::model::Result;
+use foldhash::HashMap;
+
+use super::defaults::Against;
+use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use crate::lang::{Language, is_schema};
+use crate::model::{ErrorKind, InputError, Result, with_slashes};
+use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::source::request::Source;
-use crate::source::tracked::TrackedPath;
-use crate::vfs::Snapshot;
+use crate::vfs::{
+    EntryKind, FileChange, NamedCommits, RenamedFile, Snapshot, TrackedPath, is_in_git_directory,
+};
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -18,27 +23,50 @@ pub struct FollowedPath {
     pub new: TrackedPath,
     /// The baseline commits, oldest first.
     pub snapshots: Vec<Snapshot>,
+    /// The changes since the latest of them.
+    pub changes: Option<ChangeScope>,
 }
 
 impl FollowedPath {
-    /// Locates `source` in git and resolves the revisions in `against`.
-    pub fn find(context: &LoadContext<'_>, source: &Source, against: &[Source]) -> Result<Self> {
-        let mut followed = Self {
-            new: TrackedPath::find(source, &context.repositories)?,
-            snapshots: Vec::new(),
-        };
-        for revision in against.iter().filter_map(Source::bare_revision) {
-            let commits = followed.new.history(revision)?;
-            followed.snapshots.extend(commits.snapshots);
+    /// Locates `source` in git, and resolves its baseline. Returns `None` if that is not its own history.
+    pub fn find(
+        context: &LoadContext<'_>,
+        source: &Source,
+        against: &Against<'_>,
+    ) -> Result<Option<Self>> {
+        if matches!(against, Against::Named(named) if named.is_empty() || !Source::are_bare_revisions(named))
+        {
+            return Ok(None);
         }
 
-        // The file list is needed next, so start fetching it in the background.
-        if let Some(latest) = followed.snapshots.last()
-            && source.path().is_some_and(Path::is_dir)
-        {
-            latest.prefetch();
+        let new = context.track(source)?;
+        let mut snapshots = Vec::new();
+        match against {
+            Against::Base(base) => snapshots.extend(base.snapshot.clone()),
+            Against::Named(named) => {
+                let checked = source.commit().or(Some("HEAD"));
+                for revision in named.iter().filter_map(Source::bare_revision) {
+                    snapshots.extend(
+                        NamedCommits::find(&new.repository, revision, &new.path, checked)?
+                            .snapshots,
+                    );
+                }
+            }
         }
-        Ok(followed)
+
+        let diff = snapshots
+            .last()
+            .map(|latest| new.diff_since(latest))
+            .transpose()?;
+        let changes = diff.map(|diff| ChangeScope {
+            diff,
+            checked: new.path.clone(),
+        });
+        Ok(Some(Self {
+            new,
+            snapshots,
+            changes,
+        }))
     }
 
     /// Returns the languages whose types may have moved to or from this path.
@@ -52,14 +80,10 @@ impl FollowedPath {
             return Ok(Vec::from_iter(has_moved.then_some(language)));
         }
 
-        // Run the diffs first, while git lists the files in the background.
         let mut languages = BTreeSet::new();
         for old in &self.snapshots {
-            for change in old.diff(self.new.snapshot.as_ref())? {
-                let path = Path::new(&change.path);
-                if path.starts_with(&self.new.path) {
-                    languages.extend(Language::of(path));
-                }
+            for (file, _) in self.new.diff_since(old)?.files.below(&self.new.path) {
+                languages.extend(Language::of(file));
             }
         }
         for file in self.new.all_files()?.below(&self.new.path) {
@@ -81,4 +105,225 @@ impl FollowedPath {
         }
         Ok(false)
     }
+}
+
+/// Paths that are new, gone or moved.
+impl FollowedPath {
+    /// Fails if git spells this path in a different case. A case-insensitive file system finds such
+    /// a path but git does not, so it would pass as new.
+    pub fn ensure_exact_case(&self) -> Result<()> {
+        let files = self.new.all_files()?;
+        if files.below(&self.new.path).next().is_some() {
+            return Ok(());
+        }
+
+        let lowercase = with_slashes(&self.new.path).to_lowercase();
+        for file in files.paths() {
+            if Path::new(&file.to_lowercase()).starts_with(&lowercase) {
+                let tracked: PathBuf = file.split('/').take(self.new.path.iter().count()).collect();
+                let tracked = self.new.repository.origin_on_disk(&tracked);
+                let origin = self.new.repository.origin_on_disk(&self.new.path);
+                let message = format!("`{origin}` differs in case from the path in git");
+                let error = InputError::new(ErrorKind::NotFound, &origin, message);
+                return Err(error.help(format!("use `{tracked}`")));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if git ignores the file, or all inputs in the directory. They can never have a
+    /// baseline in git, so they would always pass as new.
+    pub fn ensure_not_ignored(&self) -> Result<()> {
+        if self.new.place().origin().is_in_git() {
+            return Ok(());
+        }
+        let path = self
+            .new
+            .real_path(&self.new.path)?
+            .unwrap_or_else(|| self.new.path.clone());
+        let is_input = |file: &str| Path::new(file) == path || is_input_name(file.as_ref());
+        let is_source = |file: &str| Path::new(file) == path || is_schema(file.as_ref());
+        if self.new.all_files()?.below(&path).any(is_source)
+            || !self
+                .new
+                .repository
+                .ignored_files(&path)?
+                .paths()
+                .any(is_input)
+        {
+            return Ok(());
+        }
+
+        let origin = self.new.repository.origin_on_disk(&self.new.path);
+        let message = format!("git ignores the schemas in `{origin}`, so they have no baseline");
+        let help = "specify the previous version: `--against OLD`";
+        Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
+    }
+
+    /// Plans the proposed version, given the existing versions in `job`.
+    ///
+    /// If all files of a language have disappeared, they were usually deleted. A move is an error,
+    /// because changes to the moved files would be missed.
+    pub fn proposed(
+        &self,
+        context: &LoadContext<'_>,
+        source: &Source,
+        job: &Job,
+        extent: Extent,
+    ) -> Result<PlannedVersion> {
+        let place = context.locate(source)?.unwrap_or_else(|| self.new.place());
+        let origin = place.origin();
+        let mut proposed = PlannedVersion::named_by(source, &place);
+        if !job.repository_wide.is_empty() {
+            proposed = PlannedVersion::new(origin.clone(), VersionSource::Directory(place.clone()));
+        }
+        let (Some(old), Some(base)) = (job.versions.last(), self.snapshots.last()) else {
+            return Ok(proposed);
+        };
+
+        let absence = proposed.absence(context);
+        if absence.is_none() && !matches!(proposed.source, VersionSource::Directory(_)) {
+            return Ok(proposed);
+        }
+        let gone = &languages_of(old)? - &languages_of(&proposed)?;
+        for &language in gone
+            .iter()
+            .filter(|language| !job.repository_wide.contains(language))
+        {
+            if let Some(help) = self.help_if_moved_away(base, language)? {
+                let error = absence.unwrap_or_else(|| {
+                    InputError::new(
+                        ErrorKind::NoSchema,
+                        &origin,
+                        format!("contains no {language} files"),
+                    )
+                });
+                return Ok(PlannedVersion::unavailable(origin, error.help(help)));
+            }
+        }
+
+        let was_deletable = !gone.is_empty() || matches!(old.source, VersionSource::Emptied(_));
+        if absence.is_some() && was_deletable && extent == Extent::Files {
+            return Ok(PlannedVersion::new(origin, VersionSource::Emptied(place)));
+        }
+        Ok(proposed)
+    }
+
+    /// If a schema file moved out of this path since `base`, returns help that points to it.
+    fn help_if_moved_away(&self, base: &Snapshot, language: Language) -> Result<Option<String>> {
+        for RenamedFile { from, to } in &self.new.renames_since(base)? {
+            if language.owns(from) && language.owns(to) && from.starts_with(&self.new.path) {
+                return Ok(Some(format!(
+                    "check `{}`, where `{}` was moved",
+                    with_slashes(to),
+                    with_slashes(from)
+                )));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns a note if a new file in this directory has the same name as a file deleted elsewhere.
+    pub fn note_if_moved_into(&self) -> Result<Option<String>> {
+        let Some(ChangeScope { diff, checked }) = &self.changes else {
+            return Ok(None);
+        };
+        if !diff.roots.old.join(checked).is_dir()? {
+            return Ok(None);
+        }
+
+        let mut deleted_by_name = HashMap::default();
+        for (file, change) in diff.files.all() {
+            let is_lost = Language::of(file).is_some_and(|language| !language.follows_moves());
+            if is_lost && change == FileChange::Deleted && !file.starts_with(checked) {
+                deleted_by_name.insert(file.file_name(), file);
+            }
+        }
+        for (file, change) in diff.files.below(checked) {
+            if change == FileChange::Added
+                && let Some(deleted) = deleted_by_name.get(&file.file_name())
+            {
+                return Ok(Some(format!(
+                    "`{}` is new, and `{}` was deleted: to compare moved files, check a directory that \
+                     contains both, with `--no-config` if they are in different subjects",
+                    with_slashes(file),
+                    with_slashes(deleted)
+                )));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the schemas below this directory that are or were symlinks, and now have another target.
+    ///
+    /// The directory's own job reads a target inside it only under its real name, so it would miss the
+    /// change. Fails if a symlink leads nowhere, because its schema would appear to be deleted.
+    pub fn retargeted_symlinks(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
+        let (Some(ChangeScope { diff, checked }), Some(base)) =
+            (&self.changes, self.snapshots.last())
+        else {
+            return Ok(Vec::new());
+        };
+
+        let mut retargeted = Vec::new();
+        for changed in &diff.files.links {
+            let path = Path::new(&changed.path);
+            let is_checked = is_schema(path)
+                && path.starts_with(checked)
+                && path != checked
+                && !context.exclusions().has_file(path, checked);
+            if !is_checked
+                || !matches!(
+                    changed.kinds.new,
+                    Some(EntryKind::File | EntryKind::Symlink)
+                )
+            {
+                continue;
+            }
+
+            let Some(new_target) = self
+                .new
+                .real_path(path)?
+                .filter(|target| !is_in_git_directory(target))
+            else {
+                let origin = self.new.repository.origin_on_disk(path);
+                let message = format!(
+                    "tracked symlink `{origin}` does not point to a schema in the repository"
+                );
+                let help = "replace the symlink with a file, or skip it with `--exclude`";
+                return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
+            };
+            let is_hidden = |target: &Path| target != path && target.starts_with(checked);
+            if let Some(old_target) = base.real_file(path)?
+                && old_target != new_target
+                && (is_hidden(&old_target) || is_hidden(&new_target))
+            {
+                retargeted.push(diff.roots.new.join(path).path);
+            }
+        }
+        Ok(retargeted)
+    }
+}
+
+/// Returns the languages of a version whose types can be removed. A single Avro file has none,
+/// because it is the schema of a topic.
+fn languages_of(version: &PlannedVersion) -> Result<BTreeSet<Language>> {
+    Ok(match &version.source {
+        VersionSource::Directory(place) if place.is_dir()? => {
+            let files = place.tree.files_below(&place.path)?;
+            files
+                .iter()
+                .filter_map(|file| Language::of(file.name.as_ref()))
+                .collect()
+        }
+        VersionSource::File(file)
+            if matches!(
+                InputType::of_name(&file.path),
+                Some(InputType::Proto | InputType::DescriptorSet)
+            ) =>
+        {
+            [Language::Protobuf].into()
+        }
+        _ => BTreeSet::new(),
+    })
 }

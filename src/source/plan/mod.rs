@@ -1,11 +1,27 @@
-//! Resolves the proposed sources and their baseline. Start at [`Plan`].
+//! Decides what to compare. A plan lists and scans files, but parses no source and queries no
+//! registry. Start at `planner`.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `job` | the versions of one comparison, as plain data |
+//! | `defaults` | fills in the proposed sources and the baseline |
+//! | `renames`, `followed` | follow a proposed path through git |
+//! | `commits`, `existing` | expand a baseline to versions |
+//! | `added_versions`, `histories` | compare the entries of history directories |
+//! | `planner` | turns a subject's arguments into jobs |
+//! | `files` | gives every changed schema file a status |
 
+mod job;
+mod defaults;
+mod renames;
 mod followed;
-mod sources;
-mod directories;
-mod changed_files;
+mod commits;
+mod existing;
+mod added_versions;
+mod histories;
+mod planner;
+mod files;
 
-pub use changed_files::ChangedFiles;
-pub use directories::compared_directories;
-pub use followed::FollowedPath;
-pub use sources::Plan;
+pub use files::{BranchChanges, Plan};
+pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+pub use planner::SubjectPlan;

@@ -3,11 +3,12 @@
 //! A shallow or partial clone may be missing data, and a history may be too long to read. Neither
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
+use super::commits::{CheckedRevision, OtherBranches};
 use super::log::{ChangedFile, LoggedCommit};
 use super::repository::Repository;
+use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Result};
 
 /// The read budget for each [`ReadPurpose`].
@@ -39,7 +40,11 @@ pub struct ArchivedText {
 
 /// A repository's history, bounded by the clone's contents and the search limits.
 pub struct Archive {
-    pub repository: Rc<Repository>,
+    repository: Arc<Repository>,
+    /// The full ID of the baseline.
+    pub base: Arc<str>,
+    /// The full ID of the checked commit, or `None` for uncommitted files.
+    checked: Option<Arc<str>>,
     missing_from_clone: Option<Incomplete>,
     has_reached_limit: bool,
     log_count: usize,
@@ -48,15 +53,15 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// The maximum number of earlier file versions to search for a type.
-    pub const MAX_VERSIONS: usize = 1_000;
-
-    /// The maximum number of paths per [`Self::log`] call.
-    pub const MAX_PATHS: usize = 200;
-
-    pub fn new(repository: Rc<Repository>) -> Self {
+    pub(in crate::vfs) fn new(
+        repository: Arc<Repository>,
+        base: Arc<str>,
+        checked: Option<Arc<str>>,
+    ) -> Self {
         Self {
             repository,
+            base,
+            checked,
             missing_from_clone: None,
             has_reached_limit: false,
             log_count: 0,
@@ -65,9 +70,42 @@ impl Archive {
         }
     }
 
+    /// Returns the diverged branches that the change will be merged with.
+    pub fn other_branches(&self) -> Result<OtherBranches> {
+        OtherBranches::find(&self.repository, self.checked(), &self.base)
+    }
+
+    /// Returns the commit where the checked branch left the baseline, if the baseline has advanced.
+    pub(in crate::vfs) fn fork_point(&self) -> Result<Option<Snapshot>> {
+        self.repository.fork_from(&self.base, self.checked())
+    }
+
+    fn checked(&self) -> CheckedRevision<'_> {
+        self.checked
+            .as_deref()
+            .map_or(CheckedRevision::WorkTree, CheckedRevision::Named)
+    }
+
+    /// Compares one file in two commits. Returns `None` if it is unchanged or unavailable.
+    pub fn changed_file(
+        &mut self,
+        commits: OldNew<&str>,
+        path: &str,
+    ) -> Result<Option<ChangedFile>> {
+        let ids = OldNew {
+            old: self.within_reach(self.repository.file_id(commits.old, path))?,
+            new: self.within_reach(self.repository.file_id(commits.new, path))?,
+        };
+        let differing = ids.both().filter(|ids| ids.old != ids.new);
+        Ok(differing.map(|ids| ChangedFile {
+            path: path.to_owned(),
+            ids,
+        }))
+    }
+
     /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
     /// if data is missing or a limit is reached.
-    pub fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
+    pub(super) fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
         if self.log_count >= MAX_LOGS || self.is_exhausted(ReadPurpose::Version) {
             self.note_limit();
             return Ok(None);
@@ -114,7 +152,7 @@ impl Archive {
     }
 
     /// Whether the read budget for `purpose` is used up.
-    pub fn is_exhausted(&self, purpose: ReadPurpose) -> bool {
+    pub(super) fn is_exhausted(&self, purpose: ReadPurpose) -> bool {
         match purpose {
             ReadPurpose::Version => self.version_bytes >= MAX_BYTES,
             ReadPurpose::Move => self.move_bytes >= MAX_BYTES,
@@ -123,7 +161,7 @@ impl Archive {
 
     /// Maps errors caused by oversized output or a partial clone to `None`, and propagates the
     /// rest.
-    pub fn within_reach<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
+    fn within_reach<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
         let error = match answer {
             Ok(value) => return Ok(Some(value)),
             Err(error) => error,
@@ -147,7 +185,7 @@ impl Archive {
     }
 
     /// Records that the search needed the parent of `oldest`, but the log ended there.
-    pub fn note_end_of_log(&mut self, oldest: &LoggedCommit) -> Result<()> {
+    pub(super) fn note_end_of_log(&mut self, oldest: &LoggedCommit) -> Result<()> {
         if self.repository.is_root_commit(&oldest.id)? {
             return Ok(());
         }

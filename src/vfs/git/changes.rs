@@ -1,5 +1,6 @@
 //! Diffs an old snapshot against the proposed files.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use foldhash::HashSet;
@@ -15,6 +16,7 @@ const ABSENT_MODE: &str = "000000";
 
 /// A path that git lists as changed. A working tree file can be listed even if only its
 /// modification time changed.
+#[derive(Debug)]
 pub struct ChangedPath {
     pub path: String,
     /// The entry kind on each side, or `None` if the path is absent.
@@ -68,29 +70,6 @@ pub struct RenamedFile {
 }
 
 impl Snapshot {
-    /// Returns the files that may differ between this snapshot and `new` (the working tree if
-    /// `None`). Unlike [`Self::diff`], includes files that `git diff` skips, such as untracked
-    /// files.
-    pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
-        let diff = self.diff(new)?;
-        let mut paths: HashSet<String> = diff.into_iter().map(|changed| changed.path).collect();
-
-        if new.is_none() {
-            let work_tree = self.repository.work_tree_files()?;
-            let left_out = self.repository.left_out_files()?;
-            for path in work_tree.hidden_from_diff() {
-                // For a file omitted by a sparse checkout, `git diff` has already compared the
-                // staged copy.
-                let is_only_staged =
-                    left_out.contains(path) && self.repository.work_tree_lacks(path.as_ref())?;
-                if !is_only_staged {
-                    paths.insert(path.to_owned());
-                }
-            }
-        }
-        Ok(paths)
-    }
-
     /// Runs `git diff` between this snapshot and `new` (the working tree if `None`).
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
         // A malicious tree can contain billions of files, and `git diff` prints nothing until it
@@ -107,21 +86,33 @@ impl Snapshot {
             if self.is_index() || new.is_index() {
                 args.push("--cached");
             }
+            if self.is_index() {
+                args.push("-R");
+            }
         }
         self.repository.raw_diff(&args)
     }
 
-    /// Returns the files renamed between this snapshot and `new`.
+    /// Returns the files with one of the `suffixes` that were renamed between this snapshot and `new`.
     ///
     /// If `new` is `None` (the working tree), only staged renames are found. If this snapshot is
     /// the index, the result is empty.
-    pub fn renames(&self, new: Option<&Self>) -> Result<Vec<RenamedFile>> {
+    pub fn renames(
+        &self,
+        new: Option<&Self>,
+        suffixes: &BTreeSet<String>,
+    ) -> Result<Vec<RenamedFile>> {
         let Some(old_tree) = self.tree_id() else {
             return Ok(Vec::new());
         };
         let new_tree_or_index = new.and_then(Self::tree_id).unwrap_or("--cached");
 
-        let output = self.repository.output(&[
+        let patterns = suffixes
+            .iter()
+            .map(|suffix| format!(":(icase)*{suffix}"))
+            .collect_vec();
+        let mut args = vec![
+            "--no-literal-pathspecs",
             "diff",
             "--find-renames",
             // Only list renames, so that each record has two paths.
@@ -131,7 +122,9 @@ impl Snapshot {
             old_tree,
             new_tree_or_index,
             "--",
-        ])?;
+        ];
+        args.extend(patterns.iter().map(String::as_str));
+        let output = self.repository.output(&args)?;
 
         // `R097\0old/order.proto\0new/order.proto\0`, where 97 is the similarity in percent.
         let mut renames = Vec::new();

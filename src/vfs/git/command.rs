@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::vfs::commands::Reply;
+use super::processes::Reply;
 
 /// Environment variables that select a repository.
 const REPOSITORY_VARIABLES: [&str; 5] = [

@@ -5,40 +5,45 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use super::command::{failure_reason, git_command, shell_quote};
+use super::processes::{Commands, Reply};
 use super::repository::{Repository, canonical};
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::cache::{Cache, cached};
-use crate::vfs::commands::{Commands, Reply};
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
-use crate::vfs::paths::{absolute_path, is_in_git_directory, relative_to_here, repository_top};
+use crate::vfs::paths::{
+    FileTypes, absolute_path, is_in_git_directory, relative_to_here, repository_top,
+};
 use crate::vfs::revision::GitPath;
 
 /// A cache of open repositories.
 #[derive(Debug)]
 pub struct Repositories {
-    environment: Environment,
+    pub environment: Environment,
+    pub file_types: FileTypes,
     commands: Arc<Commands>,
-    by_directory: Cache<PathBuf, Rc<Repository>>,
+    by_directory: Cache<PathBuf, Arc<Repository>>,
+    by_top: Cache<PathBuf, Arc<Repository>>,
 }
 
 /// A path within a specific repository.
 pub struct LocatedPath {
-    pub repository: Rc<Repository>,
+    pub repository: Arc<Repository>,
     /// The path relative to the repository root.
     pub path: PathBuf,
 }
 
 impl Repositories {
-    pub fn new(environment: &Environment) -> Self {
+    pub fn new(environment: &Environment, file_types: FileTypes) -> Self {
         Self {
             environment: environment.clone(),
-            commands: environment.commands(),
+            file_types,
+            commands: Arc::default(),
             by_directory: Cache::default(),
+            by_top: Cache::default(),
         }
     }
 
@@ -48,22 +53,18 @@ impl Repositories {
     }
 
     /// Opens the repository that contains a directory. Fails if there is none.
-    pub fn open(&self, directory: &Path) -> Result<Rc<Repository>> {
+    pub fn open(&self, directory: &Path) -> Result<Arc<Repository>> {
         cached(&self.by_directory, directory, || {
             let repository = self.discover(directory)?;
 
             // Reuse the repository if it was already opened from a different directory.
-            for known in self.by_directory.borrow().values() {
-                if known.git_dir == repository.git_dir && known.top == repository.top {
-                    return Ok(Rc::clone(known));
-                }
-            }
-            Ok(Rc::new(repository))
+            let top = repository.directory().to_owned();
+            cached(&self.by_top, &top, || Ok(Arc::new(repository)))
         })
     }
 
     /// Opens the repository rooted exactly at `top`, if any.
-    pub fn open_at_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
+    pub fn open_at_top(&self, top: &Path) -> Result<Option<Arc<Repository>>> {
         if !disk::exists(&top.join(".git"))? {
             return Ok(None);
         }
@@ -145,7 +146,13 @@ impl Repositories {
         }
 
         let commands = Arc::clone(&self.commands);
-        Ok(Repository::new(top, git_dir, &self.environment, commands))
+        Ok(Repository::new(
+            top,
+            git_dir,
+            &self.environment,
+            self.file_types,
+            commands,
+        ))
     }
 
     /// Returns a safe starting point for git's discovery: either `directory` or its working tree
@@ -160,16 +167,24 @@ impl Repositories {
         };
 
         let from_top = directory.strip_prefix(&top).unwrap_or(Path::new(""));
+        let mut may_be_bare = false;
         for candidate in from_top.ancestors() {
             let is_top = candidate.as_os_str().is_empty();
-            if !is_top
-                && disk::file_type(&top.join(candidate).join("HEAD"))?.is_some()
-                && self.open(&top)?.is_tracked(candidate)?
-            {
+            if is_top || disk::file_type(&top.join(candidate).join("HEAD"))?.is_none() {
+                continue;
+            }
+            if self.open(&top)?.is_tracked(candidate)? {
                 return Ok(top);
             }
+            may_be_bare = true;
         }
-        Ok(directory)
+
+        // Starting at the root lets all directories share one command.
+        let has_ceiling = self.environment.get_os("GIT_CEILING_DIRECTORIES").is_some();
+        if may_be_bare || has_ceiling || self.has_explicit_work_tree() {
+            return Ok(directory);
+        }
+        Ok(top)
     }
 
     /// Builds the command that prints the git directory and working tree root for `directory`,

@@ -4,11 +4,11 @@
 //! are only displayed, never run.
 
 use std::path::Path;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::command::shell_quote;
 use super::refs::{ANCESTOR_OPERATORS, FULL_ID_LENGTH, MIN_ID_LENGTH, is_commit_id};
-use super::repository::{REFETCH_HELP, Repository};
+use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::wording;
@@ -27,7 +27,7 @@ pub(super) enum FetchDepth {
 
 impl Repository {
     /// Returns the snapshot of `commit`. If it is missing, the error explains how to fetch it.
-    pub fn snapshot(self: &Rc<Self>, commit: &str) -> Result<Snapshot> {
+    pub fn snapshot(self: &Arc<Self>, commit: &str) -> Result<Snapshot> {
         if is_commit_id(commit) && commit.len() >= FULL_ID_LENGTH {
             return self.snapshot_named(&self.abbreviate(commit)?, commit);
         }
@@ -35,15 +35,13 @@ impl Repository {
     }
 
     /// Like [`Self::snapshot`], but uses `name` in diagnostics.
-    pub(super) fn snapshot_named(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
-        let commit = self.require_commit(commit, FetchDepth::OneCommit)?;
-        if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
-            return Ok(Snapshot::of_commit(self, name, &commit, &tree));
-        }
+    pub(super) fn snapshot_named(self: &Arc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
+        self.snapshot_of_id(name, &self.require_commit(commit, FetchDepth::OneCommit)?)
+    }
 
-        // The commit exists, so this is a partial clone that has not fetched its tree.
-        let message = format!("this clone is missing the files of `{name}`");
-        Err(self.revision_error(message).help(REFETCH_HELP))
+    /// Like [`Self::snapshot_named`], for a commit that is already resolved.
+    pub(super) fn snapshot_of_id(self: &Arc<Self>, name: &str, id: &str) -> Result<Snapshot> {
+        Ok(Snapshot::of_commit(self, name, id, &self.tree_of(id)?))
     }
 
     /// Resolves a user-supplied revision to a commit ID. On failure, suggests fetching it to
@@ -108,10 +106,10 @@ impl Repository {
     /// Returns a diagnostic that `what` is missing if this is a partial clone. In any other clone,
     /// missing data is an error.
     pub fn incomplete_if_partial(&self, what: MissingData) -> Result<Option<Incomplete>> {
-        if !self.is_partial()? {
-            return Ok(None);
-        }
-        Ok(Some(Incomplete::in_partial_clone(what)))
+        let why = self
+            .fetch_schemas_command(None)?
+            .map(IncompleteCause::PartialClone);
+        Ok(why.map(|why| Incomplete { what, why }))
     }
 
     /// Builds the error for an unknown revision, including fetch instructions.

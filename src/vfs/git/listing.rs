@@ -1,8 +1,8 @@
 //! Lists the files in a snapshot or the working tree. Using git is faster than a directory walk and
 //! skips ignored files.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 use std::sync::Arc;
 
 use foldhash::HashSet;
@@ -13,10 +13,12 @@ use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::vfs::disk;
 use crate::vfs::file_index::{FileIndex, IndexedSymlink};
-use crate::vfs::paths::{FileFilter, is_in_git_directory};
+use crate::vfs::paths::is_in_git_directory;
 
 /// The `git ls-files -v` status of an ordinary tracked file.
 const TRACKED: &str = "H";
+
+const UNTRACKED: &str = "?";
 
 /// The `git ls-files -v` status of a file omitted by a sparse checkout.
 const SKIP_WORKTREE: &str = "S";
@@ -72,11 +74,18 @@ impl Listing {
             .filter(move |path| Path::new(path).starts_with(ancestor))
     }
 
-    /// Returns the working tree files that `git diff` skips because they are untracked, or marked
-    /// `--assume-unchanged` or `--skip-worktree`.
-    pub(super) fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
+    /// Returns the untracked files of a working tree.
+    pub fn untracked(&self) -> impl Iterator<Item = &str> {
         self.files()
-            .filter(|file| file.details != TRACKED)
+            .filter(|file| file.details == UNTRACKED)
+            .map(|file| file.path)
+    }
+
+    /// Returns the tracked files that `git diff` skips because they are marked `--assume-unchanged`
+    /// or `--skip-worktree`, or have conflicts.
+    pub fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
+        self.files()
+            .filter(|file| ![TRACKED, UNTRACKED].contains(&file.details))
             .map(|file| file.path)
     }
 
@@ -89,16 +98,8 @@ impl Listing {
 }
 
 impl Repository {
-    /// Lists all files in `snapshot`, or in the working tree if it is `None`.
-    pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
-        match snapshot {
-            Some(snapshot) => snapshot.all_files(),
-            None => self.work_tree_files(),
-        }
-    }
-
     /// Lists the files in the working tree, excluding ignored files.
-    pub(super) fn work_tree_files(&self) -> Result<Listing> {
+    pub fn work_tree_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.output(&self.work_tree_listing_args())?,
             separator: ' ',
@@ -157,33 +158,37 @@ impl Repository {
     }
 
     /// Returns the files omitted by a sparse checkout.
-    pub fn left_out_files(&self) -> Result<HashSet<String>> {
-        if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
-            return Ok(HashSet::default());
+    pub fn left_out_files(&self) -> Result<&BTreeSet<PathBuf>> {
+        if let Some(known) = self.left_out.get() {
+            return Ok(known);
         }
 
-        let listing = self.work_tree_files()?;
-        let left_out = listing.files().filter(|file| file.details == SKIP_WORKTREE);
-        Ok(left_out.map(|file| file.path.to_owned()).collect())
+        let mut left_out = BTreeSet::new();
+        if disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
+            let listing = self.work_tree_files()?;
+            let skipped = listing.files().filter(|file| file.details == SKIP_WORKTREE);
+            left_out = skipped.map(|file| file.path.into()).collect();
+        }
+        Ok(self.left_out.get_or_init(|| left_out))
     }
 
     /// Indexes the schema files in the working tree. Git provides the paths, while existence and
     /// file types come from the disk.
-    pub fn index_files(self: &Rc<Self>, filter: FileFilter) -> Result<FileIndex> {
+    pub fn index_files(self: &Arc<Self>) -> Result<FileIndex> {
         let top = self.directory();
         let listing = self.work_tree_files()?;
-        let mut left_out = self.left_out_files()?;
+        let left_out = self.left_out_files()?;
 
         // Without `core.symlinks`, only the index knows which files are symlinks.
         let text_symlinks = if self.supports_symlinks()? {
             None
         } else {
-            Some(Snapshot::of_index(self)?.index_files(filter)?)
+            Some(Snapshot::of_index(self)?.index_files()?)
         };
 
         let paths: Vec<&str> = listing
             .paths()
-            .filter(|path| filter(path.as_ref()))
+            .filter(|path| self.file_types.is_schema(path.as_ref()))
             .collect();
         let file_types = parallel::map(paths, MIN_PARALLEL_FILES, |path| {
             (path, disk::file_type(&top.join(path)).map_err(Box::new))
@@ -195,9 +200,6 @@ impl Repository {
         for (path, file_type) in file_types {
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
-                    // A file that exists on disk is read from there, even if it is marked
-                    // skip-worktree.
-                    left_out.remove(path);
                     if let Some(symlink) =
                         text_symlinks.as_ref().and_then(|index| index.symlink(path))
                     {
@@ -212,7 +214,7 @@ impl Repository {
                     }
                 }
                 // Omitted by a sparse checkout, but readable from the index.
-                None if left_out.contains(path) => files.push(path.to_owned()),
+                None if left_out.contains(Path::new(path)) => files.push(path.to_owned()),
                 // Lossy decoding mangled a non-UTF-8 name, so the file may still exist.
                 None if path.contains(char::REPLACEMENT_CHARACTER) => not_utf8.push(path),
                 // The file was deleted, but is still in the index.
@@ -222,7 +224,7 @@ impl Repository {
 
         // Keep non-UTF-8 names. Failing when they are read is better than silently skipping them.
         files.extend(self.without_deleted(&not_utf8)?);
-        Ok(FileIndex::new(files, symlinks, left_out))
+        Ok(FileIndex::new(files, symlinks))
     }
 
     /// Filters out paths that git reports as deleted from the working tree.
@@ -267,11 +269,14 @@ impl Snapshot {
         })
     }
 
-    /// Starts listing this snapshot and the working tree in the background, since a comparison
-    /// needs both.
-    pub fn prefetch(&self) {
+    /// Starts listing this snapshot and `new` (the working tree if `None`) in the background, since a
+    /// comparison needs both.
+    pub fn prefetch(&self, new: Option<&Self>) {
         self.repository.start_in_background(&self.listing_args());
-        self.repository.prefetch_work_tree_files();
+        match new {
+            Some(new) => self.repository.start_in_background(&new.listing_args()),
+            None => self.repository.prefetch_work_tree_files(),
+        }
     }
 
     /// Whether a file is outside the sparse checkout of a partial clone, and is identical in this
@@ -291,13 +296,16 @@ impl Snapshot {
         }
     }
 
-    /// Indexes the files and symlinks in this snapshot that match `filter`.
-    pub fn index_files(&self, filter: FileFilter) -> Result<FileIndex> {
+    /// Indexes the schema files and symlinks in this snapshot.
+    pub fn index_files(&self) -> Result<FileIndex> {
         let listing = self.all_files()?;
 
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
-        for file in listing.files().filter(|file| filter(file.path.as_ref())) {
+        for file in listing
+            .files()
+            .filter(|file| self.repository.file_types.is_schema(file.path.as_ref()))
+        {
             if file.details.starts_with(FILE_MODE_PREFIX) {
                 files.push(file.path.to_owned());
             } else if file.details.starts_with(SYMLINK_MODE_PREFIX) {
@@ -309,7 +317,7 @@ impl Snapshot {
                 });
             }
         }
-        Ok(FileIndex::new(files, symlinks, HashSet::default()))
+        Ok(FileIndex::new(files, symlinks))
     }
 
     /// Converts an on-disk directory to a repository-relative path.

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::changes::ChangedPath;
 use super::objects::{Directory, EntryKind, TreeEntry};
@@ -31,7 +31,7 @@ pub struct LoggedCommit {
 pub struct ChangedFile {
     pub path: String,
     /// The blob ID on each side where the path is a regular file.
-    pub ids: OldNew<Option<Rc<str>>>,
+    pub ids: OldNew<Option<Arc<str>>>,
 }
 
 impl From<ChangedPath> for ChangedFile {
@@ -115,7 +115,7 @@ impl Repository {
 
     /// Returns the blob ID at `path` in `commit`. Returns `None` for directories, submodules and
     /// missing paths.
-    pub fn file_id(self: &Rc<Self>, commit: &str, path: &str) -> Result<Option<Rc<str>>> {
+    pub fn file_id(self: &Arc<Self>, commit: &str, path: &str) -> Result<Option<Arc<str>>> {
         let snapshot = Snapshot::of_commit(self, commit, commit, &self.tree_of(commit)?);
         let path = Path::new(path);
         if snapshot.is_dir(path)? || snapshot.enclosing_submodule(path)?.is_some() {
@@ -135,7 +135,7 @@ impl Repository {
     }
 
     /// Returns the root tree ID of `commit`.
-    fn tree_of(&self, commit: &str) -> Result<Rc<str>> {
+    pub(super) fn tree_of(&self, commit: &str) -> Result<Arc<str>> {
         match self.commit_header(commit, "tree ")? {
             Some(tree) => Ok(tree.into()),
             None => Err(self.revision_error(format!("the commit {commit} is corrupt"))),
@@ -157,10 +157,10 @@ impl Repository {
         Ok(value.map(str::to_owned))
     }
 
-    fn directory_or_empty(&self, tree: Option<&Rc<str>>) -> Result<Rc<Directory>> {
+    fn directory_or_empty(&self, tree: Option<&Arc<str>>) -> Result<Arc<Directory>> {
         match tree {
             Some(id) => self.read_tree(id, || self.origin()),
-            None => Ok(Rc::default()),
+            None => Ok(Arc::default()),
         }
     }
 }
@@ -170,9 +170,9 @@ impl Repository {
 fn differing_ids(
     entries: OldNew<Option<&TreeEntry>>,
     kind: EntryKind,
-) -> Option<OldNew<Option<Rc<str>>>> {
+) -> Option<OldNew<Option<Arc<str>>>> {
     let ids = entries.map(|entry| match entry {
-        Some(entry) if entry.kind == kind => Some(Rc::clone(&entry.id)),
+        Some(entry) if entry.kind == kind => Some(Arc::clone(&entry.id)),
         _ => None,
     });
     if ids.old == ids.new {

@@ -9,37 +9,43 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `command`, `repository`, `objects` | run git and read objects |
+//! | `processes`, `command`, `repository`, `objects` | run git and read objects |
+//! | `refs` | resolves names to full commit IDs |
 //! | `discovery` | finds the repository containing a path |
 //! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
 //! | `fetch` | suggests commands to fetch missing commits |
 //! | `log` | reads file history and per-commit changes |
-//! | `archive` | enforces limits on the history search |
+//! | `archive`, `walk` | follow declarations back through history, within limits |
 //! | `commits` | resolves revisions and default baselines |
 
+mod processes;
 mod command;
 mod objects;
 mod repository;
 mod refs;
 mod discovery;
 mod snapshot;
-mod text_symlink;
+
 mod listing;
 mod changes;
 mod fetch;
 mod log;
-mod archive;
 mod commits;
+mod archive;
+mod walk;
 
 pub use archive::{Archive, ArchivedText, ReadPurpose};
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
-pub use commits::{BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head};
+pub use commits::{
+    BaseCommit, BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
+};
 pub use discovery::{LocatedPath, Repositories};
 pub use listing::Listing;
-pub use log::{ChangedFile, LoggedCommit};
+pub use log::ChangedFile;
 pub use objects::{EntryKind, short_id};
 pub use refs::is_commit_id;
 pub use repository::Repository;
-pub use snapshot::{Snapshot, SnapshotId};
+pub use snapshot::Snapshot;
+pub use walk::{Followed, Presence, Trace};

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -99,7 +99,7 @@ pub(super) type Directory = BTreeMap<String, TreeEntry>;
 pub(super) struct TreeEntry {
     pub(super) kind: EntryKind,
     /// The object ID. For index directories, see [`INDEX_ID`].
-    pub(super) id: Rc<str>,
+    pub(super) id: Arc<str>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -161,7 +161,7 @@ fn to_hex(bytes: &[u8]) -> String {
 }
 
 /// Parses `git ls-files --stage -z` output into directories keyed by ID.
-pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Directory>> {
+pub(super) fn parse_index(output: &str) -> HashMap<Arc<str>, Arc<Directory>> {
     // The root directory exists even if the index is empty.
     let mut directories_by_path = HashMap::from([(String::new(), Directory::new())]);
     for record in output.split('\0') {
@@ -172,7 +172,7 @@ pub(super) fn parse_index(output: &str) -> HashMap<Rc<str>, Rc<Directory>> {
 
     directories_by_path
         .into_iter()
-        .map(|(path, directory)| (index_directory_id(&path), Rc::new(directory)))
+        .map(|(path, directory)| (index_directory_id(&path), Arc::new(directory)))
         .collect()
 }
 
@@ -220,7 +220,7 @@ fn insert_with_parents(
     }
 }
 
-fn index_directory_id(path: &str) -> Rc<str> {
+fn index_directory_id(path: &str) -> Arc<str> {
     format!("{INDEX_ID}{path}").into()
 }
 

@@ -3,6 +3,8 @@
 //! Git prefers a local branch or tag to a remote branch or an abbreviated ID of the same name. The
 //! author of a pull request chooses the name of its branch, so we resolve such names ourselves.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
 
 use super::repository::Repository;
@@ -17,9 +19,45 @@ pub(super) const FULL_ID_LENGTH: usize = 40;
 /// The characters that select an ancestor of a commit, as in `main~2` and `main^`.
 pub(super) const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
 
+/// The output of `git show-ref --dereference`.
+#[derive(Default)]
+pub(super) struct Refs(Arc<str>);
+
+/// A branch or tag, and the commit that it points to.
+pub(super) struct Ref<'r> {
+    pub(super) name: &'r str,
+    pub(super) id: &'r str,
+}
+
+impl Refs {
+    /// Returns the refs in a namespace such as `refs/tags/`, without that prefix.
+    pub(super) fn below<'r>(&'r self, prefix: &'r str) -> impl Iterator<Item = Ref<'r>> {
+        self.iter().filter_map(move |Ref { name, id }| {
+            Some(Ref {
+                name: name.strip_prefix(prefix)?,
+                id,
+            })
+        })
+    }
+
+    fn iter(&self) -> impl Iterator<Item = Ref<'_>> {
+        // An annotated tag has a second line with its commit: `71aa48a… refs/tags/v1^{}`.
+        let lines = self.0.lines().rev().filter_map(|line| line.split_once(' '));
+        let refs = lines.map(|(id, name)| Ref {
+            name: name.trim_end_matches("^{}"),
+            id,
+        });
+        refs.dedup_by(|one, other| one.name == other.name)
+    }
+}
+
 impl Repository {
     /// Resolves a revision such as `origin/main~2` to a full commit ID, if it exists.
     pub fn commit_id(&self, revision: &str) -> Result<Option<String>> {
+        if let Some(id) = self.listed_commit(revision)? {
+            return Ok(Some(id));
+        }
+
         let name_length = revision.find(ANCESTOR_OPERATORS).unwrap_or(revision.len());
         let (name, ancestry) = revision.split_at(name_length);
         match self.disambiguate(name)? {
@@ -35,7 +73,7 @@ impl Repository {
             return Ok(Some(name.to_owned()));
         }
         if name.starts_with("refs/") {
-            return self.ref_target(name);
+            return Ok(self.ref_target(name)?.map(|_| name.to_owned()));
         }
 
         if is_commit_id(name) && name.len() < FULL_ID_LENGTH {
@@ -58,18 +96,48 @@ impl Repository {
         Ok(Some(name.to_owned()))
     }
 
-    /// Returns the object ID of the ref with exactly this full name. If it is missing,
+    /// Looks up the most common revisions without starting another process.
+    fn listed_commit(&self, revision: &str) -> Result<Option<String>> {
+        if revision == "HEAD" {
+            return self.ref_target(revision);
+        }
+        let refs = self.refs()?;
+        let is_listed = refs.iter().any(|listed| listed.id == revision);
+        Ok(is_listed.then(|| revision.to_owned()))
+    }
+
+    /// Returns the commit ID of the ref with exactly this full name. If it is missing,
     /// `git rev-parse` would go on to `refs/heads/refs/…`.
     pub(super) fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
-        let refs = self.output(&[
-            "for-each-ref",
-            "--format=%(objectname) %(refname)",
-            full_name,
-        ])?;
-        let mut refs = refs.lines().filter_map(|line| line.split_once(' '));
-        Ok(refs
-            .find(|(_, name)| *name == full_name)
-            .map(|(id, _)| id.to_owned()))
+        let refs = self.refs()?;
+        let found = refs.iter().find(|listed| listed.name == full_name);
+        Ok(found.map(|listed| listed.id.to_owned()))
+    }
+
+    /// Lists `HEAD` and all refs. One listing serves the whole run, so all subjects see the same commits.
+    pub(super) fn refs(&self) -> Result<Refs> {
+        let args = ["show-ref", "--head", "--dereference"];
+        if self.query(&args)?.is_none() {
+            return Ok(Refs::default());
+        }
+        self.output(&args).map(Refs)
+    }
+
+    /// Whether the current branch has no commits yet. Fails if `HEAD` is corrupt.
+    pub(super) fn is_unborn(&self) -> Result<bool> {
+        if self.commit_id("HEAD")?.is_some() {
+            return Ok(false);
+        }
+        // A corrupt `HEAD` does not resolve either, but it makes this command fail.
+        let branch = self.output(&["symbolic-ref", "HEAD"])?;
+        Ok(!branch.is_empty())
+    }
+
+    /// Whether `name` is a local or remote branch.
+    pub fn is_branch(&self, name: &str) -> Result<bool> {
+        let refs = self.refs()?;
+        let mut branches = refs.below("refs/heads/").chain(refs.below("refs/remotes/"));
+        Ok(branches.any(|branch| branch.name == name))
     }
 
     pub fn is_tag(&self, name: &str) -> Result<bool> {

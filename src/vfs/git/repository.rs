@@ -4,32 +4,30 @@
 //! options. A failed command is an error, never an empty result. Output is cached, so repeating a
 //! query doesn't spawn a process.
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, OnceLock};
+
+use itertools::Itertools;
 
 use super::command::{
     HOOK_VARIABLES, failure_reason, git_command, incomplete_list_warning, needed_unfetched_object,
+    shell_quote,
 };
 use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
+use super::processes::Commands;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
+use crate::parallel::lock;
 use crate::vfs::cache::{Cache, cached};
-use crate::vfs::commands::Commands;
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::{path_below, relative_to_here};
+use crate::vfs::paths::{FileTypes, path_below, relative_to_here};
 
 /// Lists the index with modes and IDs. `-z` stops git from quoting unusual paths.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
-
-/// Help text for an unreadable object.
-pub(super) const REFETCH_HELP: &str =
-    "if this is a partial clone, fetch the contents with `git fetch --refetch --no-filter`";
 
 /// Git's exit code if a search finds nothing.
 const EXIT_NOT_FOUND: i32 = 1;
@@ -45,16 +43,19 @@ pub struct Repository {
     /// The git directory, usually `.git`.
     pub git_dir: PathBuf,
     pub environment: Environment,
+    pub(super) file_types: FileTypes,
+    /// The files that a sparse checkout omits.
+    pub(super) left_out: OnceLock<BTreeSet<PathBuf>>,
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
     /// apply to it.
     is_current: bool,
     commands: Arc<Commands>,
     /// The `git cat-file` process, started when the first object is read.
-    object_reader: RefCell<Option<ObjectReader>>,
+    object_reader: Mutex<Option<ObjectReader>>,
     /// IDs of `HEAD` objects missing from a partial clone. Populated after the first failed read.
-    unfetched: OnceCell<HashSet<String>>,
+    unfetched: OnceLock<HashSet<String>>,
     /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
-    directories: Cache<Rc<str>, Rc<Directory>>,
+    directories: Cache<Arc<str>, Arc<Directory>>,
 }
 
 impl Repository {
@@ -63,6 +64,7 @@ impl Repository {
         top: Option<PathBuf>,
         git_dir: PathBuf,
         environment: &Environment,
+        file_types: FileTypes,
         commands: Arc<Commands>,
     ) -> Self {
         let directory = top.as_ref().unwrap_or(&git_dir);
@@ -75,10 +77,12 @@ impl Repository {
             top,
             git_dir,
             environment: environment.clone(),
+            file_types,
+            left_out: OnceLock::new(),
             is_current,
             commands,
-            object_reader: RefCell::default(),
-            unfetched: OnceCell::new(),
+            object_reader: Mutex::default(),
+            unfetched: OnceLock::new(),
             directories: Cache::default(),
         }
     }
@@ -129,7 +133,7 @@ impl Repository {
     }
 
     /// Returns git's abbreviation of a commit ID, such as `71aa48a`.
-    pub(super) fn abbreviate(&self, commit: &str) -> Result<String> {
+    pub fn abbreviate(&self, commit: &str) -> Result<String> {
         let output = self.output(&["rev-parse", "--short", commit])?;
         Ok(output.trim().to_owned())
     }
@@ -184,22 +188,69 @@ impl Repository {
         Ok(setting.is_some())
     }
 
-    /// Whether this is a shallow clone (`git clone --depth`).
-    pub(super) fn is_shallow(&self) -> Result<bool> {
-        let answer = self.output(&["rev-parse", "--is-shallow-repository"])?;
-        Ok(answer.trim() == "true")
+    /// Returns a command that fetches the schemas that a partial clone lacks, and the file `also`.
+    /// `None` if the clone is complete.
+    pub fn fetch_schemas_command(&self, also: Option<&str>) -> Result<Option<String>> {
+        // `remote.origin.partialclonefilter blob:none`
+        let setting = self
+            .query(&[
+                "config",
+                "--get-regexp",
+                r"^remote\..*\.partialclonefilter$",
+            ])?
+            .unwrap_or_default();
+        let Some((remote, filter)) = setting
+            .trim_start_matches("remote.")
+            .split_once(".partialclonefilter ")
+        else {
+            return Ok(None);
+        };
+        let remote = shell_quote(remote);
+
+        let patterns = self
+            .file_types
+            .schema_suffixes
+            .iter()
+            .map(|suffix| format!("*{suffix}"));
+        let paths = patterns
+            .chain(also.map(str::to_owned))
+            .map(|path| shell_quote(&format!(":/{path}")))
+            .join(" ");
+        let fetch_files = format!(
+            "git rev-list --all --full-history --objects --missing=print -- {paths} \
+             | sed -n 's/^?//p' | git -c fetch.negotiationAlgorithm=noop fetch --stdin {remote}"
+        );
+        if filter.starts_with("blob:") {
+            return Ok(Some(fetch_files));
+        }
+        // Only the trees can tell which files are schemas.
+        Ok(Some(format!(
+            "git fetch --refetch --filter=blob:none {remote} && {fetch_files}"
+        )))
     }
 
-    /// Whether the current branch has no commits yet. Fails if `HEAD` is corrupt.
-    pub(super) fn is_unborn(&self) -> Result<bool> {
-        if self.object_id("HEAD")?.is_some() {
-            return Ok(false);
+    /// Adds help to an error about a missing object.
+    pub(super) fn with_fetch_help(&self, error: InputError) -> InputError {
+        let path = error.input.path();
+        let is_other_file = error.input.is_in_git()
+            && !path.is_empty()
+            && !self.file_types.is_schema(path.as_ref());
+        match self.fetch_schemas_command(is_other_file.then_some(path)) {
+            Ok(Some(command)) => error.help(format!(
+                "this is a partial clone: fetch the schemas with `{command}`"
+            )),
+            Ok(None) | Err(_) => error.help("check the repository with `git fsck`"),
         }
+    }
 
-        // `git rev-parse` can't distinguish an unborn `HEAD` from a corrupt one, but this command
-        // fails on corruption.
-        let branch = self.output(&["symbolic-ref", "HEAD"])?;
-        Ok(!branch.is_empty())
+    /// Whether this is a shallow clone (`git clone --depth`).
+    pub(super) fn is_shallow(&self) -> Result<bool> {
+        // Only a linked working tree keeps this file elsewhere.
+        if !disk::exists(&self.git_dir.join("commondir"))? {
+            return disk::exists(&self.git_dir.join("shallow"));
+        }
+        let answer = self.output(&["rev-parse", "--is-shallow-repository"])?;
+        Ok(answer.trim() == "true")
     }
 
     /// Reads an object by ID. `origin` is only called on error, to identify the file.
@@ -213,7 +264,7 @@ impl Repository {
         // exit on them, so each attempt would cost a new process.
         if self.unfetched.get().is_some_and(|ids| ids.contains(id)) {
             let message = format!("cannot read the object {id}: it has not been fetched");
-            return Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP));
+            return Err(self.with_fetch_help(InputError::new(ErrorKind::Git, &origin(), message)));
         }
 
         match self.ask_object_reader(id, max_size.bytes()) {
@@ -222,7 +273,7 @@ impl Repository {
             Err(reason) => {
                 self.unfetched.get_or_init(|| self.list_unfetched());
                 let message = format!("cannot read the object {id}: {reason}");
-                Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP))
+                Err(self.with_fetch_help(InputError::new(ErrorKind::Git, &origin(), message)))
             }
         }
     }
@@ -244,7 +295,8 @@ impl Repository {
 
     /// Calls [`ObjectReader::read`], starting the reader if necessary.
     fn ask_object_reader(&self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
-        let mut reader = match self.object_reader.take() {
+        let mut slot = lock(&self.object_reader);
+        let mut reader = match slot.take() {
             Some(reader) => reader,
             None => ObjectReader::start(self.command(&["cat-file", "--batch"]))?,
         };
@@ -253,7 +305,7 @@ impl Repository {
         let content = reader.read(id, max_bytes);
         let failure = content.as_ref().err().map(io::Error::kind);
         if matches!(failure, None | Some(io::ErrorKind::NotFound)) {
-            self.object_reader.replace(Some(reader));
+            *slot = Some(reader);
         }
         content
     }
@@ -262,9 +314,9 @@ impl Repository {
     /// directory. `origin` is only called on error.
     pub(super) fn read_tree(
         &self,
-        id: &Rc<str>,
+        id: &Arc<str>,
         origin: impl Fn() -> Origin,
-    ) -> Result<Rc<Directory>> {
+    ) -> Result<Arc<Directory>> {
         cached(&self.directories, id, || {
             let tree = self.read_object(id, origin, MaxSize::default())?;
 
@@ -272,7 +324,7 @@ impl Repository {
             // whereas `id` is hex.
             let bytes_per_id = id.len() / 2;
             match parse_tree(&tree, bytes_per_id) {
-                Some(directory) => Ok(Rc::new(directory)),
+                Some(directory) => Ok(Arc::new(directory)),
                 None => Err(self.error(format!("the tree {id} is corrupt"))),
             }
         })
@@ -280,18 +332,22 @@ impl Repository {
 
     /// Makes the index's directories available to [`Self::read_tree`].
     pub(super) fn load_index(&self) -> Result<()> {
-        if self.directories.borrow().contains_key(INDEX_ID) {
+        if lock(&self.directories).contains_key(INDEX_ID) {
             return Ok(());
         }
         let listing = self.output(LIST_INDEX)?;
-        self.directories.borrow_mut().extend(parse_index(&listing));
+        lock(&self.directories).extend(parse_index(&listing));
         Ok(())
     }
 
     /// Runs git and returns its stdout. Fails if git fails or warns that its output is incomplete.
     pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
         let reply = self.commands.run(self.command(args))?;
-        let subcommand = args.first().copied().unwrap_or_default();
+        let subcommand = args
+            .iter()
+            .copied()
+            .find(|argument| !argument.starts_with('-'))
+            .unwrap_or_default();
 
         if let Some(warning) = incomplete_list_warning(&reply) {
             let message = format!("the list from `git {subcommand}` is incomplete: {warning}");
@@ -304,7 +360,7 @@ impl Repository {
         let reason = failure_reason(&reply);
         let error = self.error(format!("`git {subcommand}` failed: {reason}"));
         if needed_unfetched_object(&reply) {
-            return Err(error.help(REFETCH_HELP));
+            return Err(self.with_fetch_help(error));
         }
         Err(error)
     }

@@ -3,12 +3,11 @@
 //! Paths are relative to the repository root. Symlinks are followed as on disk, but never out of
 //! the repository.
 
+use std::hash::{Hash, Hasher};
 use std::mem;
 use std::path::{Component, Path, PathBuf};
-use std::rc::Rc;
 use std::sync::Arc;
 
-use super::discovery::Repositories;
 use super::objects::{Directory, EntryKind, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
@@ -22,38 +21,27 @@ const MAX_SYMLINK_LENGTH: usize = 4096;
 /// The files in a commit or the index.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
-    pub repository: Rc<Repository>,
+    pub repository: Arc<Repository>,
     /// The name for display only, such as `v1.4` or "the index".
-    pub name: Rc<str>,
+    pub name: Arc<str>,
     /// The full commit ID, or `None` for the index.
     pub commit: Option<Arc<str>>,
     /// The root tree ID.
-    root: Rc<str>,
+    root: Arc<str>,
 }
 
-/// A handle to a [`Snapshot`] that doesn't hold the repository open and can be sent between
-/// threads.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct SnapshotId {
-    /// The repository's directory.
-    directory: PathBuf,
-    name: String,
-    commit: Option<Arc<str>>,
-    root: String,
+/// Snapshots are equal if they show the same commit or index, under any name.
+impl PartialEq for Snapshot {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.repository, &other.repository) && self.commit == other.commit
+    }
 }
 
-impl SnapshotId {
-    pub fn open(&self, repositories: &Repositories) -> Result<Snapshot> {
-        let repository = repositories.open(&self.directory)?;
-        match &self.commit {
-            Some(commit) => Ok(Snapshot::of_commit(
-                &repository,
-                &self.name,
-                commit,
-                &self.root,
-            )),
-            None => Snapshot::of_index(&repository),
-        }
+impl Eq for Snapshot {}
+
+impl Hash for Snapshot {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.commit.hash(state);
     }
 }
 
@@ -66,13 +54,13 @@ struct ResolvedEntry {
 impl Snapshot {
     /// Creates a snapshot from the IDs of a commit and its tree. `name` appears in diagnostics.
     pub(super) fn of_commit(
-        repository: &Rc<Repository>,
+        repository: &Arc<Repository>,
         name: &str,
         commit: &str,
         tree: &str,
     ) -> Self {
         Self {
-            repository: Rc::clone(repository),
+            repository: Arc::clone(repository),
             name: name.into(),
             commit: Some(commit.into()),
             root: tree.into(),
@@ -80,24 +68,14 @@ impl Snapshot {
     }
 
     /// Creates a snapshot of the staged files.
-    pub fn of_index(repository: &Rc<Repository>) -> Result<Self> {
+    pub fn of_index(repository: &Arc<Repository>) -> Result<Self> {
         repository.load_index()?;
         Ok(Self {
-            repository: Rc::clone(repository),
+            repository: Arc::clone(repository),
             name: "the index".into(),
             commit: None,
             root: INDEX_ID.into(),
         })
-    }
-
-    /// Returns a handle for reopening this snapshot on another thread.
-    pub fn id(&self) -> SnapshotId {
-        SnapshotId {
-            directory: self.repository.directory().to_owned(),
-            name: self.name.to_string(),
-            commit: self.commit.clone(),
-            root: self.root.to_string(),
-        }
     }
 
     pub fn is_index(&self) -> bool {
@@ -194,7 +172,7 @@ impl Snapshot {
     }
 
     /// Returns the ID of the object at `path`, following symlinks.
-    pub fn object_id(&self, path: &Path) -> Result<Option<Rc<str>>> {
+    pub fn object_id(&self, path: &Path) -> Result<Option<Arc<str>>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 
@@ -229,7 +207,7 @@ impl Snapshot {
     }
 
     /// Returns the entries of the directory at `path`. Fails if it is not a directory.
-    fn directory_at(&self, path: &Path) -> Result<Rc<Directory>> {
+    fn directory_at(&self, path: &Path) -> Result<Arc<Directory>> {
         match self.resolve(path)? {
             Some(directory) if directory.entry.kind == EntryKind::Directory => {
                 self.read_directory(&directory.entry)
@@ -238,7 +216,7 @@ impl Snapshot {
         }
     }
 
-    fn read_directory(&self, directory: &TreeEntry) -> Result<Rc<Directory>> {
+    fn read_directory(&self, directory: &TreeEntry) -> Result<Arc<Directory>> {
         let origin = || self.origin(Path::new(""));
         self.repository.read_tree(&directory.id, origin)
     }
@@ -344,11 +322,11 @@ struct TreePosition {
 }
 
 impl TreePosition {
-    fn at_top(root: &Rc<str>) -> Self {
+    fn at_top(root: &Arc<str>) -> Self {
         Self {
             directory: TreeEntry {
                 kind: EntryKind::Directory,
-                id: Rc::clone(root),
+                id: Arc::clone(root),
             },
             path: PathBuf::new(),
             ancestors: Vec::new(),

@@ -3,6 +3,8 @@
 //! Other git tests are in `tests/data/scenarios`.
 
 mod base;
+#[cfg(unix)]
+mod processes;
 
 use crate::support::scratch::Scratch;
 

@@ -278,3 +278,27 @@ fn many_versions_that_share_a_large_reference() {
         .run_safely(&["check", "m.proto", "--against", "history.json"])
         .exits_with(2, &["their references declare"]);
 }
+
+#[test]
+fn many_allowed_paths_with_many_findings() {
+    let scratch = Scratch::new();
+    for (directory, field_type) in [("old", "int32"), ("new", "string")] {
+        let fields: Vec<_> = (1..=2_000)
+            .map(|number| format!("{field_type} f{number} = {number};"))
+            .collect();
+        scratch.write(
+            &format!("{directory}/d2000/a.proto"),
+            &format!("syntax = 'proto3'; message M {{\n{}\n}}", fields.join("\n")),
+        );
+    }
+    let entries: Vec<_> = (1..=2_000)
+        .map(|number| {
+            format!("[[allow]]\npath = '**/d{number}/*.proto'\nreason = 'entry {number}'\n")
+        })
+        .collect();
+    scratch.write("protoward.toml", &entries.concat());
+
+    scratch
+        .run_safely(&["check", "new", "--against", "old"])
+        .exits_with(0, &["entry 2000"]);
+}

@@ -7,6 +7,8 @@ mod many;
 mod nesting;
 mod sizes;
 mod filesystem;
+#[cfg(unix)]
+mod runner_commands;
 
 use std::fs;
 use std::process::Stdio;

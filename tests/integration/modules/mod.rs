@@ -9,8 +9,8 @@ use std::path::Path;
 
 /// The modules that may use certain crates or parts of the standard library.
 const LIMITED: [(&str, &[&str]); 19] = [
-    ("ureq", &["source/http"]),
-    ("rustls", &["source/http"]),
+    ("ureq", &["client/http"]),
+    ("rustls", &["client/http"]),
     ("std::net", &[]),
     ("anyhow", &["cli"]),
     ("clap_complete", &["cli"]),
@@ -19,12 +19,12 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("tempfile", &["cli"]),
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
-    ("toml_edit", &["settings", "source/read/accept_file.rs"]),
+    ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
     ("yaml_serde", &["settings/buf/workspace.rs"]),
     ("protox", &["lang/protobuf/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
-    ("std::fs", &["vfs", "source", "cli"]),
+    ("std::fs", &["vfs", "cli"]),
     ("std::env", &["vfs", "cli"]),
     ("std::process", &["vfs", "cli/mod.rs", "main.rs"]),
     ("process::Command", &["vfs"]),
@@ -81,7 +81,7 @@ fn one_file_parses_the_syntax_of_sources() {
             files.push(file);
         }
     }
-    assert_eq!(files, ["source/request/argument.rs"]);
+    assert_eq!(files, ["source/arguments/source.rs"]);
 }
 
 #[test]

@@ -2,8 +2,8 @@
 //!
 //! `generate` builds a random `schema` with `options`, and `edit` mutates it. `spell` prints it
 //! with random formatting, and `version` writes it to disk and compiles it with `protoc`.
-//! `differences`, `moves`, `accepting` and `fixable` each test one property, as do `reading` and
-//! `avro_files`, which have their own generators.
+//! `differences`, `moves`, `accepting` and `fixable` each test one property, as do `reading`,
+//! `statuses` and `avro_files`, which have their own generators.
 
 mod schema;
 mod options;
@@ -17,3 +17,4 @@ mod accepting;
 mod fixable;
 mod reading;
 mod avro_files;
+mod statuses;

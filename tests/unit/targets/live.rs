@@ -37,7 +37,7 @@ static ADDRESS: LazyLock<String> = LazyLock::new(|| {
     address
 });
 
-/// Input lines: a topic, subject or pattern; a proposed schema (empty for an audit); then the
+/// LoadedVersion lines: a topic, subject or pattern; a proposed schema (empty for an audit); then the
 /// responses. Returns whether there is a finding.
 pub(crate) fn live_registry(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(bytes);
@@ -63,13 +63,13 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
         ..Subject::default()
     };
     let (verdict, has_findings) = if proposed.is_empty() {
-        let Ok(histories) = source::expand(&locator, &inputs) else {
+        let Ok(histories) = crate::client::expand(&locator, inputs.connection()) else {
             return false;
         };
         let report: AuditReport = histories
             .into_iter()
             .take(4)
-            .map(|history| audit(&subject(vec![], history)))
+            .map(|history| audit(&subject(vec![], Source::Registry(history))))
             .collect();
         write_audits(&report);
         (report.verdict(), report.findings().next().is_some())

@@ -14,15 +14,12 @@ use super::load::AvroSet;
 use super::pairing::paired_files;
 use super::violation::AvroNode;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
-use crate::lang::job::ComparisonJob;
+use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
 use crate::model::rules::schema_reconstruction_failed;
-use crate::model::{
-    BrokerFacts, Diagnostic, ErrorKind, Incomplete, InputError, MissingData, OldNew, SchemaSize,
-    Violation,
-};
+use crate::model::{BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, Violation};
 use crate::parallel::lock;
 
 mod users;
@@ -109,7 +106,7 @@ impl AvroEngine {
     }
 
     /// Compares two versions, using `checker` to mark the changes that a broker rejects.
-    pub fn compare_with(&self, job: &ComparisonJob<'_>, checker: RejectionChecker) -> Pair {
+    pub fn compare_with(&self, job: &PairRequest<'_>, checker: RejectionChecker) -> Pair {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
         let mut violations = Vec::new();
@@ -190,7 +187,7 @@ impl AvroEngine {
 }
 
 impl Engine for AvroEngine {
-    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
+    fn compare(&self, job: &PairRequest<'_>) -> Pair {
         self.compare_with(job, |_| None)
     }
 
@@ -222,11 +219,12 @@ impl Engine for AvroEngine {
         }
 
         let files = self.set(proposed).and_then(AvroSet::files);
-        let unfetched = files.map_or(0, |files| files.index().unfetched);
-        if unfetched > 0 && !latest.pairs.is_empty() {
+        if let Some(files) = files
+            && !latest.pairs.is_empty()
+        {
             validation
                 .diagnostics
-                .push(Incomplete::in_partial_clone(MissingData::Files(unfetched)));
+                .extend(files.index().unfetched.clone());
         }
         validation
     }
@@ -265,7 +263,7 @@ impl Engine for AvroEngine {
     }
 }
 
-fn compare_schemas(job: &ComparisonJob<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
+fn compare_schemas(job: &PairRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
     let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
         return Vec::new();
     };
@@ -278,7 +276,7 @@ fn compare_schemas(job: &ComparisonJob<'_>, pair: &SchemaPair) -> Vec<Violation<
 
 /// Drops violations that the job did not request and attaches the rest to their schemas.
 fn attach_wanted(
-    job: &ComparisonJob<'_>,
+    job: &PairRequest<'_>,
     pair: &Arc<SchemaPair>,
     found: Vec<Violation<AvroNode>>,
     checker: RejectionChecker,

@@ -14,8 +14,8 @@ use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::violation::AvroNode;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::model::{
-    Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Signature, SourceFile,
-    UsedBy, UserKind, Violation,
+    Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Origin, Signature,
+    SourceFile, UsedBy, UserKind, Violation,
 };
 
 /// A valid schema that is compared on its own.
@@ -152,6 +152,26 @@ impl EngineNode {
         let new = &self.pair.new;
         MissingDefault::new(self.node.problem()?, &new.schema, new.document.as_deref())
     }
+
+    /// Returns the old version of the type that is or contains the element. If no type has its
+    /// name, returns the root.
+    fn old_owner(&self) -> Option<&AvroType> {
+        let schema = &self.pair.old.as_ref()?.schema;
+        let names = [Some(&*self.element), Some(namespace_of(&self.element))];
+        let same = schema
+            .types
+            .iter()
+            .find(|old| names.contains(&old.full_name()));
+        Some(same.unwrap_or(&schema.types[schema.root]))
+    }
+
+    /// Returns the element's old name, if the namespace of its `owner` changed.
+    fn in_old_namespace(&self, owner: &AvroType) -> Option<String> {
+        let old = namespace_of(self.old_owner()?.full_name()?);
+        let new = namespace_of(owner.full_name()?);
+        let rest = self.element.strip_prefix(new).filter(|_| old != new)?;
+        Some(format!("{old}{rest}"))
+    }
 }
 
 impl Fixable for EngineNode {
@@ -218,7 +238,8 @@ impl Node for EngineNode {
         Element {
             kind: Some(kind),
             namespace: name.map(|name| namespace_of(name).into()),
-            ..Element::default()
+            old_name: self.in_old_namespace(owner),
+            is_file_level: false,
         }
     }
 
@@ -250,6 +271,16 @@ impl Node for EngineNode {
 
     fn old_location(&self) -> Option<Location> {
         self.pair.old.as_ref()?.locate(self.node.offsets.old?)
+    }
+
+    fn old_file(&self) -> Option<Origin> {
+        let old = self.pair.old.as_ref()?;
+        let offset = self
+            .node
+            .offsets
+            .old
+            .or_else(|| Some(self.old_owner()?.offset))?;
+        Some(old.locate(offset)?.file)
     }
 
     fn new_location(&self) -> Option<Location> {

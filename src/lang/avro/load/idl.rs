@@ -4,44 +4,32 @@
 //! Unlike in Protobuf, it can contain `..`, but it must stay within the repository or an `-I`
 //! directory and must not enter `.git`.
 
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use crate::lang::loader::{FileOptions, highest_importable_directory};
 use crate::model::Result;
-use crate::vfs::{FileTree, TreePath, disk, is_in_git_directory, reject_escaping_symlinks};
+use crate::vfs::{FileTree, TreePath, is_in_git_directory};
 
 /// The import search path for the IDL files in one directory.
 pub(super) struct IdlSearchPath {
     /// The `-I` directories, in order.
     directories: Vec<TreePath>,
-    /// Canonical paths of the on-disk directories that imports are allowed to read from.
-    allowed: Vec<PathBuf>,
+    /// Canonical paths of the directories that imports are allowed to read from.
+    allowed: Vec<TreePath>,
 }
 
 impl IdlSearchPath {
     /// Creates the search path for files under `directory`.
     pub(super) fn new(tree: &FileTree, directory: &Path, options: &FileOptions) -> Result<Self> {
-        let mut allowed = Vec::new();
-        if tree.is_disk() {
-            let top = highest_importable_directory(directory, options);
-            allowed.extend(disk::real(&top)?);
-        }
-
         let mut directories = Vec::new();
         for path in &options.import_paths {
-            reject_escaping_symlinks(path)?;
+            directories.extend(tree.import_directory(path)?);
+        }
 
-            // A file from a commit imports files from the same commit.
-            if let Some(snapshot) = tree.snapshot()
-                && let Some(path) = snapshot.tracked_directory(path)?
-            {
-                let tree = tree.clone();
-                directories.push(TreePath { tree, path });
-            } else if let Some(path) = disk::real(path)? {
-                allowed.push(path.clone());
-                let tree = FileTree::Disk;
-                directories.push(TreePath { tree, path });
-            }
+        let top = tree.at(highest_importable_directory(tree, directory, options));
+        let mut allowed = Vec::new();
+        for TreePath { tree, path } in directories.iter().chain([&top]) {
+            allowed.extend(tree.real_path(path)?.map(|real| tree.at(real)));
         }
         Ok(Self {
             directories,
@@ -70,39 +58,12 @@ impl IdlSearchPath {
     }
 
     fn real_file(&self, tree: &FileTree, path: &Path) -> Result<Option<PathBuf>> {
-        match (tree, without_dots(path)) {
-            (FileTree::Disk, _) => self.real_file_on_disk(path),
-            (FileTree::Git(snapshot), Some(path)) => snapshot.real_file(&path),
-            (FileTree::Memory(files), Some(path)) if files.is_file(&path) => Ok(Some(path)),
-            (FileTree::Git(_) | FileTree::Memory(_), _) => Ok(None),
-        }
-    }
-
-    fn real_file_on_disk(&self, path: &Path) -> Result<Option<PathBuf>> {
-        let Some(real) = disk::real(path)? else {
+        let Some(real) = tree.real_file(path)? else {
             return Ok(None);
         };
-        let mut from_allowed = self
-            .allowed
-            .iter()
-            .filter_map(|top| real.strip_prefix(top).ok());
-        if real.is_file() && from_allowed.any(|inside| !is_in_git_directory(inside)) {
-            return Ok(Some(real));
-        }
-        Ok(None)
+        let allowed = self.allowed.iter().filter(|top| top.tree == *tree);
+        let mut from_allowed = allowed.filter_map(|top| real.strip_prefix(&top.path).ok());
+        let is_allowed = from_allowed.any(|inside| !is_in_git_directory(inside));
+        Ok(is_allowed.then_some(real))
     }
-}
-
-/// Resolves `.` and `..` in a path. Returns `None` if the path escapes its base directory.
-pub(super) fn without_dots(path: &Path) -> Option<PathBuf> {
-    let mut resolved = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::CurDir => {}
-            Component::ParentDir if resolved.pop() => {}
-            Component::ParentDir => return None,
-            part => resolved.push(part),
-        }
-    }
-    Some(resolved)
 }

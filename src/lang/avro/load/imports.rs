@@ -18,7 +18,7 @@ use crate::lang::avro::document::{AvroDocument, AvroImports, MissingImport};
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
 use crate::lang::loader::Loader;
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
-use crate::vfs::{FileTree, MaxSize, conceal, disk, reject_escaping_symlinks};
+use crate::vfs::{MaxSize, conceal};
 use crate::wording;
 
 /// The maximum number of imports per version. Each schema is parsed with its imports, so long
@@ -39,9 +39,8 @@ impl AvroImporter {
     pub(super) fn new(loader: &Loader, index: Arc<AvroIndex>) -> Result<Self> {
         let mut import_paths = Vec::new();
         for directory in &loader.options.import_paths {
-            reject_escaping_symlinks(directory)?;
-            if disk::is_dir(directory)? {
-                import_paths.push(index_children(loader, &FileTree::Disk, directory)?);
+            if let Some(found) = loader.workspace.disk().import_directory(directory)? {
+                import_paths.push(index_children(loader, &found.tree, &found.path)?);
             }
         }
         Ok(Self {

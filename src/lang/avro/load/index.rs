@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 
 use crate::lang::avro::document::AvroFile;
 use crate::lang::avro::parse::{AvroForm, AvroImport, AvroOutline};
-use crate::model::{InputError, OldNew, Origin, Result, is_for_tests};
+use crate::model::{Incomplete, InputError, OldNew, Origin, Result, is_for_tests};
 use crate::parallel;
 
 /// Smaller batches of files are processed on one thread.
@@ -24,8 +24,8 @@ pub struct AvroIndex {
     /// Includes every imported file, regardless of its name or location.
     pub files: BTreeMap<PathBuf, IndexEntry>,
     pub symlink_targets: HashMap<PathBuf, PathBuf>,
-    /// The number of unchanged files missing from a sparse partial clone.
-    pub unfetched: usize,
+    /// Set if unchanged files are missing from a sparse partial clone.
+    pub unfetched: Option<Incomplete>,
     /// For each file with imports, the file that each import resolves to.
     pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
     /// The files that define each type at their top level.
@@ -81,6 +81,11 @@ impl ScannedText {
             bytes: bytes.map(Arc::from).map_err(Box::new),
             outline: OnceLock::new(),
         })
+    }
+
+    /// Returns the size in bytes.
+    pub(super) fn size(&self) -> u64 {
+        self.bytes.as_deref().map_or(0, <[u8]>::len) as u64
     }
 
     /// Scans the text on first use. An invalid or unreadable file defines no type.

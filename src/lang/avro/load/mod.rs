@@ -19,7 +19,7 @@ pub use external::Externals;
 use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
-use indexer::{index_children, index_files, index_repository};
+use indexer::{index_children, index_directory, index_files, index_repository};
 pub use set::{AvroFiles, AvroSet};
 
 use super::document::{AvroDocument, AvroFile, AvroImports};
@@ -67,7 +67,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
             main.is_confidential = tree.is_confidential(path, is_schema)?;
             AvroDocument::partial(main, imports)
         }
-        Some(path) if !tree.is_disk() || path.is_file() => {
+        Some(path) if !tree.is_pipe(path) => {
             return load_collection(loader, tree, path, version);
         }
         // A pipe has no directory to import from.
@@ -93,14 +93,11 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     } = *directory;
     let is_in_git = files.iter().all(|file| file.path_in_git.is_some());
 
-    let (index, checked) = match loader.locate(tree, path)? {
-        Some(located) if is_in_git => (
-            index_repository(loader, &located.repository, tree)?,
-            located.path,
-        ),
+    let (index, checked) = match tree.track(path)? {
+        Some(located) if is_in_git => (index_repository(loader, &located)?, located.path),
         _ => {
             let names: Vec<_> = files.iter().map(|file| &file.name).collect();
-            (index_files(loader, tree, path, &names)?, PathBuf::new())
+            (index_directory(loader, tree, path, &names)?, PathBuf::new())
         }
     };
     let importer = AvroImporter::new(loader, index)?;
@@ -147,19 +144,17 @@ fn imports_of_schema(
     }
 
     let origin = tree.origin(path);
-    if let Some(located) = loader.locate(tree, path)? {
-        let index = index_repository(loader, &located.repository, tree)?;
-        if !tree.is_disk() || index.files.contains_key(&located.path) {
+    if let Some(located) = tree.track(path)? {
+        let index = index_repository(loader, &located)?;
+        if index.files.contains_key(&located.path)
+            || located.all_files()?.below(&located.path).next().is_some()
+        {
             return AvroImporter::new(loader, index)?.needed_files(&located.path, &names, &origin);
         }
     }
 
-    let mut directory = path.parent().unwrap_or(path).to_owned();
-    if tree.is_disk() {
-        // An empty path cannot be used to list the working directory.
-        directory = Path::new(".").join(directory);
-    }
+    let directory = path.parent().unwrap_or(path);
     let name = Path::new(path.file_name().unwrap_or_default());
-    AvroImporter::new(loader, index_children(loader, tree, &directory)?)?
+    AvroImporter::new(loader, index_children(loader, tree, directory)?)?
         .needed_files(name, &names, &origin)
 }

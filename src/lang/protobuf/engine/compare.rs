@@ -5,28 +5,28 @@ use std::sync::Arc;
 use super::node::EngineNode;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::lang::engine::Mode;
-use crate::lang::job::ComparisonJob;
+use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
 use crate::lang::pair::Pair;
-use crate::lang::protobuf::comparison::Compared;
+use crate::lang::protobuf::comparison::RuleResults;
 use crate::lang::protobuf::diff::{Diff, Earlier};
 use crate::lang::protobuf::files::FileSet;
 use crate::lang::protobuf::history_search::{ForkPoints, VersionedDeclaration, search_history};
 use crate::lang::protobuf::matching::{IncompleteMatching, Matching};
 use crate::lang::protobuf::schema::{Pool, Reserved};
-use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufNode, ProtobufViolation};
+use crate::lang::protobuf::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
 use crate::model::rules::added;
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
 const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
     and a descriptor; to include them, use the same kind of input on both sides";
 
-/// Applies the rules to a diff. A registry can replace [`Compared::new`] with its own checker.
-pub type DiffChecker = fn(&Diff<'_>, ComparisonRequest<'_>) -> Compared;
+/// Applies the rules to a diff. A registry can replace [`RuleResults::new`] with its own checker.
+pub type DiffChecker = fn(&Diff<'_>, RuleOptions<'_>) -> RuleResults;
 
 impl ProtobufEngine {
     /// Compares two versions with a specific checker.
-    pub fn compare_with(self: &Arc<Self>, job: &ComparisonJob<'_>, checker: DiffChecker) -> Pair {
+    pub fn compare_with(self: &Arc<Self>, job: &PairRequest<'_>, checker: DiffChecker) -> Pair {
         let identical = Pair {
             is_identical: true,
             ..job.empty_pair()
@@ -75,7 +75,7 @@ impl ProtobufEngine {
 
     fn compare_matched(
         self: &Arc<Self>,
-        job: &ComparisonJob<'_>,
+        job: &PairRequest<'_>,
         matching: &Matching<'_>,
         checker: DiffChecker,
     ) -> Pair {
@@ -85,7 +85,7 @@ impl ProtobufEngine {
 
         let counts_additions =
             self.options.is_brief && job.levels.highest_level(&added::RULE) == Level::Info;
-        let request = ComparisonRequest {
+        let request = RuleOptions {
             directions: job.directions(),
             is_wanted: &|rule| !(counts_additions && *rule == added::RULE) && job.is_wanted(rule),
             earlier: &|types| {
@@ -119,7 +119,7 @@ impl ProtobufEngine {
     /// Builds the result of a job from its violations, and offers a fix for each removed member.
     fn attach_all(
         self: &Arc<Self>,
-        job: &ComparisonJob<'_>,
+        job: &PairRequest<'_>,
         pools: OldNew<&Pool>,
         violations: Vec<ProtobufViolation>,
         mut diagnostics: Diagnostics,
@@ -142,7 +142,7 @@ impl ProtobufEngine {
     /// starting from the latest existing version.
     fn search_git(
         &self,
-        job: &ComparisonJob<'_>,
+        job: &PairRequest<'_>,
         diff: &Diff<'_>,
         diagnostics: &mut Diagnostics,
     ) -> &[Earlier] {
@@ -167,7 +167,7 @@ impl ProtobufEngine {
     fn removed_by_branch(
         &self,
         forks: &mut ForkPoints<'_>,
-        job: &ComparisonJob<'_>,
+        job: &PairRequest<'_>,
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {

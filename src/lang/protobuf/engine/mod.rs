@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use lineage::Lineage;
 
-use super::comparison::Compared;
+use super::comparison::RuleResults;
 use super::diff::Earlier;
 use super::files::{FileSet, PackageHistory};
 use super::fix::Fixer;
@@ -20,7 +20,7 @@ use super::schema::{ElementId, FileId, Pool, Schema};
 use super::users::Users;
 use super::violation::Suggestions;
 use crate::lang::engine::{Engine, EngineOptions, Validation};
-use crate::lang::job::ComparisonJob;
+use crate::lang::job::PairRequest;
 use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
 use crate::model::{Location, OldNew, SchemaSize, SourceFile};
@@ -197,8 +197,8 @@ impl ProtobufEngine {
 }
 
 impl Engine for Arc<ProtobufEngine> {
-    fn compare(&self, job: &ComparisonJob<'_>) -> Pair {
-        self.compare_with(job, Compared::new)
+    fn compare(&self, job: &PairRequest<'_>) -> Pair {
+        self.compare_with(job, RuleResults::new)
     }
 
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {

@@ -5,8 +5,7 @@
 //! *fork point*, where the branches diverged, resolves the ambiguity.
 
 use std::collections::hash_map::Entry;
-use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::path::PathBuf;
 
 use foldhash::HashMap;
 
@@ -14,16 +13,16 @@ use crate::lang::engine::EngineOptions;
 use crate::lang::protobuf::TakenMembers;
 use crate::lang::protobuf::files::FileSet;
 use crate::lang::protobuf::schema::{ElementId, Pool, Reserved};
-use crate::model::{OldNew, Origin, Result};
-use crate::vfs::{CheckedRevision, MaxSize, Repositories, Repository, Snapshot};
+use crate::model::{OldNew, Result};
+use crate::vfs::{FileTree, MaxSize};
 
 /// The fork points of the proposed version, computed lazily to avoid running git.
 pub struct ForkPoints<'a> {
     options: &'a EngineOptions,
-    repositories: Repositories,
-    /// The cached fork point for each baseline revision, or `None` if the branch already contains
-    /// that revision.
-    by_commit: HashMap<&'a str, Option<ForkPoint>>,
+
+    /// The cached fork point for each existing version, or `None` if the branch already contains
+    /// that version.
+    by_version: HashMap<usize, Option<ForkPoint>>,
 }
 
 /// A message or enum, or one of its members, in a version of a history.
@@ -39,7 +38,7 @@ pub struct VersionedDeclaration<'a> {
 
 /// The commit where two branches diverged.
 struct ForkPoint {
-    snapshot: Snapshot,
+    tree: FileTree,
     /// A cache of parsed files.
     files: HashMap<PathBuf, TakenMembers>,
 }
@@ -48,8 +47,8 @@ impl<'a> ForkPoints<'a> {
     pub fn new(options: &'a EngineOptions) -> Self {
         Self {
             options,
-            repositories: Repositories::new(&options.environment),
-            by_commit: HashMap::default(),
+
+            by_version: HashMap::default(),
         }
     }
 
@@ -69,8 +68,8 @@ impl<'a> ForkPoints<'a> {
         // Either branch may have moved or renamed the type since the fork point, so try both
         // versions of its declaration.
         let sides = [declarations.new, declarations.old];
-        let repository = Rc::clone(&fork.snapshot.repository);
-        for path in sides.iter().filter_map(|side| side.path_in(&repository)) {
+        let tree = fork.tree.clone();
+        for path in sides.iter().filter_map(|side| side.path_in(&tree)) {
             let file = fork.file(path, max_size)?;
             for declaration in sides {
                 if let Some(taken) = file.of_type(declaration.pool, declaration.id) {
@@ -84,23 +83,11 @@ impl<'a> ForkPoints<'a> {
     /// Returns the commit where the proposed version diverged from the existing one, or `None`
     /// unless the existing version is a commit on another branch.
     fn fork_point(&mut self, indices: OldNew<usize>) -> Result<Option<&mut ForkPoint>> {
-        let options = self.options;
-        let origins = indices.map(|index| &options.versions[index].origin);
-        let (Origin::Commit { revision, .. }, Some(directory)) = (origins.old, &options.repository)
-        else {
-            return Ok(None);
-        };
-
-        let fork = match self.by_commit.entry(revision) {
+        let fork = match self.by_version.entry(indices.old) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(slot) => {
-                let checked = match origins.new {
-                    Origin::Commit { revision, .. } => CheckedRevision::Named(revision),
-                    _ => CheckedRevision::WorkTree,
-                };
-                let repository = self.repositories.open(directory)?;
-                let snapshot = repository.fork_from(revision, checked)?;
-                slot.insert(snapshot.map(ForkPoint::new))
+                let tree = FileTree::fork_point(self.options.trees_of(indices))?;
+                slot.insert(tree.map(ForkPoint::new))
             }
         };
         Ok(fork.as_mut())
@@ -109,20 +96,17 @@ impl<'a> ForkPoints<'a> {
 
 impl VersionedDeclaration<'_> {
     /// Returns the path of the source file relative to the repository root, if any.
-    fn path_in(&self, repository: &Repository) -> Option<PathBuf> {
+    fn path_in(&self, tree: &FileTree) -> Option<PathBuf> {
         let file = &self.pool[self.pool.file(self.id)];
         let origin = &self.files?.texts.get(&file.name)?.origin;
-        if origin.is_in_git() {
-            return Some(origin.path().into());
-        }
-        repository.path_from_top(Path::new(origin.path()))
+        tree.path_of(origin)
     }
 }
 
 impl ForkPoint {
-    fn new(snapshot: Snapshot) -> Self {
+    fn new(tree: FileTree) -> Self {
         Self {
-            snapshot,
+            tree,
             files: HashMap::default(),
         }
     }
@@ -134,10 +118,10 @@ impl ForkPoint {
             Entry::Occupied(known) => return Ok(known.into_mut()),
             Entry::Vacant(slot) => slot,
         };
-        if self.snapshot.real_file(slot.key())?.is_none() {
+        if self.tree.real_file(slot.key())?.is_none() {
             return Ok(slot.insert(TakenMembers::default()));
         }
-        let text = self.snapshot.read(slot.key(), max_size)?;
+        let text = self.tree.read(slot.key(), max_size)?;
         Ok(slot.insert(TakenMembers::parse(&text)))
     }
 }

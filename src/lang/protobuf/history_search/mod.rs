@@ -23,8 +23,8 @@ use texts::TrackedType;
 use crate::lang::engine::EngineOptions;
 use crate::lang::protobuf::schema::{ElementId, Target};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
-use crate::model::{Incomplete, OldNew, Origin, Result};
-use crate::vfs::{Archive, CheckedRevision, OtherBranches, Repositories};
+use crate::model::{Incomplete, OldNew, Result};
+use crate::vfs::{Archive, FileTree, OtherBranches};
 
 /// The result of searching git history for other versions of the changed types.
 #[derive(Default)]
@@ -45,10 +45,7 @@ pub fn search_history(
     old: &FileSet,
     diff: &Diff<'_>,
 ) -> Result<SearchResult> {
-    let origins = indices.map(|index| &options.versions[index].origin);
-    let (Some(directory), Origin::Commit { revision: base, .. }) =
-        (&options.repository, origins.old)
-    else {
+    let Some(mut archive) = FileTree::archive(options.trees_of(indices)) else {
         return Ok(SearchResult::default());
     };
 
@@ -60,14 +57,8 @@ pub fn search_history(
         return Ok(SearchResult::default());
     }
 
-    let repository = Repositories::new(&options.environment).open(directory)?;
-    let checked = match origins.new {
-        Origin::Commit { revision, .. } => CheckedRevision::Named(revision),
-        _ => CheckedRevision::WorkTree,
-    };
-    let branches = OtherBranches::find(&repository, checked, base)?;
-    let mut archive = Archive::new(repository);
-    let earlier = search_other_commits(&mut archive, &branches, tracked_types)?;
+    let branches = archive.other_branches()?;
+    let earlier = search_other_commits(&mut archive, &branches, &tracked_types)?;
 
     // Missing history can only affect findings if members were added. If both a branch and older
     // commits are missing, report the branch, since fetching it also fetches the older commits.
@@ -86,14 +77,14 @@ pub fn search_history(
 fn search_other_commits(
     archive: &mut Archive,
     branches: &OtherBranches,
-    tracked_types: Vec<TrackedType>,
+    tracked_types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
     // Search the branch tips first, because a long history can exhaust the search limits.
     let mut earlier = Vec::new();
     for tip in &branches.tips {
-        earlier.extend(tips::search(archive, &branches.base, tip, &tracked_types)?);
+        earlier.extend(tips::search(archive, tip, tracked_types)?);
     }
-    earlier.extend(past::search(archive, &branches.base, tracked_types)?);
+    earlier.extend(past::search(archive, tracked_types)?);
     Ok(earlier)
 }
 

@@ -19,15 +19,16 @@ enum FileAtTip {
     Changed(Arc<Pool>),
 }
 
-/// Returns the counterparts at `tip` of types from commit `base`.
+/// Returns the counterparts at `tip` of types from the baseline.
 pub(super) fn search(
     archive: &mut Archive,
-    base: &str,
+
     tip: &BranchTip,
     tracked_types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
+    let base = Arc::clone(&archive.base);
     let commits = OldNew {
-        old: base,
+        old: &*base,
         new: &tip.id,
     };
     let on_branch = |pool, types| Earlier {
@@ -78,17 +79,10 @@ pub(super) fn search(
 
 /// Reads a file from the newer of two commits, if it differs between them.
 fn read_file(archive: &mut Archive, commits: OldNew<&str>, path: &str) -> Result<FileAtTip> {
-    // An outer `None` means the clone is missing data. An inner `None` means the file does not
-    // exist.
-    let old_id = archive.within_reach(archive.repository.file_id(commits.old, path))?;
-    let new_id = archive.within_reach(archive.repository.file_id(commits.new, path))?;
-    let (Some(old_id), Some(new_id)) = (old_id, new_id) else {
+    let Some(changed) = archive.changed_file(commits, path)? else {
         return Ok(FileAtTip::NoNews);
     };
-    if old_id == new_id {
-        return Ok(FileAtTip::NoNews);
-    }
-    let Some(id) = new_id else {
+    let Some(id) = changed.ids.new else {
         return Ok(FileAtTip::Changed(Arc::default()));
     };
 

@@ -75,7 +75,7 @@ pub fn load_text(
 
 /// Loads a directory, restricted to the affected files if a selection was made.
 pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<Arc<FileSet>> {
-    let resolver = ImportResolver::new(loader, directory.tree, directory.path)?;
+    let mut resolver = ImportResolver::for_directory(loader, directory.tree, directory.path)?;
     let chosen = directory
         .selection
         .and_then(|selection| selection.affected.as_ref())

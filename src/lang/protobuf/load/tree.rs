@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::vfs::{FileTree, path_below, relative_to, working_directory};
+use crate::vfs::FileTree;
 
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
 pub(super) const INPUT_TREE: usize = 0;
@@ -70,56 +70,37 @@ impl TreePlace {
 /// A directory tree on disk, in git or in memory.
 pub(super) struct ImportTree {
     pub(super) files: FileTree,
-    /// The root directory: an absolute path for trees on disk, and empty otherwise.
+    /// The root directory, as an [absolute](FileTree::absolute) path.
     pub(super) top: PathBuf,
-    /// The working directory, if paths are shown relative to it.
-    working_directory: Option<PathBuf>,
+    /// Whether paths are shown relative to the working directory.
+    is_relative: bool,
 }
 
 impl ImportTree {
-    /// Wraps an entire in-memory tree, commit or git index.
-    pub(super) fn whole(files: FileTree) -> Self {
-        Self {
-            files,
-            top: PathBuf::new(),
-            working_directory: None,
-        }
-    }
-
     /// Creates a tree rooted at `top`. If the user's `typed_path` is relative, paths are displayed
     /// relative to the working directory.
-    pub(super) fn on_disk(top: PathBuf, typed_path: &Path) -> Self {
-        let working_directory = if typed_path.is_absolute() {
-            None
-        } else {
-            working_directory()
-        };
+    pub(super) fn new(files: FileTree, top: PathBuf, typed_path: &Path) -> Self {
         Self {
-            files: FileTree::Disk,
+            files,
             top,
-            working_directory,
+            is_relative: typed_path.is_relative(),
         }
     }
 
     /// Converts a root-relative path to the path used for reading and display.
     pub(super) fn path_to_read(&self, file: &str) -> PathBuf {
-        match &self.working_directory {
-            // Fast path: the working directory is usually the tree root, so the path needs no
-            // conversion.
-            Some(directory) if directory.as_os_str() == self.top => file.into(),
-            Some(directory) => relative_to(directory, &self.top.join(file)),
-            None => self.top.join(file),
+        let path = self.top.join(file);
+        if self.is_relative {
+            self.files.relative(&path)
+        } else {
+            path
         }
     }
 
     /// Converts `path` to a `/`-separated path relative to the root. Returns `None` if it is
     /// outside the tree or not UTF-8.
     pub(super) fn path_from_top(&self, path: &Path) -> Option<Arc<str>> {
-        let relative = if self.files.is_disk() {
-            path_below(&self.top, path)?
-        } else {
-            path.to_owned()
-        };
+        let relative = self.files.path_below(&self.top, path)?;
         let parts: Option<Vec<&str>> = relative.iter().map(|part| part.to_str()).collect();
         Some(parts?.join("/").into())
     }

@@ -11,7 +11,7 @@ use crate::lang::protobuf::http;
 use crate::lang::protobuf::matching::Matching;
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
 use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
-use crate::lang::protobuf::violation::{ComparisonRequest, ProtobufViolation, Reading};
+use crate::lang::protobuf::violation::{ProtobufViolation, Reading, RuleOptions};
 use crate::model::{Impact, Levels, OldNew, Property};
 
 /// Determines who is affected by a violation. Everything is computed lazily.
@@ -34,7 +34,7 @@ struct RoutedTypes {
 }
 
 impl<'a> Audience<'a> {
-    pub fn new(matching: &'a Matching<'a>, request: &ComparisonRequest<'_>) -> Self {
+    pub fn new(matching: &'a Matching<'a>, request: &RuleOptions<'_>) -> Self {
         let json_rules = [
             &json_name_changed::RULE,
             &json_enum_value_renamed::RULE,

@@ -19,7 +19,7 @@ use crate::lang::protobuf::rules::{
 };
 use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Pool, Target};
 use crate::lang::protobuf::violation::{
-    ComparisonRequest, FieldPair, ProtobufViolation, Reading, Renames,
+    FieldPair, ProtobufViolation, Reading, Renames, RuleOptions,
 };
 use crate::model::{Direction, OldNew, WriterReader};
 
@@ -33,7 +33,7 @@ const WORK_PER_STEP: usize = 100;
 /// Returns the violations of the reading rules in both directions, requested directions first.
 pub fn violations(
     diff: &Diff<'_>,
-    request: &ComparisonRequest<'_>,
+    request: &RuleOptions<'_>,
     renames: Renames,
 ) -> Vec<ProtobufViolation> {
     let audience = Audience::new(diff.matching, request);

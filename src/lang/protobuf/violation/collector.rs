@@ -10,7 +10,7 @@ use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
 
 /// The parameters of a comparison.
 #[derive(Clone, Copy)]
-pub struct ComparisonRequest<'r> {
+pub struct RuleOptions<'r> {
     /// The directions that must be compatible. The other direction is checked too, to find out
     /// whether a particular upgrade order would help.
     pub directions: &'r [Direction],
@@ -21,10 +21,10 @@ pub struct ComparisonRequest<'r> {
     pub earlier: FindEarlierVersions<'r>,
 }
 
-/// See [`ComparisonRequest::earlier`].
+/// See [`RuleOptions::earlier`].
 type FindEarlierVersions<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
 
-impl ComparisonRequest<'_> {
+impl RuleOptions<'_> {
     /// Returns both directions, with the requested directions first.
     pub fn asked_directions_first(&self) -> impl Iterator<Item = Direction> {
         let all = self.directions.iter().chain(&Direction::BOTH);
@@ -48,13 +48,13 @@ type Treatments = HashMap<(ElementId, Property), Treatment>;
 
 /// The violations of a comparison.
 pub struct Collector<'r> {
-    request: ComparisonRequest<'r>,
+    request: RuleOptions<'r>,
     wanted: Vec<ProtobufViolation>,
     treatments: OldNew<Treatments>,
 }
 
 impl<'r> Collector<'r> {
-    pub fn new(request: ComparisonRequest<'r>) -> Self {
+    pub fn new(request: RuleOptions<'r>) -> Self {
         Self {
             request,
             wanted: Vec::new(),
@@ -62,7 +62,7 @@ impl<'r> Collector<'r> {
         }
     }
 
-    pub fn request(&self) -> ComparisonRequest<'r> {
+    pub fn request(&self) -> RuleOptions<'r> {
         self.request
     }
 

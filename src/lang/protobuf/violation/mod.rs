@@ -12,7 +12,7 @@ mod node;
 mod reading;
 mod collector;
 
-pub use collector::{Collector, ComparisonRequest};
+pub use collector::{Collector, RuleOptions};
 pub use context::Context;
 pub use node::{ProtobufNode, ProtobufViolation};
 pub use reading::{FieldPair, MessagePair, Reading, Renames};

@@ -9,14 +9,14 @@ use crate::lang::protobuf;
 use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::lang::protobuf::{
-    Collector, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation,
-    Reading, Renames,
+    Collector, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation, Reading, Renames, RuleOptions,
+    RuleResults,
 };
 use crate::model::{Levels, OldNew, Side};
 
 /// Compares all matched declarations and marks the violations the broker would reject. Unsupported
 /// constructs are only reported in changed messages.
-pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
+pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
     let matching = diff.matching;
     let mut violations = Collector::new(request);
 
@@ -41,7 +41,7 @@ pub fn compare_files(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
             violations.add(violation);
         }
     }
-    Compared::with_reading_violations(diff, violations)
+    RuleResults::with_reading_violations(diff, violations)
 }
 
 /// Whether the broker implements the violation's rule and would reach its declaration.

@@ -22,12 +22,12 @@ pub use walk::BrokerReading;
 pub use walk::can_read;
 
 use crate::lang::protobuf::{
-    self, Collector, Compared, ComparisonRequest, Diff, Matching, ProtobufViolation, Renames,
+    self, Collector, Diff, Matching, ProtobufViolation, Renames, RuleOptions, RuleResults,
 };
 use crate::model::Direction;
 
 /// Compares root messages the way the broker does, then adds the violations it does not check for.
-pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compared {
+pub fn compare_roots(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
     let mut violations = Collector::new(request);
     let mut work = Vec::new();
     for (direction, reading) in read_as_broker(diff.matching, request) {
@@ -48,9 +48,9 @@ pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
         violations.add(violation);
     }
 
-    Compared {
+    RuleResults {
         work,
-        ..Compared::with_reading_violations(diff, violations)
+        ..RuleResults::with_reading_violations(diff, violations)
     }
 }
 
@@ -58,7 +58,7 @@ pub fn compare_roots(diff: &Diff<'_>, request: ComparisonRequest<'_>) -> Compare
 /// direction is also checked, to find out whether upgrade order would help.
 fn read_as_broker(
     matching: &Matching<'_>,
-    request: ComparisonRequest<'_>,
+    request: RuleOptions<'_>,
 ) -> Vec<(Direction, walk::BrokerReading)> {
     let mut readings = Vec::new();
     let mut is_rejected = false;

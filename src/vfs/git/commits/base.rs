@@ -1,14 +1,18 @@
 //! Chooses the default baseline commit, or *base*.
 //!
-//! The base is usually the point where the checked branch forked from its target: the pull
-//! request's target branch, or else the default branch. When CI builds a push to the target itself,
-//! the base is the commit before the push. The base of a tag is the previous release.
+//! | checked | base |
+//! |---|---|
+//! | a pull request | where it left its target branch |
+//! | a push to the default branch | the commit before the push |
+//! | a tag | the previous release |
+//! | anything else | the newest of: where it left the default branch of `origin`, the same for `upstream`, and the latest release that it contains |
 //!
 //! This module also finds the tips of the target and default branches, which may have advanced past
 //! the base.
 
-use itertools::Itertools;
+use std::sync::Arc;
 
+use super::branches::{BranchTip, Branches, CheckedRevision};
 use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
@@ -17,60 +21,51 @@ use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
+use crate::vfs::git::snapshot::Snapshot;
 
-/// The revision containing the proposed schemas.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum CheckedRevision<'a> {
-    /// The working tree or index, on top of `HEAD`.
-    WorkTree,
-    /// A commit specified by the user.
-    Named(&'a str),
-    /// The commit being pushed, as reported by pre-commit.
-    Pushed(&'a str),
+/// A base, and the reason for choosing it.
+#[derive(Clone, Debug)]
+pub struct BaseCommit {
+    /// `None` if there is no earlier commit.
+    pub snapshot: Option<Snapshot>,
+    pub description: GitBaseline,
+    /// Whether a release is being checked, so that the commits since the base are already merged.
+    pub is_for_release: bool,
 }
 
-impl<'a> CheckedRevision<'a> {
-    /// Returns the git name of the latest checked commit.
-    pub(super) fn name(self) -> &'a str {
-        match self {
-            Self::WorkTree => "HEAD",
-            Self::Named(name) | Self::Pushed(name) => name,
+/// Tells whether the checked files differ from a commit.
+type ChangeTest<'a> = &'a dyn Fn(&Snapshot) -> Result<bool>;
+
+impl BaseCommit {
+    fn new(snapshot: Snapshot, description: GitBaseline) -> Self {
+        Self {
+            snapshot: Some(snapshot),
+            description,
+            is_for_release: false,
         }
     }
-}
 
-impl Repository {
-    /// Returns the merge base of `other` and `head`, the tip of the `checked` revision.
-    pub(super) fn merge_base(
-        &self,
-        other: &str,
-        head: &str,
-        checked: CheckedRevision<'_>,
-    ) -> Result<Option<String>> {
-        // During a merge, the files already contain the changes of the merged branches.
-        let merged = if checked == CheckedRevision::WorkTree {
-            self.merged_commits()?
-        } else {
-            Vec::new()
-        };
-        let mut args = vec!["merge-base", "--end-of-options", other, head];
-        args.extend(merged.iter().map(String::as_str));
-        self.query(&args)
+    fn nothing(reason: &str) -> Self {
+        Self {
+            snapshot: None,
+            description: GitBaseline::nothing(reason),
+            is_for_release: false,
+        }
     }
-}
 
-impl GitBaseline {
-    /// Finds the baseline for `checked`. If it is ambiguous or missing from the clone, the error
-    /// explains how to specify or fetch it.
-    pub(crate) fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
+    /// Finds the base of `checked`. There are several if no candidate contains all others.
+    ///
+    /// If the base is ambiguous or missing from the clone, the error explains how to specify or fetch it.
+    pub fn find(
+        repository: &Arc<Repository>,
+        checked: CheckedRevision<'_>,
+        has_changes: ChangeTest<'_>,
+    ) -> Result<Vec<Self>> {
         // List the working tree in the background while choosing the base.
         repository.prefetch_work_tree_files();
 
-        if checked == CheckedRevision::WorkTree
-            && repository.commit_id("HEAD")?.is_none()
-            && repository.is_unborn()?
-        {
-            return Ok(Self::nothing("the repository has no commits yet"));
+        if checked == CheckedRevision::WorkTree && repository.is_unborn()? {
+            return Ok(vec![Self::nothing("the repository has no commits yet")]);
         }
 
         let head = repository.require_commit(checked.name(), FetchDepth::OneCommit)?;
@@ -86,28 +81,28 @@ impl GitBaseline {
         }
 
         if let Some(tag) = CheckedTag::find(repository, checked.name())? {
-            return base_of_tag(repository, &tag.name, &head);
+            return Ok(vec![base_of_tag(repository, &tag.name, &head)?]);
         }
 
         let branch = CheckedBranch {
             repository,
-            remote: remote_with_commits(repository)?,
+            branches: Branches::main(repository)?,
             build,
             revision: checked,
             head,
         };
-        branch.base()
+        branch.bases(has_changes)
     }
 
     /// Explains why `what` is unavailable after [`Self::find`] has failed for the working tree.
     /// Returns `None` unless the target branch or its history is missing from the clone.
     pub(crate) fn incomplete(
-        repository: &Repository,
+        repository: &Arc<Repository>,
         what: MissingData,
     ) -> Result<Option<Incomplete>> {
         let branch = CheckedBranch {
             repository,
-            remote: remote_with_commits(repository)?,
+            branches: Branches::main(repository)?,
             build: CiBuild::new(&repository.environment),
             revision: CheckedRevision::WorkTree,
             head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
@@ -121,8 +116,6 @@ impl GitBaseline {
 
 /// Diverged branches that the change will eventually be merged with.
 pub struct OtherBranches {
-    /// The ID of the baseline commit.
-    pub base: String,
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
     /// Set if the target branch is missing from the clone.
@@ -131,9 +124,12 @@ pub struct OtherBranches {
 
 impl OtherBranches {
     /// Finds the tips of the target and default branches when comparing `checked` against `base`.
-    pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
+    pub fn find(
+        repository: &Arc<Repository>,
+        checked: CheckedRevision<'_>,
+        base: &str,
+    ) -> Result<Self> {
         let mut found = Self {
-            base: repository.require_commit(base, FetchDepth::OneCommit)?,
             tips: Vec::new(),
             incomplete: None,
         };
@@ -144,29 +140,25 @@ impl OtherBranches {
         };
         let branch = CheckedBranch {
             repository,
-            remote: remote_with_commits(repository)?,
+            branches: Branches::main(repository)?,
             build: CiBuild::new(&repository.environment),
             revision: checked,
             head,
         };
 
-        let target = branch.build.target_branch.clone();
-        for name in target.into_iter().chain(branch.default_branch()?) {
-            if let Some(tip) = branch.find_tip(&branch.with_remote(&name))? {
-                found.add(tip, &branch)?;
+        let mut tips = Vec::new();
+        if let Some(target) = &branch.build.target_branch {
+            tips.extend(branch.branches.tip(target)?);
+        }
+        tips.extend(Branches::default_tips(repository, &branch.build)?);
+        for tip in tips {
+            let is_known = found.tips.iter().any(|known| known.id == tip.id);
+            if !is_known && branch.has_diverged_from(&tip, base)? {
+                found.tips.push(tip);
             }
         }
         found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
         Ok(found)
-    }
-
-    /// Adds `tip` if it has diverged from `branch` and is not already listed.
-    fn add(&mut self, tip: BranchTip, branch: &CheckedBranch<'_>) -> Result<()> {
-        let is_known = self.tips.iter().any(|known| known.id == tip.id);
-        if !is_known && branch.has_diverged_from(&tip, &self.base)? {
-            self.tips.push(tip);
-        }
-        Ok(())
     }
 }
 
@@ -174,13 +166,13 @@ impl OtherBranches {
 ///
 /// A tag is usually a release, so its base is the previous release. That release can be on a
 /// different branch, so it is chosen by version number.
-fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBaseline> {
+fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<BaseCommit> {
     // A root commit isn't always the first commit: some projects publish each release as an orphan
     // commit. Detect this by looking for unrelated tags.
     if repository.is_root_commit(head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
-            return Ok(GitBaseline::nothing("this is the first commit"));
+            return Ok(BaseCommit::nothing("this is the first commit"));
         }
     }
 
@@ -192,7 +184,15 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBase
     };
 
     if let Some(previous) = previous_release(repository, &release, head)? {
-        return Ok(GitBaseline::previous_release(previous));
+        let snapshot = repository.snapshot_named(&previous, &format!("refs/tags/{previous}"))?;
+        let base = BaseCommit::new(
+            snapshot,
+            GitBaseline::release(previous, "the previous release"),
+        );
+        return Ok(BaseCommit {
+            is_for_release: true,
+            ..base
+        });
     }
 
     let message = format!("cannot find the release before `{tag}`");
@@ -207,7 +207,7 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<GitBase
 ///
 /// A CI clone may be missing the tag for `release` itself, in which case `head` is used.
 fn previous_release(
-    repository: &Repository,
+    repository: &Arc<Repository>,
     release: &Release<'_>,
     head: &str,
 ) -> Result<Option<String>> {
@@ -226,26 +226,6 @@ fn previous_release(
     Ok(previous.map(|previous| previous.tag.to_owned()))
 }
 
-/// Returns the main remote, unless nothing was ever pushed to it or fetched from it.
-fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
-    if !may_have_used_remote(repository)? {
-        return Ok(None);
-    }
-    repository.main_remote()
-}
-
-/// Whether anything suggests that this repository has exchanged commits with a remote.
-fn may_have_used_remote(repository: &Repository) -> Result<bool> {
-    let fetch_head = repository.git_dir.join("FETCH_HEAD");
-    let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
-    if has_fetched || repository.environment.is_ci() {
-        return Ok(true);
-    }
-
-    let remote_branch = repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?;
-    Ok(!remote_branch.is_empty() || repository.is_shallow()?)
-}
-
 /// Returns a command that fetches all branches and records the default branch.
 fn find_default_branch_command(remote: &str) -> String {
     let fetch = fetch_branch_command(remote, "*");
@@ -256,39 +236,135 @@ fn find_default_branch_command(remote: &str) -> String {
 }
 
 struct CheckedBranch<'r> {
-    repository: &'r Repository,
-    /// The target branch's remote, or `None` if the target is local.
-    remote: Option<String>,
+    repository: &'r Arc<Repository>,
+    /// Where the target branch is.
+    branches: Branches<'r>,
     build: CiBuild,
     revision: CheckedRevision<'r>,
     /// The commit ID of the branch tip.
     head: String,
 }
 
-/// The latest commit on a branch.
-pub struct BranchTip {
-    /// The display name, such as `origin/main`.
-    pub name: String,
-    pub id: String,
+/// A commit in the checked branch that can be its base.
+struct Candidate {
+    id: String,
+    kind: CandidateKind,
+}
+
+enum CandidateKind {
+    /// The merge base with this branch.
+    ForkPoint(BranchTip),
+    /// The release with this tag.
+    Release(String),
 }
 
 impl CheckedBranch<'_> {
-    /// Finds this branch's baseline, usually its fork point from the target branch.
-    fn base(&self) -> Result<GitBaseline> {
+    fn bases(&self, has_changes: ChangeTest<'_>) -> Result<Vec<BaseCommit>> {
         let target_branch = self.target_branch()?;
         let tip = self.target_tip(target_branch.as_deref())?;
-
         let fork_point = self.fork_point(&tip)?;
         if let Some(base) = self.base_in_hook(fork_point.as_deref())? {
-            return Ok(base);
+            return Ok(vec![base]);
         }
-        let Some(fork_point) = fork_point else {
+        let Some(id) = fork_point else {
             let message = format!("cannot find where this branch forked from `{}`", tip.name);
             return Err(self.repository.missing_history_error(message)?);
         };
-        if fork_point != self.head {
-            let commit = self.repository.abbreviate(&fork_point)?;
-            return Ok(GitBaseline::fork_point(commit, &tip.name).with_id(&fork_point));
+
+        let is_settled = id == self.head
+            || self.build.target_branch.is_some()
+            || self.start_of_pre_commit_range().is_some()
+            || self.build.pushed_branch == target_branch;
+        let others = if is_settled {
+            Vec::new()
+        } else {
+            self.other_candidates(&id, has_changes)?
+        };
+
+        let mut newest = vec![Candidate {
+            id,
+            kind: CandidateKind::ForkPoint(tip),
+        }];
+        for candidate in others {
+            newest = self.keep_newest(newest, candidate)?;
+        }
+        newest
+            .into_iter()
+            .map(|candidate| self.base_for(candidate, target_branch.as_deref()))
+            .collect()
+    }
+
+    /// Returns the candidates that can be newer than `fork_point`.
+    fn other_candidates(
+        &self,
+        fork_point: &str,
+        has_changes: ChangeTest<'_>,
+    ) -> Result<Vec<Candidate>> {
+        let mut candidates = Vec::new();
+        for tip in Branches::default_tips(self.repository, &self.build)? {
+            if let Some(id) = self.fork_point(&tip)? {
+                candidates.push(Candidate {
+                    id,
+                    kind: CandidateKind::ForkPoint(tip),
+                });
+            }
+        }
+
+        for release in self.repository.releases_between(fork_point, &self.head)? {
+            // Comparing a release with itself would always pass.
+            let is_earlier = release.id != self.head
+                || (self.revision == CheckedRevision::WorkTree
+                    && has_changes(&self.repository.snapshot("HEAD")?)?);
+            if is_earlier {
+                candidates.push(Candidate {
+                    id: release.id,
+                    kind: CandidateKind::Release(release.tag),
+                });
+                break;
+            }
+        }
+        Ok(candidates)
+    }
+
+    /// Adds `candidate`, and drops each candidate that another one contains.
+    fn keep_newest(&self, known: Vec<Candidate>, candidate: Candidate) -> Result<Vec<Candidate>> {
+        for other in &known {
+            if self.repository.is_ancestor(&candidate.id, &other.id)? {
+                return Ok(known);
+            }
+        }
+
+        let mut newest = Vec::new();
+        for other in known {
+            if !self.repository.is_ancestor(&other.id, &candidate.id)? {
+                newest.push(other);
+            }
+        }
+        newest.push(candidate);
+        Ok(newest)
+    }
+
+    fn base_for(
+        &self,
+        Candidate { id, kind }: Candidate,
+        target_branch: Option<&str>,
+    ) -> Result<BaseCommit> {
+        let tip = match kind {
+            CandidateKind::ForkPoint(tip) => tip,
+            CandidateKind::Release(tag) => {
+                let snapshot = self.repository.snapshot_of_id(&tag, &id)?;
+                return Ok(BaseCommit::new(
+                    snapshot,
+                    GitBaseline::release(tag, "the latest release on this branch"),
+                ));
+            }
+        };
+        if id != self.head {
+            let description = GitBaseline::fork_point(self.repository.abbreviate(&id)?, &tip.name);
+            return Ok(BaseCommit::new(
+                self.repository.snapshot_of_id(&tip.name, &id)?,
+                description,
+            ));
         }
 
         // The target branch already contains the checked commit. If the user named that commit,
@@ -300,12 +376,12 @@ impl CheckedBranch<'_> {
             let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
             return Err(self.repository.revision_error(message).help(help));
         }
-        self.base_without_own_commits(&tip, target_branch.as_deref())
+        self.base_without_own_commits(&tip, target_branch)
     }
 
     /// Returns the baseline to use in a commit hook during a merge or on an orphan branch, where
     /// the usual baseline would wrongly block the commit.
-    fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<GitBaseline>> {
+    fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<BaseCommit>> {
         if !self.repository.environment.is_commit_hook()
             || self.revision != CheckedRevision::WorkTree
         {
@@ -315,7 +391,7 @@ impl CheckedBranch<'_> {
             // Compare with the branch being merged, so that breaks it already contains don't block
             // the merge.
             ([merged], _) if fork_point != Some(merged) => self
-                .base_at(merged, "the merged branch", "the merged commit")
+                .base_at(merged, "MERGE_HEAD", "the merged commit")
                 .map(Some),
             // An orphan branch has no fork point.
             (_, None) => self
@@ -377,7 +453,7 @@ impl CheckedBranch<'_> {
         &self,
         tip: &BranchTip,
         target_branch: Option<&str>,
-    ) -> Result<GitBaseline> {
+    ) -> Result<BaseCommit> {
         if !self.repository.environment.is_ci() {
             return self.base_at(&self.head, &tip.name, "the last commit");
         }
@@ -397,12 +473,12 @@ impl CheckedBranch<'_> {
 
     /// Finds the target branch's tip before the current push. Fails if CI doesn't report it or it
     /// is missing from the clone.
-    fn base_before_push(&self, target_branch: Option<&str>) -> Result<GitBaseline> {
+    fn base_before_push(&self, target_branch: Option<&str>) -> Result<BaseCommit> {
         let repository = self.repository;
 
         let Some(before) = &self.build.commit_before else {
             if repository.is_root_commit(&self.head)? {
-                return Ok(GitBaseline::nothing("this is the first commit"));
+                return Ok(BaseCommit::nothing("this is the first commit"));
             }
             let message = "cannot tell which commits are new in this build";
             let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, \
@@ -410,22 +486,26 @@ impl CheckedBranch<'_> {
             return Err(repository.revision_error(message).help(help));
         };
 
-        if repository.commit_id(before)?.is_none() {
+        let Some(before) = repository.commit_id(before)? else {
             let id = short_id(before);
             let message = format!("this clone is missing {id}, the commit before this push");
             let command = repository.fetch_command(&shell_quote(before), FetchDepth::OneCommit)?;
             let help = format!("fetch it with `{command}`");
             return Err(repository.revision_error(message).help(help));
-        }
+        };
 
         let branch = target_branch.unwrap_or("the branch");
-        self.base_at(before, branch, &format!("{branch} before this push"))
+        self.base_at(&before, branch, &format!("{branch} before this push"))
     }
 
-    /// Creates a baseline named by the abbreviated ID of `commit`.
-    fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<GitBaseline> {
-        let abbreviated = self.repository.abbreviate(commit)?;
-        Ok(GitBaseline::on_branch(abbreviated, branch, reason).with_id(commit))
+    /// Creates the base at the full ID `commit`, which is named after `branch`.
+    fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<BaseCommit> {
+        let description =
+            GitBaseline::on_branch(self.repository.abbreviate(commit)?, branch, reason);
+        Ok(BaseCommit::new(
+            self.repository.snapshot_of_id(branch, commit)?,
+            description,
+        ))
     }
 
     /// Returns the pull request's target branch, falling back to the default branch. The name has
@@ -434,18 +514,19 @@ impl CheckedBranch<'_> {
         if let Some(branch) = &self.build.target_branch {
             return Ok(Some(branch.clone()));
         }
-        self.default_branch()
+        self.branches
+            .default_name(self.build.default_branch.as_deref())
     }
 
     /// Returns a diagnostic that `what` is unavailable if the target branch has not been fetched.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
-        let Some(remote) = &self.remote else {
+        let Some(remote) = &self.branches.remote else {
             return Ok(None);
         };
 
         // In a single-branch clone, `--unshallow` alone does not fetch the target branch.
         let command = match self.target_branch()? {
-            Some(target) if self.find_tip(&self.with_remote(&target))?.is_some() => {
+            Some(target) if self.branches.tip(&target)?.is_some() => {
                 return Ok(None);
             }
             Some(target) => fetch_branch_command(remote, &target),
@@ -457,55 +538,6 @@ impl CheckedBranch<'_> {
             IncompleteCause::MissingBranch(command)
         };
         Ok(Some(Incomplete { what, why }))
-    }
-
-    /// Returns the default branch, if known, without the remote prefix.
-    fn default_branch(&self) -> Result<Option<String>> {
-        if let Some(branch) = self.default_branch_of_remote()? {
-            return Ok(Some(branch));
-        }
-        if let Some(branch) = &self.build.default_branch {
-            return Ok(Some(branch.clone()));
-        }
-
-        // No default branch is configured, so try the usual names.
-        for branch in ["main", "master"] {
-            let name = self.with_remote(branch);
-            if self.find_tip(&name)?.is_some() {
-                return Ok(Some(branch.to_owned()));
-            }
-        }
-
-        // Without a remote, a lone branch is the default regardless of its name.
-        if self.remote.is_some() {
-            return Ok(None);
-        }
-        let args = ["for-each-ref", "--format=%(refname:short)", "refs/heads"];
-        let branches = self.repository.output(&args)?;
-        Ok(branches.lines().exactly_one().ok().map(str::to_owned))
-    }
-
-    /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.
-    fn default_branch_of_remote(&self) -> Result<Option<String>> {
-        let Some(remote) = &self.remote else {
-            return Ok(None);
-        };
-        let prefix = format!("refs/remotes/{remote}/");
-
-        // For `refs/remotes/origin/HEAD`, git prints `refs/remotes/origin/main`.
-        let full_name = self.repository.query(&[
-            "rev-parse",
-            "--verify",
-            "--quiet",
-            "--symbolic-full-name",
-            &format!("{prefix}HEAD"),
-        ])?;
-
-        match full_name.unwrap_or_default().strip_prefix(&prefix) {
-            // A detached `HEAD` names no branch.
-            Some("HEAD") | None => Ok(None),
-            Some(branch) => Ok(Some(branch.to_owned())),
-        }
     }
 
     /// Returns the tip of `target_branch`, or `REF` during `pre-commit run --from-ref REF`. Fails
@@ -525,13 +557,12 @@ impl CheckedBranch<'_> {
         let Some(branch) = target_branch else {
             return Err(self.no_default_branch_error());
         };
-        let name = self.with_remote(branch);
-        if let Some(tip) = self.find_tip(&name)? {
+        if let Some(tip) = self.branches.tip(branch)? {
             return Ok(tip);
         }
 
-        let error = self.missing_tip_error(&name);
-        let Some(remote) = &self.remote else {
+        let error = self.missing_tip_error(&self.branches.with_remote(branch));
+        let Some(remote) = &self.branches.remote else {
             return Err(error);
         };
         let command = fetch_branch_command(remote, branch);
@@ -550,29 +581,6 @@ impl CheckedBranch<'_> {
         environment.get("PRE_COMMIT_FROM_REF")
     }
 
-    /// Resolves `name` to a commit, or `None` if it is missing from the clone.
-    fn find_tip(&self, name: &str) -> Result<Option<BranchTip>> {
-        let as_branch = if self.remote.is_some() {
-            format!("refs/remotes/{name}")
-        } else {
-            format!("refs/heads/{name}")
-        };
-
-        let id = self.repository.ref_target(&as_branch)?;
-        Ok(id.map(|id| BranchTip {
-            name: name.to_owned(),
-            id,
-        }))
-    }
-
-    /// Turns `main` into `origin/main`, if there is a remote.
-    fn with_remote(&self, branch: &str) -> String {
-        match &self.remote {
-            Some(remote) => format!("{remote}/{branch}"),
-            None => branch.to_owned(),
-        }
-    }
-
     fn missing_tip_error(&self, name: &str) -> InputError {
         let message = format!("this clone has no `{name}` to compare with");
         let help = "fetch it, or choose a different commit with `--against git:REF`";
@@ -580,7 +588,7 @@ impl CheckedBranch<'_> {
     }
 
     fn no_default_branch_error(&self) -> InputError {
-        let help = match &self.remote {
+        let help = match &self.branches.remote {
             Some(remote) => format!("find it with `{}`", find_default_branch_command(remote)),
             None => "specify the branch to compare with: `--against git:BRANCH...`".to_owned(),
         };

@@ -1,8 +1,8 @@
 //! Finds the fork point between the checked revision and a diverged commit.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
-use super::base::CheckedRevision;
+use super::branches::CheckedRevision;
 use crate::model::Result;
 use crate::vfs::git::objects::short_id;
 use crate::vfs::git::repository::Repository;
@@ -13,7 +13,7 @@ impl Repository {
     ///
     /// Returns `None` unless `other` has commits left to merge.
     pub fn fork_from(
-        self: &Rc<Self>,
+        self: &Arc<Self>,
         other: &str,
         checked: CheckedRevision<'_>,
     ) -> Result<Option<Snapshot>> {
@@ -22,7 +22,7 @@ impl Repository {
             return Ok(None);
         };
 
-        let fork_id = match self.common_ancestor(&other_id, &checked_id, checked)? {
+        let fork_id = match self.merge_base(&other_id, &checked_id, checked)? {
             // The checked revision already contains all of the other branch.
             Some(ancestor) if ancestor == other_id => return Ok(None),
             Some(ancestor) => ancestor,
@@ -35,17 +35,13 @@ impl Repository {
         self.snapshot_named(&short_id(&fork_id), &fork_id).map(Some)
     }
 
-    /// Returns the merge base of the two commits, if the clone has it.
-    fn common_ancestor(
-        &self,
-        other_id: &str,
-        checked_id: &str,
-        checked: CheckedRevision<'_>,
-    ) -> Result<Option<String>> {
-        if other_id == checked_id {
-            return Ok(Some(other_id.to_owned()));
-        }
-
-        self.merge_base(other_id, checked_id, checked)
+    /// Whether the commit `other` is known to have ancestors that `checked` lacks.
+    pub fn is_behind(&self, checked: CheckedRevision<'_>, other: &str) -> Result<bool> {
+        let Some(head) = self.commit_id(checked.name())? else {
+            return Ok(false);
+        };
+        Ok(self
+            .merge_base(other, &head, checked)?
+            .is_some_and(|common| common != other))
     }
 }

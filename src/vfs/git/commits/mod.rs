@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `release` | orders tags by version |
 //! | `ci` | reads CI build metadata |
+//! | `branches` | finds the default branch |
 //! | `tags` | resolves tag patterns to releases |
 //! | `revision` | resolves revisions to commits |
 //! | `base` | chooses the default baseline |
@@ -11,10 +12,12 @@
 
 mod release;
 mod ci;
+mod branches;
 mod tags;
 mod revision;
 mod base;
 mod fork;
 
-pub use base::{BranchTip, CheckedRevision, OtherBranches};
+pub use base::{BaseCommit, OtherBranches};
+pub use branches::{BranchTip, CheckedRevision};
 pub use revision::{NamedCommits, name_or_head};

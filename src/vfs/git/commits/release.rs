@@ -1,6 +1,8 @@
 //! Orders tags by version. Few projects follow semver exactly, so any tag containing a number is
 //! accepted.
 
+use std::cmp::Ordering;
+
 /// Major versions this large are treated as dates, as in `v20250211`.
 const SMALLEST_DATE: u64 = 10_000_000;
 
@@ -10,7 +12,7 @@ const SMALLEST_DATE: u64 = 10_000_000;
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Release<'t> {
     /// The text before the version, such as `go/v` in `go/v1.2`. Identifies the product.
-    prefix: &'t str,
+    pub(super) prefix: &'t str,
     /// The rest of the tag: `1.`, `10-rc` and `2` in `v1.10-rc2`. It is never empty.
     parts: Vec<VersionPart<'t>>,
     pub(super) tag: &'t str,
@@ -62,6 +64,11 @@ impl<'t> Release<'t> {
     /// Whether this is `other` or a later release of the same product.
     pub(super) fn is_at_least(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.parts >= other.parts
+    }
+
+    /// Compares the version numbers, ignoring the prefixes.
+    pub(super) fn cmp_version(&self, other: &Self) -> Ordering {
+        self.parts.cmp(&other.parts)
     }
 
     /// Whether this starts the next major version after `other`, such as `v2.0` after `v1.9`.

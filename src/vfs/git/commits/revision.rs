@@ -1,7 +1,7 @@
 //! Resolves the `REF` in `git:REF` to commits.
 
 use std::path::Path;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -22,7 +22,7 @@ pub struct NamedCommits {
     /// The snapshot of each commit, oldest first. Empty if the repository has no commits or
     /// releases yet.
     pub snapshots: Vec<Snapshot>,
-    /// Explains why `snapshots` is empty.
+    /// Explains why `snapshots` is empty, or lacks some matching releases.
     pub note: Option<String>,
     /// Set if the clone may be missing matching commits.
     pub incomplete: Option<Incomplete>,
@@ -34,7 +34,7 @@ impl NamedCommits {
     /// `checked_commit` only affects patterns such as `v*`: if it is a release, only earlier
     /// releases are returned.
     pub fn find(
-        repository: &Rc<Repository>,
+        repository: &Arc<Repository>,
         revision: &Revision,
         path: &Path,
         checked_commit: Option<&str>,
@@ -47,8 +47,7 @@ impl NamedCommits {
             Revision::Commit(name) => Self::only(repository.snapshot(name)?),
             Revision::MergeBase(one, other) => {
                 let commit = merge_base(repository, name_or_head(one), name_or_head(other))?;
-                let name = repository.abbreviate(&commit)?;
-                Self::only(repository.snapshot_named(&name, &commit)?)
+                Self::only(repository.snapshot_of_id(name_or_head(one), &commit)?)
             }
             Revision::Range(from, to) => Self {
                 snapshots: snapshots_in_range(
@@ -63,9 +62,9 @@ impl NamedCommits {
             },
             Revision::Tags { first, pattern } => {
                 match tags::releases(repository, first.as_deref(), pattern, checked_commit)? {
-                    Releases::Found(snapshots) => Self {
+                    Releases::Found { snapshots, note } => Self {
                         snapshots,
-                        note: None,
+                        note,
                         // There is no way to tell whether a shallow clone has fetched all tags.
                         incomplete: repository.incomplete_if_shallow(MissingData::Tags)?,
                     },
@@ -123,7 +122,7 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
 /// A merge is included if it had to choose between versions of `path`. Therefore the last snapshot
 /// always has the final state of `path`.
 fn snapshots_in_range(
-    repository: &Rc<Repository>,
+    repository: &Arc<Repository>,
     from: &str,
     to: &str,
     path: &Path,

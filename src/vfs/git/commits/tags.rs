@@ -4,14 +4,15 @@
 //! is considered later if it has a higher version or contains the checked commit.
 
 use std::collections::HashSet;
-use std::rc::Rc;
 use std::sync::Arc;
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
-use super::ci::built_tag;
+use super::branches::Branches;
+use super::ci::{CiBuild, built_tag};
 use super::release::Release;
 use crate::model::{InputError, Result};
+use crate::vfs::git::command::shell_quote;
 use crate::vfs::git::repository::Repository;
 use crate::vfs::git::snapshot::Snapshot;
 use crate::wording;
@@ -21,8 +22,12 @@ pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
 /// The releases matching a pattern.
 pub(super) enum Releases {
-    /// At least one release, in version order.
-    Found(Vec<Snapshot>),
+    Found {
+        /// At least one release, in version order.
+        snapshots: Vec<Snapshot>,
+        /// Names the releases that were skipped.
+        note: Option<String>,
+    },
     /// No releases are expected yet, for the given reason.
     NoneYet(String),
 }
@@ -34,13 +39,13 @@ pub(super) enum Releases {
 ///
 /// Fails if nothing matches, except when that is expected, as for a project's first release.
 pub(super) fn releases(
-    repository: &Rc<Repository>,
+    repository: &Arc<Repository>,
     first: Option<&str>,
     pattern: &str,
     checked_commit: Option<&str>,
 ) -> Result<Releases> {
     let search = ReleaseSearch::run(repository, first, pattern, checked_commit)?;
-    let tags = search.selected_tags();
+    let tags = search.selected_tags()?;
 
     if tags.is_empty() {
         let Some(reason) = search.reason_to_expect_no_tag()? else {
@@ -57,8 +62,39 @@ pub(super) fn releases(
         return Err(error.help(repository.missing_tag_help()?));
     }
 
-    let snapshots = tags.iter().map(|tag| tag.snapshot(repository));
-    Ok(Releases::Found(snapshots.collect::<Result<_>>()?))
+    let mut snapshots: Vec<_> = tags
+        .iter()
+        .map(|tag| tag.snapshot(repository))
+        .try_collect()?;
+    let Some(checked) = checked_commit.filter(|_| search.checked_tag.is_none()) else {
+        return Ok(Releases::Found {
+            snapshots,
+            note: None,
+        });
+    };
+
+    let ahead = repository.commits_ahead_of(checked, pattern)?;
+    let is_ahead = |release: &mut Snapshot| {
+        release
+            .commit
+            .as_deref()
+            .is_some_and(|id| ahead.contains(id))
+    };
+    let skipped = snapshots
+        .extract_if(.., is_ahead)
+        .map(|release| release.name)
+        .collect_vec();
+    let names = wording::list(&skipped);
+    if snapshots.is_empty() {
+        let message =
+            format!("every release that matches `{pattern}` is newer than this branch: {names}");
+        return Err(repository
+            .revision_error(message)
+            .help("merge the default branch, or rebase onto it"));
+    }
+    let note = (!skipped.is_empty())
+        .then(|| format!("skipped releases that are newer than this branch: {names}"));
+    Ok(Releases::Found { snapshots, note })
 }
 
 /// The tag being checked.
@@ -79,7 +115,7 @@ impl<'r> CheckedTag<'r> {
         let name = revision
             .trim_start_matches("refs/")
             .trim_start_matches("tags/");
-        let is_tag = revision != "HEAD" && list_tags(repository, &["--", name])?.trim_end() == name;
+        let is_tag = revision != "HEAD" && repository.is_tag(name)?;
         if is_tag {
             return Ok(Some(Self {
                 name: most_precise_name(repository, name, revision)?,
@@ -185,10 +221,13 @@ impl<'a> ReleaseSearch<'a> {
     }
 
     /// Returns the listed tags that make up the history, in version order.
-    fn selected_tags(&self) -> Vec<ListedTag<'_>> {
+    fn selected_tags(&self) -> Result<Vec<ListedTag<'_>>> {
         let mut tags: Vec<ListedTag<'_>> = self.listed_tags().collect();
         tags.sort();
         remove_floating_tags(&mut tags);
+        if self.first.is_none() {
+            self.keep_one_series(&mut tags)?;
+        }
 
         // Keep releases from `first` up to, but not including, the checked release.
         if let Some(checked_tag) = &self.checked_tag
@@ -204,7 +243,45 @@ impl<'a> ReleaseSearch<'a> {
         if tags.iter().any(ListedTag::is_final_release) {
             tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
         }
-        tags
+        Ok(tags)
+    }
+
+    /// If the sorted `tags` belong to several series, as `shop-1.2` and `shop-web-0.1` do, keeps the one whose
+    /// version starts at the wildcard. Fails if there is none.
+    fn keep_one_series(&self, tags: &mut Vec<ListedTag<'_>>) -> Result<()> {
+        let series = tags
+            .iter()
+            .filter_map(ListedTag::series)
+            .dedup()
+            .collect_vec();
+        if series.len() < 2 {
+            return Ok(());
+        }
+
+        let wanted = self
+            .pattern
+            .split(['*', '?', '['])
+            .next()
+            .unwrap_or_default();
+        if series.contains(&wanted) {
+            tags.retain(|tag| tag.series() == Some(wanted));
+            return Ok(());
+        }
+
+        let patterns = series
+            .iter()
+            .map(|prefix| format!("{prefix}*"))
+            .collect_vec();
+        let message = format!(
+            "`{}` matches several series of tags: {}",
+            self.pattern,
+            wording::list(&patterns)
+        );
+        let example = shell_quote(&format!("git:{}", patterns[0]));
+        Err(self
+            .repository
+            .revision_error(message)
+            .help(format!("choose one, as in `{example}`")))
     }
 
     /// Explains why it is normal that no tag was selected. Returns `None` if the cause could be a
@@ -316,6 +393,10 @@ impl<'t> ListedTag<'t> {
         self.release.as_ref().is_some_and(Release::is_prerelease)
     }
 
+    fn series(&self) -> Option<&'t str> {
+        Some(self.release.as_ref()?.prefix)
+    }
+
     fn is_final_release(&self) -> bool {
         self.release.is_some() && !self.is_prerelease()
     }
@@ -328,7 +409,7 @@ impl<'t> ListedTag<'t> {
     }
 
     /// Returns the tag's snapshot. Only runs git if the tag listing had no tree ID.
-    fn snapshot(&self, repository: &Rc<Repository>) -> Result<Snapshot> {
+    fn snapshot(&self, repository: &Arc<Repository>) -> Result<Snapshot> {
         if self.tree.is_empty() {
             return repository.snapshot_named(self.name, &format!("refs/tags/{}", self.name));
         }
@@ -356,38 +437,85 @@ fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
     tags.retain(|tag| tag.tree.is_empty() || !shorter_names.contains(&(tag.name, tag.tree)));
 }
 
-impl Repository {
-    /// Returns the tag of the highest final release in the most recently tagged series, unless that
-    /// release already contains `commit`.
-    pub fn latest_release_without(&self, commit: &str) -> Result<Option<String>> {
-        let tags = self.output(&[
-            "for-each-ref",
-            "--sort=-creatordate",
-            NAME_FORMAT,
-            "refs/tags",
-        ])?;
-        let releases = tags
-            .lines()
-            .filter_map(Release::parse)
-            .filter(|release| !release.is_prerelease());
-        let Some(latest) = releases.reduce(|best, other| {
-            if other.is_at_least(&best) {
-                other
-            } else {
-                best
-            }
-        }) else {
-            return Ok(None);
-        };
+/// The tag of a release, and its commit.
+pub(super) struct TaggedCommit {
+    pub(super) tag: String,
+    pub(super) id: String,
+}
 
-        let unreleased = self.output(&[
-            "rev-list",
-            "-1",
-            "--end-of-options",
-            commit,
-            &format!("^refs/tags/{}", latest.tag),
-            "--",
-        ])?;
-        Ok((!unreleased.is_empty()).then(|| latest.tag.to_owned()))
+impl Repository {
+    /// Returns the final releases that `head` contains and `start` does not, latest first. If the
+    /// repository has several series of tags, only `v*` and bare versions count.
+    pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
+        let refs = self.refs()?;
+        let mut releases = Vec::new();
+        for tag in refs.below("refs/tags/") {
+            if let Some(release) = Release::parse(tag.name)
+                && !release.is_prerelease()
+            {
+                releases.push((release, tag.id));
+            }
+        }
+        if !releases
+            .iter()
+            .map(|(release, _)| release.prefix)
+            .all_equal()
+        {
+            releases.retain(|(release, _)| matches!(release.prefix, "" | "v"));
+        }
+        if releases.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
+        let commits: HashSet<&str> = commits.lines().collect();
+        releases.retain(|(_, id)| commits.contains(id));
+        releases.sort_by(|(one, _), (other, _)| other.cmp_version(one));
+        Ok(releases
+            .into_iter()
+            .map(|(release, id)| TaggedCommit {
+                tag: release.tag.to_owned(),
+                id: id.to_owned(),
+            })
+            .collect())
+    }
+
+    /// Returns the commits, among those of the tags matching `pattern`, that contain work on the
+    /// default branch which `checked` lacks. Merges are not work, so git-flow's tags are not ahead.
+    fn commits_ahead_of(&self, checked: &str, pattern: &str) -> Result<HashSet<String>> {
+        let tips = Branches::default_tips(self, &CiBuild::new(&self.environment))?;
+        let mut heads = Vec::from_iter(self.commit_id(checked)?);
+        // A shallow clone cannot tell what a branch lacks.
+        if heads.is_empty() || tips.is_empty() || self.is_shallow()? {
+            return Ok(HashSet::new());
+        }
+        if checked == "HEAD" {
+            heads.extend(self.merged_commits()?);
+        }
+        let not_checked = chain!(["--not"], heads.iter().map(String::as_str), ["--"]);
+
+        let tips = tips.iter().map(|tip| tip.id.as_str());
+        let lacking = self.output(
+            &chain!(["rev-list", "--no-merges"], tips, not_checked.clone()).collect_vec(),
+        )?;
+        let mut ahead: HashSet<String> = lacking.lines().map(str::to_owned).collect();
+        if ahead.is_empty() {
+            return Ok(ahead);
+        }
+
+        // Each line has a commit and its parents, which come in earlier lines.
+        let tags = format!("--tags={pattern}");
+        let args = ["rev-list", "--parents", "--topo-order", "--reverse", &tags];
+        for line in self
+            .output(&[&args[..], &not_checked.collect_vec()].concat())?
+            .lines()
+        {
+            if let Some((commit, parents)) = line.split_once(' ')
+                && parents.split(' ').any(|parent| ahead.contains(parent))
+            {
+                ahead.insert(commit.to_owned());
+            }
+        }
+        Ok(ahead)
     }
 }

@@ -1,13 +1,10 @@
-//! Traces records through the baseline's first-parent history, following moves and renames.
+//! Recognizes records in the commits before the baseline, following moves and renames.
 //!
 //! Old files are parsed without their imports and skipped if invalid.
 
 use std::collections::BTreeMap;
-use std::mem;
 use std::path::Path;
-use std::rc::Rc;
-
-use itertools::Itertools;
+use std::sync::Arc;
 
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::load::is_avro;
@@ -15,235 +12,141 @@ use crate::lang::avro::pairing::keeps_most_fields;
 use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroShape, AvroText, Linking};
 use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
-use crate::vfs::{Archive, ChangedFile, LoggedCommit, ReadPurpose, Repository};
+use crate::vfs::{Archive, ArchivedText, ChangedFile, Followed, Presence, ReadPurpose, Trace};
 use crate::wording::simple_name;
 
-/// Searches the commits before `base`. If the search was incomplete, returns the reason.
+/// Searches the commits before the baseline. If the search was incomplete, returns the reason.
 pub(super) fn search(
-    repository: Rc<Repository>,
-    base: &str,
+    mut archive: Archive,
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
-    let mut files = FollowedFiles::new();
-    for record in records {
-        if let Some(origin) = record.origin().filter(Origin::is_in_git) {
-            files
-                .entry(origin.path().to_owned())
-                .or_default()
-                .present
-                .push(record);
+    let followed = records.into_iter().filter_map(|record| {
+        let origin = record.origin().filter(Origin::is_in_git)?;
+        Some(Followed::new(record, origin.path()))
+    });
+    archive.walk(&mut Past { reused }, followed)?;
+    Ok(archive.into_incomplete())
+}
+
+struct Past<'a> {
+    reused: &'a mut ReusedNames,
+}
+
+impl<'a> Trace for Past<'a> {
+    type Declaration = TrackedRecord<'a>;
+
+    fn search_version(
+        &mut self,
+        text: ArchivedText,
+        followed: &mut [Followed<TrackedRecord<'a>>],
+        commit: &str,
+    ) {
+        self.check_version(&text, followed, commit);
+    }
+
+    fn find_origins(
+        &mut self,
+        archive: &mut Archive,
+        commits: OldNew<&str>,
+        added: &mut [Followed<TrackedRecord<'a>>],
+    ) -> Result<()> {
+        let removed = removed_types(archive, commits)?;
+        let mut by_file: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for followed in added {
+            if let Some(source) = find_predecessor(&followed.declaration, &followed.path, &removed)
+            {
+                followed.declaration.name.clone_from(&source.name);
+                followed.path = source.path.as_str().into();
+                followed.presence = Presence::Present;
+                by_file
+                    .entry((&source.path, &source.blob))
+                    .or_default()
+                    .push(followed);
+            }
+        }
+
+        for ((path, blob), moved) in by_file {
+            if let Some(text) = archive.read(path, blob, ReadPurpose::Version)? {
+                self.check_version(&text, moved, commits.new);
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Past<'a> {
+    /// Checks records against their file as it was before `commit`, unless that is invalid.
+    fn check_version<'f>(
+        &mut self,
+        text: &ArchivedText,
+        records: impl IntoIterator<Item = &'f mut Followed<TrackedRecord<'a>>>,
+        commit: &str,
+    ) where
+        'a: 'f,
+    {
+        let bytes = &text.bytes;
+        let form = AvroForm::detect(Path::new(&*text.path), bytes);
+        let Ok(schema) = AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial)
+        else {
+            return;
+        };
+
+        let earlier = EarlierSchema::new(&schema, format!("until commit {commit:.7}"));
+        for followed in records {
+            let record = &mut followed.declaration;
+            self.reused.check(record, &earlier);
+            followed.presence = match earlier.find(&record.name) {
+                None => Presence::Absent,
+                Some(_) if record.is_pending() => Presence::Present,
+                Some(_) => Presence::Irrelevant,
+            };
         }
     }
-
-    let mut walk = Walk {
-        archive: Archive::new(repository),
-        queries: Vec::new(),
-        reused,
-    };
-    walk.queue(base, files);
-    while let Some(query) = walk.queries.pop() {
-        walk.run(query)?;
-    }
-    Ok(walk.archive.into_incomplete())
-}
-
-/// The files being traced through history, keyed by path relative to the repository root.
-type FollowedFiles<'a> = BTreeMap<String, FollowedFile<'a>>;
-
-#[derive(Default)]
-struct FollowedFile<'a> {
-    /// Records that exist at the current point in the walk.
-    present: Vec<TrackedRecord<'a>>,
-    /// Records that do not exist at the current commit. They reappear in older commits if they were
-    /// removed and later restored.
-    absent: Vec<TrackedRecord<'a>>,
-    versions_read: usize,
-}
-
-/// One run of `git log`.
-struct LogQuery<'a> {
-    start: String,
-    files: FollowedFiles<'a>,
 }
 
 /// A type that a commit removed from a file.
 struct RemovedType {
     path: String,
-    blob: Rc<str>,
+    blob: Arc<str>,
     name: String,
     shape: AvroShape,
 }
 
-struct Walk<'a, 'r> {
-    archive: Archive,
-    queries: Vec<LogQuery<'a>>,
-    reused: &'r mut ReusedNames,
+fn removed_types(archive: &mut Archive, commits: OldNew<&str>) -> Result<Vec<RemovedType>> {
+    let mut removed = Vec::new();
+    for ChangedFile { path, ids } in archive.changed_files(commits)?.unwrap_or_default() {
+        let Some(blob) = ids.old.filter(|_| is_avro(&path)) else {
+            continue;
+        };
+        let kept = match &ids.new {
+            Some(new_blob) => read_types(archive, &path, new_blob)?,
+            None => BTreeMap::new(),
+        };
+        for (name, shape) in read_types(archive, &path, &blob)? {
+            if !kept.contains_key(&name) {
+                removed.push(RemovedType {
+                    path: path.clone(),
+                    blob: Arc::clone(&blob),
+                    name,
+                    shape,
+                });
+            }
+        }
+    }
+    Ok(removed)
 }
 
-impl<'a> Walk<'a, '_> {
-    fn queue(&mut self, start: &str, files: FollowedFiles<'a>) {
-        for chunk in &files.into_iter().chunks(Archive::MAX_PATHS) {
-            self.queries.push(LogQuery {
-                start: start.to_owned(),
-                files: chunk.collect(),
-            });
-        }
-    }
-
-    fn run(&mut self, LogQuery { start, mut files }: LogQuery<'a>) -> Result<()> {
-        let paths: Vec<&str> = files.keys().map(String::as_str).collect();
-        for commit in self.archive.log(&start, &paths)?.unwrap_or_default() {
-            let Some(parent) = &commit.parent else {
-                if files.values().any(|file| !file.present.is_empty()) {
-                    self.archive.note_end_of_log(&commit)?;
-                }
-                break;
-            };
-
-            let mut added = Vec::new();
-            for ChangedFile { path, ids } in &commit.files {
-                let Some(file) = files.get_mut(path) else {
-                    continue;
-                };
-                let records = match &ids.old {
-                    Some(blob) => self.search_version(file, path, blob, &commit)?,
-                    None => mem::take(&mut file.present),
-                };
-                added.extend(records.into_iter().map(|record| (path.as_str(), record)));
-            }
-            if !added.is_empty() {
-                self.follow_moves(added, &commit, parent, &mut files)?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Searches a file as it was before a commit. Removes and returns the records that the commit added.
-    fn search_version(
-        &mut self,
-        file: &mut FollowedFile<'a>,
-        path: &str,
-        blob: &str,
-        commit: &LoggedCommit,
-    ) -> Result<Vec<TrackedRecord<'a>>> {
-        let Some(schema) = self.read_version(file, path, blob)? else {
-            return Ok(Vec::new());
-        };
-        let earlier = EarlierSchema::new(&schema, format!("until commit {:.7}", commit.id));
-
-        let added = file
-            .present
-            .extract_if(.., |record| earlier.find(&record.name).is_none())
-            .collect();
-        let restored = file
-            .absent
-            .extract_if(.., |record| earlier.find(&record.name).is_some());
-        file.present.extend(restored);
-        for record in &mut file.present {
-            self.reused.check(record, &earlier);
-        }
-        file.present.retain(TrackedRecord::is_pending);
-        Ok(added)
-    }
-
-    /// Reads and parses an old version of a file. Returns `None` if that version is not needed, is
-    /// unavailable or is invalid.
-    fn read_version(
-        &mut self,
-        file: &mut FollowedFile<'a>,
-        path: &str,
-        blob: &str,
-    ) -> Result<Option<AvroSchema>> {
-        if file.present.is_empty() && file.absent.is_empty() {
-            return Ok(None);
-        }
-        if file.versions_read == Archive::MAX_VERSIONS {
-            if !file.present.is_empty() {
-                self.archive.note_limit();
-            }
-            return Ok(None);
-        }
-
-        file.versions_read += 1;
-        let Some(text) = self.archive.read(path, blob, ReadPurpose::Version)? else {
-            // If this version of the file is unavailable, so are older versions. Stop following the
-            // file.
-            *file = FollowedFile::default();
-            return Ok(None);
-        };
-        let bytes = &text.bytes;
-        let form = AvroForm::detect(Path::new(path), bytes);
-        Ok(AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok())
-    }
-
-    /// For each record that a commit added to a file, continues the search under its previous path
-    /// and name.
-    fn follow_moves(
-        &mut self,
-        added: Vec<(&str, TrackedRecord<'a>)>,
-        commit: &LoggedCommit,
-        parent: &str,
-        files: &mut FollowedFiles<'a>,
-    ) -> Result<()> {
-        let removed = self.removed_types(OldNew {
-            old: parent,
-            new: &commit.id,
-        })?;
-        let mut sources: BTreeMap<_, FollowedFile<'a>> = BTreeMap::new();
-        for (path, mut record) in added {
-            if let Some(source) = find_predecessor(&record, path, &removed) {
-                record.name.clone_from(&source.name);
-                sources
-                    .entry((&source.path, &source.blob))
-                    .or_default()
-                    .present
-                    .push(record);
-            } else if let Some(file) = files.get_mut(path) {
-                file.absent.push(record);
-            }
-        }
-
-        let mut moved = FollowedFiles::new();
-        for ((path, blob), mut file) in sources {
-            self.search_version(&mut file, path, blob, commit)?;
-            moved.insert(path.clone(), file);
-        }
-        self.queue(parent, moved);
-        Ok(())
-    }
-
-    fn removed_types(&mut self, commits: OldNew<&str>) -> Result<Vec<RemovedType>> {
-        let mut removed = Vec::new();
-        for ChangedFile { path, ids } in self.archive.changed_files(commits)?.unwrap_or_default() {
-            let Some(blob) = ids.old.filter(|_| is_avro(&path)) else {
-                continue;
-            };
-            let kept = match &ids.new {
-                Some(new_blob) => self.read_types(&path, new_blob)?,
-                None => BTreeMap::new(),
-            };
-            for (name, shape) in self.read_types(&path, &blob)? {
-                if !kept.contains_key(&name) {
-                    removed.push(RemovedType {
-                        path: path.clone(),
-                        blob: Rc::clone(&blob),
-                        name,
-                        shape,
-                    });
-                }
-            }
-        }
-        Ok(removed)
-    }
-
-    fn read_types(&mut self, path: &str, blob: &str) -> Result<BTreeMap<String, AvroShape>> {
-        let Some(text) = self.archive.read(path, blob, ReadPurpose::Move)? else {
-            return Ok(BTreeMap::new());
-        };
-        let form = AvroForm::detect(Path::new(path), &text.bytes);
-        Ok(AvroOutline::new(form, &text.bytes).types)
-    }
+fn read_types(
+    archive: &mut Archive,
+    path: &str,
+    blob: &str,
+) -> Result<BTreeMap<String, AvroShape>> {
+    let Some(text) = archive.read(path, blob, ReadPurpose::Move)? else {
+        return Ok(BTreeMap::new());
+    };
+    let form = AvroForm::detect(Path::new(path), &text.bytes);
+    Ok(AvroOutline::new(form, &text.bytes).types)
 }
 
 /// Finds the type that was moved or renamed to become the `record` at `path`.

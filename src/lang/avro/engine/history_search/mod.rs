@@ -18,11 +18,11 @@ use super::{AvroEngine, Versions};
 use crate::lang::avro::load::AvroSet;
 use crate::lang::avro::schema::AvroSchema;
 use crate::lang::engine::Mode;
-use crate::lang::job::ComparisonJob;
+use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
+use crate::model::Diagnostics;
 use crate::model::rules::name_reused;
-use crate::model::{Diagnostics, Origin};
-use crate::vfs::Repositories;
+use crate::vfs::FileTree;
 
 #[derive(Default)]
 pub(super) struct SearchResult {
@@ -33,12 +33,13 @@ pub(super) struct SearchResult {
 /// Reports new fields that cannot read the values last written under the same name.
 pub(super) fn find_reused_names(
     engine: &AvroEngine,
-    job: &ComparisonJob<'_>,
+    job: &PairRequest<'_>,
     plan: &AvroPlan,
 ) -> SearchResult {
     let options = &engine.options;
-    let is_in_git = options.mode == Mode::Check && options.repository.is_some();
-    let has_history = is_in_git || job.indices.old > 0;
+    let archive =
+        FileTree::archive(options.trees_of(job.indices)).filter(|_| options.mode == Mode::Check);
+    let has_history = archive.is_some() || job.indices.old > 0;
     if !has_history || !job.is_latest() || !job.is_wanted(&name_reused::RULE) {
         return SearchResult::default();
     }
@@ -55,13 +56,8 @@ pub(super) fn find_reused_names(
     }
 
     let mut diagnostics = Diagnostics::default();
-    if is_in_git
-        && !records.is_empty()
-        && let Some(directory) = &options.repository
-        && let Origin::Commit { revision, .. } = &options.versions[job.indices.old].origin
-    {
-        let repository = Repositories::new(&options.environment).open(directory);
-        match repository.and_then(|opened| git::search(opened, revision, records, &mut reused)) {
+    if let Some(archive) = archive {
+        match git::search(archive, records, &mut reused) {
             Ok(incomplete) => diagnostics.extend(incomplete),
             Err(error) => diagnostics.push(error),
         }

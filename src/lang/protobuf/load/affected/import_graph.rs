@@ -8,8 +8,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::changes::GitChanges;
-use crate::lang::loader::{DirectoryFile, Loader};
+use crate::lang::loader::Loader;
 use crate::lang::protobuf::SourceText;
 use crate::lang::protobuf::link::import_root;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
@@ -17,7 +16,7 @@ use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::protobuf::syntax::{Extends, FileHeader};
 use crate::model::{Exclusions, OldNew, Origin, Result};
 use crate::parallel;
-use crate::vfs::{MaxSize, TreePath};
+use crate::vfs::{ChangedPath, DirectoryFile, MaxSize, TreeDiff, TreePath};
 
 /// The number of files to scan before resolving their imports and dropping their contents.
 const BATCH_SIZE: usize = 512;
@@ -86,14 +85,15 @@ impl ImportGraph {
         if sources.old.is_empty() || sources.new.is_empty() {
             return Ok(None);
         }
-        let resolver = |TreePath { tree, path }: &TreePath| ImportResolver::new(loader, tree, path);
-        let resolvers = OldNew {
+        let resolver =
+            |TreePath { tree, path }: &TreePath| ImportResolver::for_directory(loader, tree, path);
+        let mut resolvers = OldNew {
             old: resolver(&directories.old)?,
             new: resolver(&directories.new)?,
         };
-        let new = locate_sources(&resolvers.new, &directories.new, &sources.new)?;
+        let new = locate_sources(&mut resolvers.new, &directories.new, &sources.new)?;
         drop(sources.new);
-        let old = locate_sources(&resolvers.old, &directories.old, &sources.old)?;
+        let old = locate_sources(&mut resolvers.old, &directories.old, &sources.old)?;
         drop(sources.old);
 
         let mut builder = GraphBuilder {
@@ -103,12 +103,17 @@ impl ImportGraph {
         };
         builder.add_own_files(OldNew { old, new });
 
-        let git_changes = GitChanges::new(loader, directories)?;
-        if matches!(git_changes, GitChanges::Submodule) {
+        // Determining the impact of a changed submodule requires the imports of every file.
+        let git_changes = TreeDiff::of_repository(directories)?;
+        if git_changes
+            .iter()
+            .flat_map(|diff| &diff.files.links)
+            .any(ChangedPath::was_submodule)
+        {
             return Ok(None);
         }
         let origin = directories.new.tree.origin(&directories.new.path);
-        builder.scan_all(&git_changes, loader.options.max_size, &origin)?;
+        builder.scan_all(git_changes.as_ref(), loader.options.max_size, &origin)?;
 
         Ok(Some(Self {
             files: builder.files,
@@ -118,7 +123,7 @@ impl ImportGraph {
 
 /// Locates a directory's files and registers them with `resolver`.
 fn locate_sources(
-    resolver: &ImportResolver<'_>,
+    resolver: &mut ImportResolver<'_>,
     directory: &TreePath,
     sources: &[DirectoryFile],
 ) -> Result<Vec<NamedFile>> {
@@ -172,7 +177,12 @@ impl GraphBuilder<'_> {
     /// Any thread can *scan* a file, but only the calling thread can *record* the result, because
     /// recording resolves imports. The two steps are pipelined: one batch is scanned while the
     /// previous batch is recorded.
-    fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
+    fn scan_all(
+        &mut self,
+        changes: Option<&TreeDiff>,
+        max_size: MaxSize,
+        origin: &Origin,
+    ) -> Result<()> {
         let mut recorded_count = 0;
         // Scan results waiting to be recorded, starting at `recorded_count`.
         let mut unrecorded: Vec<FileScan> = Vec::new();
@@ -211,11 +221,11 @@ impl GraphBuilder<'_> {
     }
 
     /// Determines which versions of `file` need to be read.
-    fn texts_of(&self, file: &GraphFile, git_changes: &GitChanges) -> FileTexts {
+    fn texts_of(&self, file: &GraphFile, git_changes: Option<&TreeDiff>) -> FileTexts {
         if let Some(place) = &file.places.new
             && file.places.old == file.places.new
             && place.is_in_input_tree()
-            && git_changes.vouch_for(&place.path)
+            && git_changes.is_some_and(|diff| !diff.files.contains((*place.path).as_ref()))
         {
             return FileTexts::Same(self.resolvers.new.source_text(place).ok());
         }

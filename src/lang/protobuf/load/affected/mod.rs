@@ -5,7 +5,6 @@
 //!
 //! `import_graph` builds the dependency graph, and `reach` traverses it from the changed files.
 
-mod changes;
 mod import_graph;
 mod reach;
 
@@ -14,10 +13,10 @@ use std::path::PathBuf;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
-use crate::lang::loader::{DirectoryFile, Loader};
+use crate::lang::loader::Loader;
 use crate::lang::protobuf::FileSelection;
-use crate::model::{Exclusions, Incomplete, MissingData, OldNew, Result};
-use crate::vfs::TreePath;
+use crate::model::{Exclusions, Incomplete, OldNew, Result};
+use crate::vfs::{DirectoryFile, TreePath};
 
 /// The files that must be parsed to compare two directories.
 pub struct AffectedFiles {
@@ -54,7 +53,10 @@ pub fn affected_files(
     // incomplete.
     let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
     if unscanned_count > 0 && files.iter().any(|file| file.is_changed) {
-        incomplete = incomplete_in_partial_clone(&directories.old, unscanned_count)?;
+        incomplete = directories
+            .old
+            .tree
+            .unfetched_files(&directories.old.path, unscanned_count)?;
         if incomplete.is_none() {
             for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
                 *is_chosen |= file.is_unscanned;
@@ -69,19 +71,6 @@ pub fn affected_files(
         new: chosen_files(Age::New, new, &import_graph, &is_chosen, exclusions),
     };
     Ok(Some(AffectedFiles { chosen, incomplete }))
-}
-
-/// Reports `file_count` files as missing if `directory` is in a snapshot of a partial clone.
-fn incomplete_in_partial_clone(
-    directory: &TreePath,
-    file_count: usize,
-) -> Result<Option<Incomplete>> {
-    let Some(snapshot) = directory.tree.snapshot() else {
-        return Ok(None);
-    };
-    snapshot
-        .repository
-        .incomplete_if_partial(MissingData::Files(file_count))
 }
 
 /// Collects the selected files for one version and counts the skipped files.

@@ -1,0 +1,37 @@
+//! Maps the versions in a history to the applicable files in `.protoward/`.
+
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use super::sequence::History;
+use crate::model::AcceptFile;
+use crate::vfs::Snapshot;
+
+/// Accept files, sorted by file name.
+pub type AcceptFileList = Arc<[Arc<AcceptFile>]>;
+
+/// The accept files that apply to a set of histories.
+#[derive(Clone, Debug, Default)]
+pub struct AcceptFiles {
+    /// The accept files added since each baseline commit.
+    pub since_commit: HashMap<Snapshot, AcceptFileList>,
+    /// All accept files, used for versions that don't come from a commit. Loaded only when needed.
+    pub all: Option<AcceptFileList>,
+}
+
+impl AcceptFiles {
+    /// Returns the accept files that apply when comparing against the version at index `existing`,
+    /// or against the baseline if `existing` is `None`.
+    pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {
+        let commit = match existing {
+            Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,
+            _ => &history.base,
+        };
+        let list = match commit {
+            Some(commit) => self.since_commit.get(commit),
+            None => self.all.as_ref(),
+        };
+        list.map_or(&[], |list| list)
+    }
+}

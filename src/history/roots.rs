@@ -1,0 +1,292 @@
+//! Chooses between comparing whole files and a single root type, and finds that root.
+//!
+//! A topic has one root, while files can declare many types. The root must be located in every
+//! version, even across renames.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::sequence::History;
+use super::version::{LoadedVersion, no_sources};
+use crate::lang::avro::AvroRoot;
+use crate::lang::{EngineOptions, Engines, protobuf};
+use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
+use crate::registry::Locator;
+use crate::registry::pulsar::StoredSchema;
+use crate::registry::{Scope, TopicHistory};
+
+/// A version as a topic would store it, or its errors.
+type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
+
+/// The settings that select a root.
+#[derive(Clone, Copy)]
+pub struct RootOptions<'a> {
+    /// The root specified by the user.
+    pub name: Option<&'a str>,
+    pub profile: Option<Profile>,
+    pub broker: Option<Broker>,
+    pub live: Option<&'a Locator>,
+}
+
+/// A history that is ready to be compared.
+pub struct ResolvedHistory {
+    pub scope: Scope,
+    /// For each version, the errors that make it unusable.
+    pub errors: Vec<Vec<InputError>>,
+    /// The full name of the root in the latest usable version. `None` if whole files are compared.
+    pub root: Option<String>,
+}
+
+impl RootOptions<'_> {
+    /// Returns the configured profile, or infers it from the registry.
+    pub fn profile(self, history: &History) -> Profile {
+        match (self.profile, self.live) {
+            (Some(profile), _) => profile,
+            (None, Some(Locator::Subject(_))) => Profile::Confluent,
+            (None, _) if self.implies_topic(history) => Profile::Pulsar,
+            (None, _) => Profile::Standard,
+        }
+    }
+
+    /// Whether the user specified a root even though every version already defines its own.
+    pub fn is_redundant(self, history: &History) -> bool {
+        let has_own_root =
+            |input: &LoadedVersion| input.names_root() && !input.is_avro_collection();
+        self.name.is_some() && history.versions.iter().all(has_own_root)
+    }
+
+    pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
+        let inputs = self.with_avro_roots(history);
+
+        // A single Avro schema is its own root, so any Pulsar option is enough to treat it as a
+        // topic's schema.
+        let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
+        if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
+            let (schemas, errors): (Vec<_>, _) =
+                schemas(&inputs, self.name, options.levels.profile)
+                    .map(split_errors)
+                    .unzip();
+            let root = schemas
+                .iter()
+                .flatten()
+                .next_back()
+                .and_then(StoredSchema::title);
+            let mut topic = TopicHistory::new(options, schemas);
+            topic.may_lack_versions = history.diagnostics.has_errors();
+            return ResolvedHistory {
+                scope: Scope::Topic(Box::new(topic)),
+                errors,
+                root: root.or(self.name.map(str::to_owned)),
+            };
+        }
+
+        let versions = inputs.iter().map(|input| match input.schemas() {
+            Some(_) if has_one_avro_schema && input.is_empty() => {
+                Err(no_sources(&input.version.origin).into())
+            }
+            Some(schemas) => Ok(schemas.clone()),
+            None => Err(input.errors().to_vec()),
+        });
+        let (versions, errors) = versions.map(split_errors).unzip();
+        let latest = inputs.iter().rfind(|input| input.content.is_ok());
+        let root = latest
+            .filter(|input| is_one_avro_schema(input))
+            .and_then(only_root);
+        ResolvedHistory {
+            scope: Scope::Files(Engines::new(options, versions)),
+            errors,
+            root: root.or(self.name.map(str::to_owned)),
+        }
+    }
+
+    /// Whether the inputs or options imply a topic history, regardless of the profile.
+    fn implies_topic(self, history: &History) -> bool {
+        let inputs = &history.versions;
+        if inputs.iter().any(|input| input.stored().is_some()) {
+            return true;
+        }
+        if (self.name.is_none() && self.broker.is_none()) || history.has_no_schema() {
+            return false;
+        }
+
+        // A live topic normally supplies the root message, but an empty topic cannot.
+        let relies_on_topic = self.name.is_none() && matches!(self.live, Some(Locator::Topic(_)));
+        !relies_on_topic || implied_root(inputs).is_some()
+    }
+
+    fn mentions_pulsar(self) -> bool {
+        self.profile == Some(Profile::Pulsar)
+            || self.broker.is_some()
+            || matches!(self.live, Some(Locator::Topic(_)))
+    }
+
+    /// Narrows multi-type Avro versions to the matching type when comparing against a single schema
+    /// or a registry. Without a registry, the engine pairs up a directory's types itself.
+    fn with_avro_roots(self, history: &History) -> Cow<'_, [LoadedVersion]> {
+        let inputs = &history.versions;
+        let has_registry = self.live.is_some()
+            || self.broker.is_some()
+            || inputs.iter().any(|input| input.stored().is_some());
+
+        if self.name.is_some() || !(has_registry || inputs.iter().any(is_single_schema)) {
+            return Cow::Borrowed(inputs);
+        }
+
+        // An unreadable version may be the one that identifies the root type. Leave the inputs
+        // unchanged to avoid a follow-on error.
+        let latest_schema = inputs
+            .iter()
+            .rfind(|input| input.is_avro() && !input.is_avro_collection());
+        if latest_schema.is_none() && inputs.iter().any(|input| input.content.is_err()) {
+            return Cow::Borrowed(inputs);
+        }
+
+        let name = latest_schema.and_then(only_root);
+        let narrow = |input: &LoadedVersion| {
+            if has_registry || self.mentions_pulsar() || input.is_avro_collection() {
+                input.with_avro_root(AvroRoot::Like(name.as_deref()))
+            } else {
+                input.clone()
+            }
+        };
+        inputs.iter().map(narrow).collect()
+    }
+}
+
+fn is_single_schema(input: &LoadedVersion) -> bool {
+    input.schemas().is_some_and(|schemas| {
+        let has_many_types =
+            schemas.directory.is_some() || schemas.avro().is_some_and(|set| set.files().is_some());
+        !input.is_empty() && !has_many_types
+    })
+}
+
+fn is_one_avro_schema(input: &LoadedVersion) -> bool {
+    input
+        .avro_document()
+        .is_some_and(|document| !document.is_collection())
+}
+
+fn split_errors<T>(result: Result<T, Vec<InputError>>) -> (Option<T>, Vec<InputError>) {
+    match result {
+        Ok(value) => (Some(value), Vec::new()),
+        Err(errors) => (None, errors),
+    }
+}
+
+/// Converts each input to the schema a topic would store. `named_root` is the root specified by the
+/// user.
+fn schemas(
+    inputs: &[LoadedVersion],
+    named_root: Option<&str>,
+    profile: Profile,
+) -> impl Iterator<Item = StoredOrErrors> {
+    let root = RootSearch::new(inputs, named_root);
+    let latest_registered = inputs.iter().rev().find_map(LoadedVersion::stored);
+
+    inputs.iter().map(move |input| {
+        let schema = root.find_in(input)?;
+        if profile == Profile::Pulsar
+            && let Some(error) = schema.invalid_in_pulsar()
+        {
+            return Err(error.into());
+        }
+        match latest_registered {
+            Some(latest) => Ok(schema.on_topic(latest)),
+            None => Ok(schema),
+        }
+    })
+}
+
+/// The root message to look for in each version.
+struct RootSearch<'a> {
+    /// The name of the root. If `None`, each version must have exactly one candidate root.
+    name: Option<String>,
+    /// The version from which to follow renames of the root. `None` if no version declares the
+    /// requested root, in which case its name is a typo and no other message may be substituted.
+    start: Option<&'a LoadedVersion>,
+}
+
+impl<'a> RootSearch<'a> {
+    fn new(inputs: &'a [LoadedVersion], named_root: Option<&str>) -> Self {
+        let Some(name) = named_root else {
+            return Self {
+                name: implied_root(inputs),
+                start: inputs.last(),
+            };
+        };
+
+        let latest_with_name = inputs
+            .iter()
+            .rfind(|input| input.files().is_some() && input.topic(Some(name)).is_ok());
+        Self {
+            name: Some(name.to_owned()),
+            start: latest_with_name,
+        }
+    }
+
+    /// Returns the schema for this root in `input`.
+    fn find_in(&self, input: &LoadedVersion) -> StoredOrErrors {
+        let errors = match input.topic(self.name.as_deref()) {
+            Ok(schema) => return Ok(schema),
+            Err(errors) => errors,
+        };
+
+        let only_lacks_root = errors
+            .iter()
+            .all(|error| error.kind == ErrorKind::UnknownRoot);
+        if only_lacks_root && let Some(schema) = self.find_under_other_name(input) {
+            return Ok(schema);
+        }
+        Err(errors)
+    }
+
+    /// Finds the root in a version where it has a different name.
+    fn find_under_other_name(&self, input: &LoadedVersion) -> Option<StoredSchema> {
+        let name = self.name.as_deref()?;
+        let start = self.start?.declarations().unwrap_or_default();
+        let files = OldNew {
+            old: &**input.files()?,
+            new: &*start,
+        };
+
+        // If no rename is found, fall back to the version's sole message.
+        let other_name = protobuf::former_root(files, name);
+        input.topic(other_name.as_deref()).ok()
+    }
+}
+
+/// Infers the root message: the sole candidate in the proposed version, or else the root of the
+/// latest registry data. Returns `None` if there are no Protobuf files.
+fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
+    let (proposed, existing) = inputs.split_last()?;
+    let latest_files = inputs.iter().rfind(|input| input.files().is_some())?;
+
+    if has_avro_values(proposed) {
+        // The schema changes from Protobuf to Avro, and any root message is enough to report that.
+        return latest_files.roots().into_iter().next();
+    }
+    if let Some(root) = only_root(proposed) {
+        return Some(root);
+    }
+
+    let latest_with_root = existing.iter().rfind(|input| input.names_root())?;
+    if has_avro_values(latest_with_root) {
+        return None;
+    }
+    only_root(latest_with_root)
+}
+
+fn only_root(input: &LoadedVersion) -> Option<String> {
+    input.roots().into_iter().exactly_one().ok()
+}
+
+/// Whether `input` is an Avro schema or a `KEY_VALUE` schema with an Avro value.
+fn has_avro_values(input: &LoadedVersion) -> bool {
+    match input.stored() {
+        Some(schema) => schema.value().schema_type().is_avro(),
+        None => input.avro_document().is_some(),
+    }
+}

@@ -1,0 +1,158 @@
+//! The ordered versions of one schema.
+
+use super::version::LoadedVersion;
+use crate::model::{
+    Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, Origin, Strategy,
+};
+use crate::registry::LiveRegistry;
+use crate::registry::Locator;
+use crate::registry::confluent::LiveResponse;
+use crate::vfs::Snapshot;
+
+/// The versions of one schema, across all languages.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    /// The versions, oldest first. In a check, the proposed version comes last.
+    pub versions: Vec<LoadedVersion>,
+    /// The reason why there are no existing versions, if known.
+    pub evidence_of_new: Option<NewSchema>,
+    /// Diagnostics not tied to a specific version.
+    pub diagnostics: Diagnostics,
+    /// File-level violations, such as a changed submodule.
+    pub violations: Vec<FileViolation>,
+    /// A note that only matters if the check fails.
+    pub hint: Option<String>,
+    /// The latest commit in which the checked path was looked up. `None` if a later version came
+    /// from a different source.
+    pub base: Option<Snapshot>,
+    /// The automatically chosen baseline, and the reason for choosing it.
+    pub compared_with: Option<GitBaseline>,
+    pub live: LiveAnswers,
+    /// Log lines for `--verbose`.
+    pub log: Vec<String>,
+    /// Whether the registry has deleted all earlier versions.
+    pub restarts: bool,
+}
+
+/// The versions that a proposed schema is compared with.
+pub enum Baseline<'h> {
+    /// At least one existing version, oldest first.
+    Versions(&'h [LoadedVersion]),
+    /// No earlier versions exist, for a known reason.
+    New(NewSchema),
+    /// An earlier version was expected but not found. The check must not pass.
+    Missing,
+}
+
+/// Evidence that a schema has no usable earlier version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
+pub enum NewSchema {
+    #[strum(to_string = "there is no earlier commit or release")]
+    NoCommit,
+    #[strum(to_string = "the schema is not in the compared commits")]
+    NotInGit,
+    #[strum(to_string = "the registry has no comparable version")]
+    NotRegistered,
+    /// Earlier versions exist but were skipped. A finding explains why.
+    #[strum(to_string = "the existing versions were skipped")]
+    Skipped,
+}
+
+/// Data from a live registry other than the schema versions.
+#[derive(Clone, Debug, Default)]
+pub struct LiveAnswers {
+    /// The registry's strategy, if requested.
+    pub strategy: Option<Strategy>,
+    /// A Confluent-compatible registry's verdict on the proposed schema, if requested.
+    pub verdict: Option<LiveResponse>,
+    /// Whether the topic is known to forbid producers from registering new schemas.
+    pub no_auto_update: bool,
+}
+
+impl LiveAnswers {
+    /// Returns the response that applies to the registry at `locator`: Pulsar's strategy or
+    /// Confluent's verdict.
+    pub fn registry(&self, locator: &Locator) -> LiveRegistry<'_> {
+        match locator {
+            Locator::Topic(_) => LiveRegistry::Pulsar(self.strategy),
+            Locator::Subject(_) => LiveRegistry::Confluent(self.verdict.as_ref()),
+        }
+    }
+}
+
+impl History {
+    /// Returns the baseline of the last version.
+    pub fn baseline(&self) -> Baseline<'_> {
+        match (self.versions.split_last(), self.evidence_of_new) {
+            (Some((_, existing @ [_, ..])), _) => Baseline::Versions(existing),
+            (_, Some(evidence)) => Baseline::New(evidence),
+            (_, None) => Baseline::Missing,
+        }
+    }
+
+    /// Whether the last version is known to have no predecessor.
+    pub fn is_new(&self) -> bool {
+        matches!(self.baseline(), Baseline::New(evidence) if evidence != NewSchema::Skipped)
+    }
+
+    /// Whether the only version is an empty placeholder, as for a new topic.
+    pub fn has_no_schema(&self) -> bool {
+        let [only] = &self.versions[..] else {
+            return false;
+        };
+        only.is_empty()
+    }
+
+    /// Logs why a candidate version was skipped.
+    pub fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
+        self.log.push(format!("skipped: {what}: {why}"));
+    }
+
+    /// Discards the versions collected so far because the registry has deleted them.
+    pub fn restart(&mut self) {
+        for input in std::mem::take(&mut self.versions) {
+            self.skip(input.version.name(), "before the last deleted version");
+        }
+        self.restarts = true;
+    }
+
+    pub fn append(&mut self, newer: Self) {
+        if newer.restarts {
+            self.restart();
+        }
+        self.versions.extend(newer.versions);
+        self.evidence_of_new = newer.evidence_of_new.or(self.evidence_of_new);
+        self.diagnostics.extend(newer.diagnostics);
+        self.violations.extend(newer.violations);
+        self.live.strategy = newer.live.strategy.or(self.live.strategy);
+        self.live.no_auto_update |= newer.live.no_auto_update;
+        self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
+
+        self.log.extend(newer.log);
+    }
+
+    /// Returns the only version, or an unreadable input if a registry response contained zero or
+    /// several.
+    pub fn into_only(self, origin: &Origin) -> LoadedVersion {
+        let count = self.versions.len();
+        if let Ok([only]) = <[LoadedVersion; 1]>::try_from(self.versions) {
+            return only;
+        }
+        let kind = if count == 0 {
+            ErrorKind::NoSchema
+        } else {
+            ErrorKind::Usage
+        };
+        let message = format!("expected one schema, found a registry response with {count}");
+        LoadedVersion::unreadable(origin.clone(), InputError::new(kind, origin, message))
+    }
+}
+
+impl From<LoadedVersion> for History {
+    fn from(only: LoadedVersion) -> Self {
+        Self {
+            versions: vec![only],
+            ..Self::default()
+        }
+    }
+}

@@ -1,0 +1,322 @@
+//! One version of a schema, which may be unreadable.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
+use crate::lang::protobuf::FileSet;
+use crate::lang::{SchemaSet, Schemas};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
+use crate::registry::confluent;
+use crate::registry::pulsar::StoredSchema;
+use crate::vfs::{FileTree, Snapshot};
+
+/// One version of a schema. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct LoadedVersion {
+    pub version: Arc<Version>,
+    /// The schema, or at least one error. Unreadable versions stay in the history so that an older
+    /// version is never mistaken for the latest.
+    pub content: Result<Content, Vec<InputError>>,
+
+    /// The commit that this version was read from, if it is an earlier revision of the checked
+    /// path. Accept files already in that commit don't apply, because they cover earlier changes.
+    pub commit: Option<Snapshot>,
+    /// The tree that the version was read from, if any.
+    pub tree: Option<FileTree>,
+}
+
+/// A successfully loaded schema.
+#[derive(Clone, Debug)]
+pub enum Content {
+    /// Sources or descriptors, from files or a Confluent-compatible registry.
+    Schemas(Schemas),
+    /// Pulsar registry data of any schema type.
+    Stored(StoredSchema),
+}
+
+/// The schema to check against a live registry.
+#[derive(Clone, Copy)]
+pub struct ProposedSchema<'a> {
+    pub input: &'a LoadedVersion,
+    /// The root types specified by the user.
+    pub roots: &'a [String],
+}
+
+impl ProposedSchema<'_> {
+    /// Returns the schema that would be registered after `latest`. For an IDL file or protocol,
+    /// this selects a single type.
+    pub fn to_register(self, latest: Option<&LoadedVersion>) -> LoadedVersion {
+        if let [root] = self.roots {
+            return self.input.with_avro_root(AvroRoot::Named(root));
+        }
+        let name = latest.and_then(|latest| latest.roots().pop());
+        self.input.with_avro_root(AvroRoot::Like(name.as_deref()))
+    }
+}
+
+impl LoadedVersion {
+    pub fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
+        Self {
+            version,
+            content,
+
+            commit: None,
+            tree: None,
+        }
+    }
+
+    /// Creates an unnumbered version that failed to load.
+    pub fn unreadable(origin: Origin, error: InputError) -> Self {
+        Self::unnumbered(origin, Err(vec![error]))
+    }
+
+    /// Creates a placeholder version for a location without schemas.
+    pub fn empty(origin: Origin) -> Self {
+        Self::unnumbered(origin, Ok(Content::Schemas(Schemas::default())))
+    }
+
+    fn unnumbered(origin: Origin, content: Result<Content, Vec<InputError>>) -> Self {
+        let number = None;
+        Self::new(Arc::new(Version::new(origin, number)), content)
+    }
+
+    /// Whether this is a placeholder for a path without schemas.
+    pub fn is_empty(&self) -> bool {
+        self.schemas()
+            .is_some_and(|schemas| schemas.sets.is_empty())
+    }
+
+    /// Returns the loaded schemas, or `None` for unreadable versions and Pulsar registry data.
+    pub fn schemas(&self) -> Option<&Schemas> {
+        match &self.content {
+            Ok(Content::Schemas(schemas)) => Some(schemas),
+            _ => None,
+        }
+    }
+
+    /// Whether there is at least one schema and all are in test or vendor directories.
+    pub fn has_only_tests(&self) -> bool {
+        if let Some(directory) = self
+            .schemas()
+            .and_then(|schemas| schemas.directory.as_ref())
+        {
+            return directory.has_only_tests;
+        }
+        self.files().is_some_and(|files| {
+            files
+                .own_files()
+                .iter()
+                .all(|&id| files.pool()[id].is_test_or_third_party())
+        })
+    }
+
+    /// Whether locations point into source files rather than just naming descriptor elements.
+    pub fn has_source_files(&self) -> bool {
+        self.stored().is_none() && self.files().is_none_or(|files| files.has_sources())
+    }
+
+    /// Returns the errors that prevented loading. Does not include [`FileSet::errors`].
+    pub fn errors(&self) -> &[InputError] {
+        match &self.content {
+            Ok(_) => &[],
+            Err(errors) => errors,
+        }
+    }
+
+    /// Returns the first load error if it matches `kind`.
+    pub fn error_of_kind(&self, kind: ErrorKind) -> Option<&InputError> {
+        self.errors().first().filter(|error| error.kind == kind)
+    }
+
+    /// Returns the linked Protobuf sources or descriptors, if any.
+    pub fn files(&self) -> Option<&Arc<FileSet>> {
+        self.schemas()?.protobuf()
+    }
+
+    /// Returns the schema if it came from Pulsar's registry.
+    pub fn stored(&self) -> Option<&StoredSchema> {
+        match &self.content {
+            Ok(Content::Stored(schema)) => Some(schema),
+            _ => None,
+        }
+    }
+
+    /// Returns the Avro schema, unless it came from Pulsar's registry.
+    pub fn avro_document(&self) -> Option<&AvroDocument> {
+        Some(self.schemas()?.avro()?.document()?)
+    }
+
+    /// Whether this is an IDL file or protocol with no root type selected.
+    pub fn is_avro_collection(&self) -> bool {
+        self.avro_document()
+            .is_some_and(AvroDocument::is_collection)
+    }
+
+    /// Narrows Avro files to the single schema to compare. An ambiguous root yields an unreadable
+    /// input. Non-Avro inputs are returned unchanged.
+    #[must_use]
+    pub fn with_avro_root(&self, root: AvroRoot<'_>) -> Self {
+        let Some([SchemaSet::Avro(set)]) = self.schemas().map(|schemas| &schemas.sets[..]) else {
+            return self.clone();
+        };
+        let document = set.choose_root(root, &self.version.origin);
+        Self {
+            content: document.map(Content::from).map_err(Vec::from),
+            ..self.clone()
+        }
+    }
+
+    /// Whether a Confluent-compatible registry would consider the two schemas identical.
+    pub fn is_same_schema(&self, other: &Self) -> bool {
+        let inputs = OldNew {
+            old: self,
+            new: other,
+        };
+        if let Some(files) = inputs.map(Self::files).both() {
+            return confluent::protobuf::are_same(files.map(AsRef::as_ref));
+        }
+        let schemas = inputs.map(|input| input.avro_document()?.schema().ok());
+        schemas
+            .both()
+            .is_some_and(|schemas| confluent::avro::are_same(schemas.map(AsRef::as_ref)))
+    }
+
+    /// Whether the input defines its own root type, because it consists of a single type and its
+    /// dependencies.
+    pub fn names_root(&self) -> bool {
+        self.stored().is_some() || self.avro_document().is_some()
+    }
+
+    /// Whether this is an Avro schema, from any source.
+    pub fn is_avro(&self) -> bool {
+        self.avro_document().is_some()
+            || self
+                .stored()
+                .is_some_and(|schema| schema.schema_type().is_avro())
+    }
+
+    /// Returns the full names of the candidate root messages.
+    ///
+    /// Registry data has a single root (the value, for a key/value schema). For files, the
+    /// candidates are the top-level messages of every file that is not imported.
+    pub fn roots(&self) -> Vec<String> {
+        if let Some(files) = self.files() {
+            let roots = files.roots().into_iter();
+            return roots.map(|id| files.pool()[id].name.to_string()).collect();
+        }
+        if let Some(document) = self.avro_document() {
+            return Vec::from_iter(document.name().map(str::to_owned));
+        }
+        Vec::from_iter(self.stored().and_then(|schema| schema.value().root_name()))
+    }
+
+    /// Returns the Protobuf files. For registry data, reconstructs them from the message or value
+    /// schema.
+    pub fn declarations(&self) -> Option<Arc<FileSet>> {
+        if let Some(files) = self.files() {
+            return Some(Arc::clone(files));
+        }
+        let parts = self.stored()?.parts();
+        let schema = parts
+            .iter()
+            .rev()
+            .find_map(|part| part.schema.reconstruct().ok())?;
+        Some(Arc::new(FileSet::new(Arc::clone(schema.pool()), &[])))
+    }
+
+    /// Builds a topic schema rooted at `root`. Registry data and single Avro schemas ignore `root`.
+    /// Protobuf files require it unless there is only one top-level message.
+    ///
+    /// Fails if a source has errors or the root cannot be determined. The broker may accept invalid
+    /// descriptors, so their errors are deferred to [`StoredSchema::reconstruct`].
+    pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
+        let version = Arc::clone(&self.version);
+        let schemas = match &self.content {
+            Ok(Content::Schemas(schemas)) => schemas,
+            Ok(Content::Stored(schema)) => return Ok(schema.clone()),
+            Err(errors) => return Err(errors.clone()),
+        };
+        let Some(files) = protobuf_for_root(schemas, root, &version.origin)? else {
+            let Some(set) = schemas.avro() else {
+                return Err(no_sources(&version.origin).into());
+            };
+            let document = match (root, set.document()) {
+                (None, Some(document)) => Arc::clone(document),
+                _ => set.choose_root(
+                    root.map_or(AvroRoot::Like(None), AvroRoot::Named),
+                    &version.origin,
+                )?,
+            };
+            document.require_complete(&version)?;
+            return Ok(StoredSchema::from_avro(version, &document));
+        };
+
+        let root = files.root(root, &version.origin)?;
+        if files.has_sources() && !files.broken().is_empty() {
+            return Err(files.errors());
+        }
+        Ok(StoredSchema::from_files(version, files, root))
+    }
+
+    /// Returns every on-disk file that loading tried to read, including imports.
+    pub fn paths(&self) -> Vec<PathBuf> {
+        let mut origins = vec![&self.version.origin];
+        for set in self.schemas().into_iter().flat_map(Schemas::contents) {
+            origins.extend(set.file_origins());
+        }
+        for error in self.errors() {
+            origins.push(match &error.location {
+                Some(location) => &location.file,
+                None => &error.input,
+            });
+        }
+
+        let mut paths = Vec::new();
+        for origin in origins {
+            if let Origin::Path(path) = origin {
+                paths.push(PathBuf::from(path));
+            }
+        }
+
+        paths
+    }
+}
+
+impl From<Arc<FileSet>> for Content {
+    fn from(files: Arc<FileSet>) -> Self {
+        Self::Schemas(SchemaSet::Protobuf(files).into())
+    }
+}
+
+impl From<Arc<AvroDocument>> for Content {
+    fn from(document: Arc<AvroDocument>) -> Self {
+        Self::Schemas(SchemaSet::Avro(Arc::new(AvroSet::Schema(document))).into())
+    }
+}
+
+/// Returns the Protobuf files, unless `root` names an Avro type. Fails if both languages declare
+/// `root`.
+fn protobuf_for_root<'s>(
+    schemas: &'s Schemas,
+    root: Option<&str>,
+    origin: &Origin,
+) -> Result<Option<&'s Arc<FileSet>>, InputError> {
+    let (Some(files), Some(avro), Some(name)) = (schemas.protobuf(), schemas.avro(), root) else {
+        return Ok(schemas.protobuf());
+    };
+    if !avro.declares(name) {
+        return Ok(Some(files));
+    }
+    if files.root(root, origin).is_err() {
+        return Ok(None);
+    }
+
+    let message = format!("`{name}` is both a Protobuf message and an Avro type");
+    Err(InputError::new(ErrorKind::Usage, origin, message)
+        .help("pass the file that declares the root"))
+}
+
+pub fn no_sources(directory: &Origin) -> InputError {
+    InputError::new(ErrorKind::NoSchema, directory, "contains no schema files")
+}

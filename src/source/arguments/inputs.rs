@@ -1,0 +1,89 @@
+//! The inputs of a check, as specified by options and subject settings.
+
+use std::path::{Path, PathBuf};
+
+use super::input_type::{InputType, is_input_name};
+use super::source::Source;
+use crate::client::Connection;
+#[cfg(feature = "registries")]
+use crate::client::Registries;
+use crate::lang::SCHEMA_SUFFIXES;
+use crate::model::{ErrorKind, Exclusions, InputError, Result};
+use crate::registry::Locator;
+use crate::vfs::{Environment, FileTypes, MaxSize, Workspace};
+
+/// The files that protoward can read.
+pub const FILE_TYPES: FileTypes = FileTypes {
+    schema_suffixes: SCHEMA_SUFFIXES,
+    is_input: is_input_name,
+};
+
+/// The schemas to check and how to read them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Inputs {
+    /// The schemas to check. If empty, all schemas in the repository are checked.
+    pub proposed: Vec<Source>,
+    /// The existing versions, oldest first. If empty, defaults to the base commit of the current
+    /// branch, push or release. In-memory schemas are treated as new instead.
+    pub against: Vec<Source>,
+    /// Whether to read paths from the git index instead of the working tree.
+    pub staged: bool,
+    /// Whether the run covers every subject rather than an explicit selection.
+    pub(crate) covers_branch: bool,
+    /// Patterns for packages and paths to treat as import-only.
+    pub exclude: Vec<String>,
+    /// The `-I` directories, in order.
+    pub proto_paths: Vec<PathBuf>,
+    /// The format of all inputs. Detected automatically if `None`.
+    pub input_type: Option<InputType>,
+    /// The size limit of each input.
+    pub max_size: MaxSize,
+    /// The directory containing `protoward.toml`, or empty for the working directory. Outside a
+    /// repository, any file under it can be imported.
+    pub base: PathBuf,
+    /// The directory that `protoward accept` writes to. It need not exist.
+    pub accept_files: Option<Source>,
+    /// Environment variables set by CI systems and hooks.
+    pub environment: Environment,
+    /// The workspace of the run, if several subjects share it.
+    pub(crate) workspace: Option<Workspace>,
+    /// Connection settings for live registries.
+    #[cfg(feature = "registries")]
+    pub registries: Registries,
+}
+
+impl Inputs {
+    /// Returns the live topic or subject in the baseline, if any.
+    pub(crate) fn live(&self) -> Option<&Locator> {
+        self.against.iter().find_map(Source::locator)
+    }
+
+    /// Returns the shared workspace, or else a new one.
+    pub(crate) fn workspace(&self) -> Workspace {
+        self.workspace
+            .clone()
+            .unwrap_or_else(|| Workspace::new(&self.environment, FILE_TYPES))
+    }
+
+    pub(crate) fn connection(&self) -> Connection<'_> {
+        Connection {
+            #[cfg(feature = "registries")]
+            registries: &self.registries,
+            environment: &self.environment,
+        }
+    }
+
+    /// Compiles [`Self::exclude`].
+    pub(crate) fn exclusions(&self) -> Result<Exclusions> {
+        Exclusions::new(&self.exclude).map_err(|error| {
+            let message = format!("invalid exclusion: {error}");
+            InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
+        })
+    }
+
+    /// Whether the check targets the next commit, which won't include untracked files.
+    pub(crate) fn is_for_commit(&self) -> bool {
+        self.staged || self.environment.is_hook()
+    }
+}

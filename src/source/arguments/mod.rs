@@ -1,0 +1,14 @@
+//! The inputs as specified by the user. Start at [`Inputs`], which lists the [`Source`]s.
+
+mod buf_input;
+mod source;
+mod input_type;
+mod inputs;
+mod load_options;
+mod names;
+
+pub use input_type::{InputType, is_input_name};
+pub use inputs::{FILE_TYPES, Inputs};
+pub use load_options::{Extent, LoadOptions, RuleLookup};
+pub use names::NameResolver;
+pub use source::Source;

@@ -1,0 +1,328 @@
+//! Detects a file's format. Contents take precedence over the name, because downloads and pipes
+//! have arbitrary names.
+
+use std::path::Path;
+
+use crate::client::ALL_VERSIONS;
+use crate::lang::avro::starts_like_idl;
+use crate::lang::protobuf::{is_descriptor_set, is_truncated_set};
+use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::registry::pulsar::envelope;
+use crate::source::arguments::InputType;
+
+/// JSON keys that identify a registry response.
+const RESPONSE_KEYS: [&str; 6] = [
+    ALL_VERSIONS,
+    "schemaInfo",
+    "data",
+    "schema",
+    "schemaType",
+    "type",
+];
+
+/// JSON Schema keywords that never appear in a registry response. Other formats also use them.
+const JSON_SCHEMA_KEYS: [&str; 12] = [
+    "$schema",
+    "$id",
+    "$ref",
+    "$defs",
+    "definitions",
+    "required",
+    "additionalProperties",
+    "patternProperties",
+    "allOf",
+    "anyOf",
+    "oneOf",
+    "enum",
+];
+
+/// JSON Schema types that don't exist in Avro.
+const JSON_SCHEMA_TYPES: [&str; 3] = ["object", "integer", "number"];
+
+/// Tokens that can start a `.proto` source. The last two begin a conflict marker and a comment.
+const PROTO_STARTS: [&str; 12] = [
+    "syntax", "edition", "package", "import", "option", "message", "enum", "service", "extend",
+    ";", "<<", "/",
+];
+
+const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descriptor set or a \
+                                saved registry response, or set `--input-type`";
+
+impl InputType {
+    /// Detects a file's type. Fails if the format is unsupported.
+    pub(crate) fn detect(bytes: &[u8], input: &Origin) -> Result<Self> {
+        if is_descriptor_set(bytes) {
+            return Ok(Self::DescriptorSet);
+        }
+        let path = Path::new(input.path());
+        let named = Self::of_name(path);
+        if named == Some(Self::Avro) {
+            return Ok(Self::Avro);
+        }
+
+        // An invalid source can start with `[` or `{`, and a template with `{{`. A `.proto` file is
+        // therefore only treated as JSON if its second character also matches.
+        let is_named_source = named == Some(Self::Proto);
+        let start = first_characters(bytes);
+        match start[..] {
+            [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
+            [b'['] | [b'[', b']'] if !is_named_source => return Ok(Self::Registry),
+            [b'{', b'"'] => return detect_object(bytes, input),
+            [b'{', ..] if !is_named_source => return detect_object(bytes, input),
+            _ => {}
+        }
+        if named.is_none() && starts_like_idl(bytes) {
+            return Ok(Self::Avro);
+        }
+        if is_truncated_set(bytes) {
+            return Ok(Self::DescriptorSet);
+        }
+        // `<<` starts a conflict marker, not a tag.
+        if !is_named_source && start.starts_with(b"<") && start != b"<<" {
+            return Err(markup_error(bytes, input));
+        }
+
+        // The contents are inconclusive, so fall back to the file name.
+        match named {
+            Some(Self::Native) => Err(no_schema(input)),
+            Some(named) => Ok(named),
+            None if starts_like_proto(bytes) => Ok(Self::Proto),
+            None => Err(unrecognized(input)),
+        }
+    }
+}
+
+fn starts_like_proto(bytes: &[u8]) -> bool {
+    let Ok(text) = str::from_utf8(bytes) else {
+        return false;
+    };
+    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let has_known_start = PROTO_STARTS.iter().any(|start| text.starts_with(start));
+    text.is_empty() || (has_known_start && !text.contains('\0'))
+}
+
+/// Builds the error for an input that contains markup. HTML gets its own message, because a
+/// download often yields a login page instead of the schema.
+fn markup_error(bytes: &[u8], input: &Origin) -> InputError {
+    if bytes
+        .windows(5)
+        .any(|tag| tag.eq_ignore_ascii_case(b"<html"))
+    {
+        return unsupported(input, "this is an HTML page, not a schema");
+    }
+    unrecognized(input)
+}
+
+/// Returns the first two bytes, skipping whitespace, byte order marks and UTF-16 zero bytes.
+fn first_characters(bytes: &[u8]) -> Vec<u8> {
+    const ENCODING_BYTES: &[u8] = b"\0\xef\xbb\xbf\xfe\xff";
+
+    let is_character = |byte: &u8| !byte.is_ascii_whitespace() && !ENCODING_BYTES.contains(byte);
+    bytes.iter().copied().filter(is_character).take(2).collect()
+}
+
+/// The format suggested by a JSON member, ordered from weakest to strongest evidence.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum JsonEvidence {
+    Nothing,
+    Response,
+    OtherFormat,
+    JsonSchema,
+    Unsupported,
+    Avro,
+    Native,
+}
+
+impl JsonEvidence {
+    /// Returns the format suggested by one member of a JSON object. `value` is raw JSON.
+    fn of_member(key: &str, value: &str) -> Self {
+        match key {
+            _ if envelope::KEYS.contains(&key) => Self::Native,
+            "fields" | "symbols" | "protocol" => Self::Avro,
+            "file" | "reason" | "error_code" => Self::Unsupported,
+            "type" if is_type_of_json_schema(value) => Self::JsonSchema,
+            _ if JSON_SCHEMA_KEYS.contains(&key) => Self::OtherFormat,
+            _ if RESPONSE_KEYS.contains(&key) => Self::Response,
+            _ => Self::Nothing,
+        }
+    }
+}
+
+/// Whether a raw `type` value is specific to JSON Schema.
+fn is_type_of_json_schema(value: &str) -> bool {
+    value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
+}
+
+/// Whether `bytes` is a JSON Schema. Many config files also have a `$schema` or `required` key, so
+/// it must reference the specification or describe an object's properties.
+pub fn is_json_schema(bytes: &[u8]) -> bool {
+    let mut names_specification = false;
+    let mut is_object = false;
+    let mut has_properties = false;
+    let parsed = envelope::for_each_member(&envelope::to_utf8(bytes), |key, value| match key {
+        "$schema" => names_specification = value.get().contains("json-schema.org"),
+        "type" => is_object = value.get() == r#""object""#,
+        "properties" => has_properties = true,
+        _ => {}
+    });
+    parsed.is_ok() && (names_specification || (is_object && has_properties))
+}
+
+fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
+    let text = envelope::to_utf8(bytes);
+    let mut evidence = JsonEvidence::Nothing;
+    let parsed = envelope::for_each_member(&text, |key, value| {
+        evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
+    });
+
+    // Treat invalid JSON as corrupt schema data stored by a broker, unless the `ALL_VERSIONS` key
+    // identifies it as a malformed registry response.
+    if parsed.is_err() {
+        return Ok(match memchr::memmem::find(&text, ALL_VERSIONS.as_bytes()) {
+            Some(_) => InputType::Registry,
+            None => InputType::Native,
+        });
+    }
+    match evidence {
+        JsonEvidence::Native => Ok(InputType::Native),
+        JsonEvidence::Avro => Ok(InputType::Avro),
+        JsonEvidence::Response => Ok(InputType::Registry),
+        JsonEvidence::Nothing => Err(no_schema(input)),
+        JsonEvidence::OtherFormat if !is_json_schema(bytes) => Err(unrecognized(input)),
+        JsonEvidence::OtherFormat | JsonEvidence::JsonSchema => {
+            let message = "this is JSON Schema, which is not supported";
+            Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
+        }
+        JsonEvidence::Unsupported => {
+            let message = "is a registry error or a JSON descriptor set, which cannot be checked";
+            Err(unsupported(input, message))
+        }
+    }
+}
+
+fn unsupported(input: &Origin, message: &str) -> InputError {
+    InputError::new(ErrorKind::InvalidInput, input, message)
+}
+
+fn unrecognized(input: &Origin) -> InputError {
+    unsupported(input, "unrecognized file format").help(SUPPORTED_INPUTS)
+}
+
+fn no_schema(input: &Origin) -> InputError {
+    InputError::new(ErrorKind::NoSchema, input, "this file contains no schema")
+        .help(SUPPORTED_INPUTS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Builds a descriptor set with one file, `a.proto`, padded to `length` bytes by its package
+    /// name.
+    fn set(length: u8) -> Vec<u8> {
+        let package = length - 11;
+        let mut bytes = vec![0x0a, length, 0x0a, 7];
+        bytes.extend(b"a.proto\x12");
+        bytes.push(package);
+        bytes.extend(std::iter::repeat_n(b'p', usize::from(package)));
+        bytes
+    }
+
+    fn kind(bytes: &[u8], name: &str) -> Result<InputType, ErrorKind> {
+        InputType::detect(bytes, &Origin::Path(name.to_owned())).map_err(|error| error.kind)
+    }
+
+    #[test]
+    fn by_content_first() {
+        use InputType::{DescriptorSet, Native, Proto};
+        assert_eq!(kind(&set(60), "a.proto"), Ok(DescriptorSet));
+        assert_eq!(
+            kind(&set(b'{'), "a.json"),
+            Ok(DescriptorSet),
+            "starts with a line feed and a brace"
+        );
+        assert_eq!(kind(&set(60)[..40], "-"), Ok(DescriptorSet), "truncated");
+        assert_eq!(
+            kind(
+                b"\n{\n  \"fileDescriptorSet\": \"Ci4KB2EucHJvdG8\"}",
+                "a.proto"
+            ),
+            Ok(Native)
+        );
+        assert_eq!(
+            kind(b"{ message A {}", "a.proto"),
+            Ok(Proto),
+            "a broken source"
+        );
+        assert_eq!(kind(b"{{.Header}}", "a.proto"), Ok(Proto), "a template");
+        assert_eq!(kind(b"{\0", "-"), Ok(Native));
+        assert_eq!(kind(b"\xef\xbb\xbf{", "-"), Ok(Native));
+        assert_eq!(kind(b"\nsyntax = \"proto3\";", "-"), Ok(Proto));
+        assert_eq!(kind(b"", "-"), Ok(Proto));
+        assert_eq!(kind(b"", "a.binpb"), Ok(DescriptorSet));
+        assert_eq!(kind(b"garbage", "a.json"), Err(ErrorKind::NoSchema));
+        assert_eq!(
+            kind(b"<!DOCTYPE html><html>", "a.json"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(kind(b"<html>", "-"), Err(ErrorKind::InvalidInput));
+        assert_eq!(kind(b"<<<<<<< HEAD", "-"), Ok(Proto), "a merge conflict");
+        assert_eq!(kind(b"garbage", "a.PB"), Ok(DescriptorSet));
+        assert_eq!(kind(b"\xff\xfe\xfd", "a.proto"), Ok(Proto));
+        assert_eq!(kind(b"\xff\xfe\xfd", "-"), Err(ErrorKind::InvalidInput));
+    }
+
+    #[test]
+    fn other_json_is_named() {
+        assert_eq!(
+            kind(
+                br#"{"version":1,"type":"PROTOBUF_NATIVE","data":"{}"}"#,
+                "a.json"
+            ),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"[{"version":1}]"#, "a.json"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"type":"record","name":"A","fields":[]}"#, "a.json"),
+            Ok(InputType::Avro)
+        );
+        assert_eq!(kind(br#"["null","string"]"#, "a.avsc"), Ok(InputType::Avro));
+        assert_eq!(
+            kind(br#"{"getSchemaResponses":[]}"#, "-"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"getSchemaResponses":[{"version":1"#, "a.json"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"file":[]}"#, "a.json"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"reason":"Schema not found"}"#, "-"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"error_code":40401,"message":"not found"}"#, "-"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"type":1,"rootMessageTypeName":"x"}"#, "a.json"),
+            Ok(InputType::Native)
+        );
+        assert_eq!(
+            kind(br#"{"type":1"#, "a.json"),
+            Ok(InputType::Native),
+            "broken JSON shows when it is read"
+        );
+        assert_eq!(kind(b"{}", "a.json"), Err(ErrorKind::NoSchema));
+        assert_eq!(
+            kind(br#"{"compatibilityLevel":"FULL"}"#, "-"),
+            Err(ErrorKind::NoSchema)
+        );
+    }
+}

@@ -1,0 +1,11 @@
+//! Parses a file or directory in any format. Start at [`Reader`].
+//!
+//! `detect` identifies file formats, and `accept_file` implements the format of the files in
+//! `.protoward/`.
+
+mod detect;
+mod reader;
+pub mod accept_file;
+
+pub use detect::is_json_schema;
+pub use reader::Reader;

@@ -1,0 +1,183 @@
+//! Reads a file or directory in any format, from any tree.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::client;
+use crate::history::{Content, History, LoadedVersion};
+use crate::lang::protobuf::{ImportResolver, descriptor_set};
+use crate::lang::{
+    DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
+    SearchScope, is_schema,
+};
+use crate::model::{InputError, Origin, Result, Version};
+use crate::registry::pulsar::StoredSchema;
+use crate::source::arguments::{InputType, is_input_name};
+use crate::source::context::LoadContext;
+use crate::vfs::{FileTree, conceal, disk};
+
+/// The versions in a file or directory, or the errors that prevented reading it.
+type HistoryOrErrors = Result<History, Vec<InputError>>;
+
+/// Reads versions from one file tree.
+pub struct Reader<'a> {
+    context: &'a LoadContext<'a>,
+    tree: FileTree,
+    /// The files to read from a directory, along with their imports. `None` selects all files.
+    chosen: Option<&'a LoadSelection>,
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(
+        context: &'a LoadContext<'a>,
+        tree: FileTree,
+        chosen: Option<&'a LoadSelection>,
+    ) -> Self {
+        Self {
+            context,
+            tree,
+            chosen,
+        }
+    }
+
+    /// Parses standard input, resolving imports in this tree.
+    pub fn stdin(&self, version: &Arc<Version>) -> HistoryOrErrors {
+        let bytes = disk::read_stdin(self.context.inputs.max_size)?;
+        let input_type = self.input_type(&bytes, &version.origin)?;
+        self.parse(bytes, input_type, None, version)
+    }
+
+    /// Reads a file. A registry response can yield any number of versions.
+    pub fn file(&self, path: &Path, version: &Arc<Version>) -> HistoryOrErrors {
+        let bytes = self.tree.read(path, self.context.inputs.max_size)?;
+        let input_type = self.input_type(&bytes, &version.origin)?;
+
+        // Errors in source files quote whole lines, so require a source extension before showing
+        // them. Any input extension would not do, because secrets such as `key.json` are named like
+        // registry responses.
+        let is_named_like_input = match input_type.language() {
+            Some(_) => is_schema,
+            None => is_input_name,
+        };
+        match self.parse(bytes, input_type, Some(path), version) {
+            Err(_) if self.tree.is_confidential(path, is_named_like_input)? => {
+                Err(conceal(&version.origin).into())
+            }
+            read => read,
+        }
+    }
+
+    fn input_type(&self, bytes: &[u8], origin: &Origin) -> Result<InputType> {
+        match self.context.inputs.input_type {
+            Some(input_type) => Ok(input_type),
+            None => InputType::detect(bytes, origin),
+        }
+    }
+}
+
+/// Methods for reading a single file. `path` is `None` for stdin.
+impl Reader<'_> {
+    /// Parses a file. Only a registry response can yield multiple versions.
+    fn parse(
+        &self,
+        bytes: Vec<u8>,
+        input_type: InputType,
+        path: Option<&Path>,
+        version: &Arc<Version>,
+    ) -> HistoryOrErrors {
+        let loader = &self.context.loader;
+        let content = if let Some(language) = input_type.language() {
+            let file = FileInput {
+                version,
+                tree: &self.tree,
+                path,
+                bytes,
+            };
+            Content::Schemas(language.load_file(loader, file)?.into())
+        } else if input_type == InputType::Native {
+            Content::Stored(StoredSchema::from_native_data(Arc::clone(version), bytes))
+        } else if input_type == InputType::DescriptorSet {
+            let files = descriptor_set::read(bytes, &version.origin)?;
+            Content::from(Arc::new(files.excluding(self.context.exclusions())))
+        } else {
+            return Ok(client::read(&bytes, version, || {
+                ImportResolver::for_file(loader, &self.tree, path)
+            })?);
+        };
+        Ok(LoadedVersion::new(Arc::clone(version), Ok(content)).into())
+    }
+}
+
+/// Methods for reading a directory that holds a single version.
+impl Reader<'_> {
+    /// Reads the sources in a directory. If a language searches the whole repository, the path can
+    /// also be a file or missing.
+    pub fn directory(&self, path: &Path, version: &Arc<Version>) -> HistoryOrErrors {
+        if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref()) {
+            return self.load_languages(listing, version);
+        }
+        let listing = if self.tree.is_dir(path)? {
+            self.context.loader.list(&self.tree, path)?
+        } else {
+            DirectoryListing {
+                path: path.to_owned(),
+                ..DirectoryListing::default()
+            }
+        };
+        self.load_languages(&listing, version)
+    }
+
+    /// Loads the files of each language. Fails if no language has a valid file.
+    fn load_languages(
+        &self,
+        listing: &DirectoryListing,
+        version: &Arc<Version>,
+    ) -> HistoryOrErrors {
+        let DirectoryListing { path, files, .. } = listing;
+        let mut sets = Vec::new();
+        for language in Language::all() {
+            let is_repository_wide = self
+                .chosen
+                .is_some_and(|chosen| chosen.repository_wide.contains(&language));
+            let directory = DirectoryInput {
+                version,
+                tree: &self.tree,
+                path,
+                files: files
+                    .iter()
+                    .filter(|file| language.owns(&file.name))
+                    .collect(),
+                scope: if is_repository_wide {
+                    SearchScope::Repository
+                } else {
+                    SearchScope::Directory
+                },
+                selection: self.chosen,
+            };
+            if self
+                .chosen
+                .is_some_and(|chosen| chosen.includes(language, path))
+                || !directory.files.is_empty()
+            {
+                sets.push(language.load_directory(&self.context.loader, &directory)?);
+            }
+        }
+
+        let fatal: Option<Vec<_>> = sets
+            .iter()
+            .map(|set| set.contents().fatal_errors())
+            .collect();
+        if let Some(errors) = fatal {
+            return Err(errors.concat());
+        }
+
+        let directory = Some(SchemaDirectory {
+            has_only_tests: listing.has_only_tests,
+        });
+        Ok(LoadedVersion::new(
+            Arc::clone(version),
+            Ok(Content::Schemas(Schemas { sets, directory })),
+        )
+        .into())
+    }
+}

@@ -1,0 +1,188 @@
+//! Uses full type names to distinguish versions of one schema from unrelated schemas.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use itertools::Itertools;
+
+use crate::lang::{Language, is_schema};
+use crate::model::{ErrorKind, InputError, Result, Version};
+use crate::source::arguments::{Inputs, Source};
+use crate::source::context::LoadContext;
+use crate::source::formats::Reader;
+use crate::vfs::{Child, FileTree, TreePath};
+use crate::wording;
+
+/// The full name of a type.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct TypeName {
+    language: Language,
+    name: String,
+}
+
+/// The types that identify the schema in a file or directory.
+#[derive(Default)]
+pub struct DeclaredTypes {
+    pub(super) names: BTreeSet<TypeName>,
+    /// Types whose package is named after the directory, such as `shop.v1.Order` in `v1/`.
+    in_own_package: BTreeSet<TypeName>,
+    /// Whether several files declare the same type, as versions of one schema would.
+    pub has_copies: bool,
+}
+
+impl DeclaredTypes {
+    /// Scans a file or directory. Unreadable files are skipped here and reported when loaded.
+    pub fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
+        let mut types = Self::default();
+        if tree
+            .contains(path)
+            .is_err_and(|error| error.kind != ErrorKind::Git)
+        {
+            return Ok(types);
+        }
+        if !tree.is_dir(path)? {
+            types.names.extend(scan_file(context, tree, path)?);
+            return Ok(types);
+        }
+
+        let directory = Child::name_of(path);
+        let files = tree.files_below(path)?;
+        for file in &files {
+            if is_schema(file.name.as_ref()) || files.len() == 1 {
+                for name in scan_file(context, tree, &path.join(&file.name))? {
+                    types.insert(name, &directory);
+                }
+            }
+        }
+        Ok(types)
+    }
+
+    fn insert(&mut self, mut declared: TypeName, directory: &str) {
+        // Strip the version from a package such as `shop.v7_1` in `7/1/`, so that its types match
+        // across versions. A numeric directory cannot be a package name.
+        if directory.parse::<u64>().is_ok() {
+            declared.name = without_release(&declared.name, directory);
+        }
+        if declared.name.split('.').rev().skip(1).contains(&directory) {
+            self.in_own_package.insert(declared.clone());
+        }
+        self.has_copies |= !self.names.insert(declared);
+    }
+
+    /// Whether `later` is a version of the same schema. If the packages match, one shared type is
+    /// enough. Otherwise, at least half of the smaller version's types must be shared.
+    pub fn is_continued_by(&self, later: &Self) -> bool {
+        // Compare only the types in the directory's own package, because `v1/` and `v2/` may
+        // contain copies of the same dependencies.
+        let earlier = if self.in_own_package.is_empty() {
+            &self.names
+        } else {
+            &self.in_own_package
+        };
+        let shared = earlier.intersection(&later.names).count();
+        let [old, new] = [self, later].map(|types| types.namespaces().collect::<BTreeSet<_>>());
+        let has_same_packages = old == new && !old.contains("");
+        shared > 0 && (has_same_packages || 2 * shared >= earlier.len().min(later.names.len()))
+    }
+
+    /// Whether a type has this full or simple name.
+    pub fn contains(&self, wanted: &str) -> bool {
+        let mut names = self.names.iter().map(|declared| declared.name.as_str());
+        names.any(|name| name == wanted || wording::simple_name(name) == wanted)
+    }
+
+    /// Whether all types are in Protobuf packages that end with `name`.
+    pub fn is_package(&self, name: &str) -> bool {
+        !self.names.is_empty()
+            && self
+                .names
+                .iter()
+                .all(|declared| declared.language == Language::Protobuf)
+            && self
+                .namespaces()
+                .all(|package| wording::simple_name(package) == name)
+    }
+
+    /// Returns the package or namespace of each type.
+    pub fn namespaces(&self) -> impl Iterator<Item = &str> {
+        self.names
+            .iter()
+            .map(|declared| declared.name.rsplit_once('.').unwrap_or_default().0)
+    }
+}
+
+/// Turns `shop.v7_1.Order` into `shop.*.Order` if `minor` is `1`.
+fn without_release(name: &str, minor: &str) -> String {
+    let is_release = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{minor}"));
+    name.split('.')
+        .map(|part| if is_release(part) { "*" } else { part })
+        .join(".")
+}
+
+fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {
+    // Don't scan a pipe, which can be read only once and is still needed for loading.
+    if tree.is_pipe(path) {
+        return Ok(Vec::new());
+    }
+
+    let scanned = match Language::of(path) {
+        Some(language) => tree
+            .read(path, context.inputs.max_size)
+            .map(|text| (language, language.scan_type_names(path, &text)))
+            .map_err(Vec::from),
+        None => roots_of_descriptor(context, tree, path),
+    };
+    match scanned {
+        Ok((language, names)) => Ok(names
+            .into_iter()
+            .map(|name| TypeName { language, name })
+            .collect()),
+        // If git fails, the file may be readable later, and would then be taken for unrelated.
+        Err(errors) => errors
+            .into_iter()
+            .find(|error| error.kind == ErrorKind::Git)
+            .map_or(Ok(Vec::new()), Err),
+    }
+}
+
+/// Returns the root types of a descriptor set or registry response, which cannot be scanned.
+fn roots_of_descriptor(
+    context: &LoadContext<'_>,
+    tree: &FileTree,
+    path: &Path,
+) -> Result<(Language, Vec<String>), Vec<InputError>> {
+    let version = Version::new(tree.origin(path), None).into();
+    let latest = Reader::new(context, tree.clone(), None)
+        .file(path, &version)?
+        .versions
+        .pop();
+    Ok(match latest {
+        Some(latest) if latest.is_avro() => (Language::Avro, latest.roots()),
+        Some(latest) => (Language::Protobuf, latest.roots()),
+        None => (Language::Protobuf, Vec::new()),
+    })
+}
+
+/// Whether there are several proposed paths, each a later version of the one before.
+pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
+    let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
+    let scan = |source: &Source| {
+        let TreePath { tree, path } = context.locate(source).ok()??;
+        DeclaredTypes::scan(&context, &tree, &path).ok()
+    };
+    let continues = |(old, new): (&Source, &Source)| {
+        !overlap(old, new)
+            && scan(old)
+                .zip(scan(new))
+                .is_some_and(|(old, new)| old.is_continued_by(&new))
+    };
+    inputs.proposed.len() > 1 && inputs.proposed.iter().tuple_windows().all(continues)
+}
+
+/// Whether one source contains the other on disk.
+fn overlap(one: &Source, other: &Source) -> bool {
+    let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
+    real(one)
+        .zip(real(other))
+        .is_some_and(|(one, other)| one.starts_with(&other) || other.starts_with(&one))
+}

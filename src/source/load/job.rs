@@ -1,0 +1,357 @@
+//! Turns a job into a history.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::{json_files, links};
+use crate::history::{Baseline, History, LoadedVersion, NewSchema, ProposedSchema};
+use crate::lang::LoadSelection;
+use crate::model::rules::file_skipped;
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
+use crate::parallel::lock;
+use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
+use crate::source::context::LoadContext;
+use crate::source::formats::Reader;
+use crate::source::plan::{Job, PlannedVersion, VersionRole, VersionSource};
+use crate::vfs::{Cache, TreePath};
+use crate::{client, parallel};
+
+/// The size above which the proposed and the existing versions are worth reading in parallel.
+const LARGE_BYTES: u64 = 100_000;
+
+/// Loads the jobs of one subject.
+pub(super) struct JobLoader<'a> {
+    context: &'a LoadContext<'a>,
+    options: LoadOptions<'a>,
+    /// The existing versions that were loaded in full, which other jobs can reuse.
+    shared: Cache<(Arc<Version>, VersionSource), History>,
+}
+
+impl<'a> JobLoader<'a> {
+    pub(super) fn new(context: &'a LoadContext<'a>, options: LoadOptions<'a>) -> Self {
+        Self {
+            context,
+            options,
+            shared: Cache::default(),
+        }
+    }
+
+    pub(super) fn load(&self, job: &Job) -> History {
+        let selection = self.select_files(job);
+        let Some(planned) = job.proposed() else {
+            return self.load_existing(job, &selection.old, None);
+        };
+
+        let load_proposed = || {
+            read(self.context, planned, &selection.new, RegistryQuery::ALL)
+                .into_only(&planned.version.origin)
+        };
+        // A live registry is asked about the proposed schema, so that comes first.
+        let (mut history, proposed) =
+            if is_large(planned, &selection.new) && self.context.inputs.live().is_none() {
+                parallel::join(
+                    || self.load_existing(job, &selection.old, None),
+                    load_proposed,
+                )
+            } else {
+                let proposed = load_proposed();
+                (
+                    self.load_existing(job, &selection.old, Some(&proposed)),
+                    proposed,
+                )
+            };
+
+        history.diagnostics.extend(selection.new.incomplete);
+        history
+            .log
+            .push(format!("proposed: {}", proposed.version.origin));
+        if let Err(error) = self.report_uncovered(job, planned, &proposed, &mut history) {
+            history.diagnostics.push(error);
+        }
+        history.versions.push(proposed);
+        if let Baseline::New(evidence) = history.baseline() {
+            history.log.push(format!("no baseline: {evidence}"));
+        }
+        history
+    }
+
+    /// Selects the files that the change can affect. The findings are the same as with all files.
+    fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
+        // On error, fall back to reading every file, which attributes the error to the right version.
+        let mut selection = self.affected_files(job).ok().flatten().unwrap_or_default();
+        selection
+            .old
+            .repository_wide
+            .clone_from(&job.repository_wide);
+        selection
+            .new
+            .repository_wide
+            .clone_from(&job.repository_wide);
+        selection.new.omitted.clone_from(&job.omitted);
+        selection
+    }
+
+    fn affected_files(&self, job: &Job) -> Result<Option<OldNew<LoadSelection>>> {
+        let compares_two = job.versions.len() == 2 && self.options.extent == Extent::Files;
+        let Some(directories) = job.directories().filter(|_| compares_two) else {
+            return Ok(None);
+        };
+
+        let loader = &self.context.loader;
+        let list = |TreePath { tree, path }: &TreePath| loader.list(tree, path);
+        let mut listings = OldNew {
+            old: list(&directories.old)?,
+            new: list(&directories.new)?,
+        };
+        listings
+            .new
+            .files
+            .retain(|file| !job.omitted.contains(Path::new(&file.name)));
+        LoadSelection::affected(loader, directories, listings)
+    }
+
+    fn load_existing(
+        &self,
+        job: &Job,
+        selection: &LoadSelection,
+        proposed: Option<&LoadedVersion>,
+    ) -> History {
+        let mut history = History {
+            evidence_of_new: job.evidence_of_new,
+            diagnostics: job.diagnostics.clone(),
+            hint: job.hint.clone(),
+            base: job.base.clone(),
+            compared_with: job.compared_with.clone(),
+            log: job.log.clone(),
+            ..History::default()
+        };
+        let query = RegistryQuery {
+            strategy: self.options.strategy,
+            proposed: proposed.map(|input| ProposedSchema {
+                input,
+                roots: self.options.roots,
+            }),
+        };
+
+        for planned in job
+            .versions
+            .iter()
+            .filter(|planned| planned.role != VersionRole::Proposed)
+        {
+            if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
+                match links::changed(self.context, changes, last) {
+                    Ok(found) => history.violations.extend(
+                        found
+                            .into_iter()
+                            .map(|violation| violation.against(Some(Arc::clone(&last.version)))),
+                    ),
+                    Err(error) => history.diagnostics.push(error),
+                }
+            }
+            append(
+                &mut history,
+                self.read_shared(planned, selection, query),
+                planned.role,
+            );
+        }
+
+        // The version numbers inside registry responses can contradict their order.
+        match (out_of_order(&history.versions), &job.ordered_by) {
+            (Some(message), Some(directory)) if self.context.inputs.against.len() == 1 => history
+                .diagnostics
+                .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
+            (Some(message), _) if !self.context.inputs.against.is_empty() => {
+                history.diagnostics.note(message)
+            }
+            _ => {}
+        }
+        for loaded in history
+            .versions
+            .iter()
+            .filter(|loaded| loaded.content.is_ok())
+        {
+            history
+                .log
+                .push(format!("existing: {}", loaded.version.name()));
+        }
+        history
+    }
+
+    fn read_shared(
+        &self,
+        planned: &PlannedVersion,
+        selection: &LoadSelection,
+        query: RegistryQuery<'_>,
+    ) -> History {
+        let depends_on_job = selection.affected.is_some()
+            || planned.commit.is_some()
+            || matches!(planned.source, VersionSource::Registry(_));
+        if depends_on_job {
+            return read(self.context, planned, selection, query);
+        }
+
+        let key = (Arc::clone(&planned.version), planned.source.clone());
+        if let Some(known) = lock(&self.shared).get(&key) {
+            return known.clone();
+        }
+        let history = read(self.context, planned, selection, query);
+        lock(&self.shared).insert(key, history.clone());
+        history
+    }
+
+    /// Reports the changes that may concern schemas, but that `proposed` does not include.
+    fn report_uncovered(
+        &self,
+        job: &Job,
+        planned: &PlannedVersion,
+        proposed: &LoadedVersion,
+        history: &mut History,
+    ) -> Result<()> {
+        if let Some(changes) = &planned.changes
+            && !proposed.names_root()
+        {
+            history
+                .violations
+                .extend(links::changed(self.context, changes, proposed)?);
+        }
+        if let Some(directories) = job.directories()
+            && self.options.extent == Extent::Files
+        {
+            history.violations.extend(json_files::skipped(
+                self.context,
+                self.options.profile,
+                &directories,
+                planned.changes.as_ref(),
+                proposed,
+            )?);
+        }
+        Ok(())
+    }
+}
+
+/// Loads a single schema, or every version in a registry response. The result is never empty.
+pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<LoadedVersion> {
+    let context = LoadContext::with_exclusions(inputs, Arc::default());
+    let planned = PlannedVersion::of_source(&context, source);
+    let history = read(
+        &context,
+        &planned,
+        &LoadSelection::default(),
+        RegistryQuery::ALL,
+    );
+    if history.versions.is_empty() {
+        return vec![history.into_only(&source.origin())];
+    }
+    history.versions
+}
+
+/// What to ask a live registry. See [`client::fetch`].
+#[derive(Clone, Copy)]
+struct RegistryQuery<'a> {
+    strategy: Option<Strategy>,
+    proposed: Option<ProposedSchema<'a>>,
+}
+
+impl RegistryQuery<'_> {
+    /// Fetches every version.
+    const ALL: Self = Self {
+        strategy: Some(Strategy::FullTransitive),
+        proposed: None,
+    };
+}
+
+/// Reads a version. Errors are returned as an unreadable version.
+fn read(
+    context: &LoadContext<'_>,
+    planned: &PlannedVersion,
+    selection: &LoadSelection,
+    query: RegistryQuery<'_>,
+) -> History {
+    let version = &planned.version;
+    let tree = planned.source.place().map(|place| place.tree.clone());
+    let reader = Reader::new(
+        context,
+        tree.clone().unwrap_or_else(|| context.workspace().disk()),
+        Some(selection),
+    );
+    let read = match &planned.source {
+        VersionSource::File(file) => reader.file(&file.path, version),
+        VersionSource::Directory(directory) => reader.directory(&directory.path, version),
+        VersionSource::Emptied(_) => Ok(LoadedVersion::empty(version.origin.clone()).into()),
+        VersionSource::Stdin => reader.stdin(version),
+        VersionSource::Registry(locator) => client::fetch(
+            context.inputs.connection(),
+            &context.loader,
+            locator,
+            query.strategy,
+            query.proposed,
+        )
+        .map_err(Vec::from),
+        VersionSource::Unavailable(error) => Err(vec![(**error).clone()]),
+    };
+
+    let mut history =
+        read.unwrap_or_else(|errors| LoadedVersion::new(Arc::clone(version), Err(errors)).into());
+    for loaded in &mut history.versions {
+        loaded.commit.clone_from(&planned.commit);
+        loaded.tree.clone_from(&tree);
+    }
+    history
+}
+
+/// Appends what was `read` for one version, unless it is invalid and its role allows skipping it.
+fn append(history: &mut History, read: History, role: VersionRole) {
+    if role == VersionRole::Searched && read.versions.iter().any(|loaded| loaded.content.is_err()) {
+        return;
+    }
+    if let (VersionRole::LatestCommit | VersionRole::EarlierCommit, [only]) =
+        (role, &read.versions[..])
+        && let Some(error) = only.error_of_kind(ErrorKind::InvalidSchema)
+    {
+        let file = error
+            .location
+            .as_ref()
+            .map_or(&only.version.origin, |location| &location.file);
+        let mut violation = file_skipped::had_errors(file.path(), error);
+        if role == VersionRole::LatestCommit {
+            history.evidence_of_new = Some(NewSchema::Skipped);
+        } else {
+            violation = violation.against(Some(Arc::clone(&only.version)));
+        }
+        history.violations.push(violation);
+        return;
+    }
+    history.append(read);
+}
+
+fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {
+    match (&selection.affected, &proposed.source) {
+        (Some(affected), _) => affected.size > LARGE_BYTES,
+        // In a repository-wide search, the second version reuses the files of the first.
+        (None, VersionSource::Directory(_)) => selection.repository_wide.is_empty(),
+        (None, VersionSource::File(file)) => file.tree.size_hint(&file.path) > Some(LARGE_BYTES),
+        (None, _) => false,
+    }
+}
+
+/// Describes the first pair of adjacent versions whose numbers don't increase, if any.
+fn out_of_order(inputs: &[LoadedVersion]) -> Option<String> {
+    let mut previous: Option<(u64, &Origin)> = None;
+    for input in inputs.iter().filter(|input| input.content.is_ok()) {
+        let Some(number) = input.version.number else {
+            continue;
+        };
+        let origin = &input.version.origin;
+
+        if let Some((previous_number, previous_origin)) = previous
+            && previous_number >= number
+        {
+            return Some(format!(
+                "version {number} in `{origin}` comes after version {previous_number} in \
+                 `{previous_origin}`: list each version once, oldest first"
+            ));
+        }
+        previous = Some((number, origin));
+    }
+    None
+}

@@ -1,0 +1,222 @@
+//! Reports changed submodules and symlinks to directories, if they contain schemas.
+//!
+//! Checks don't follow either. Schemas in submodules belong to other repositories, and symlink
+//! targets are compared at their real location. Whether a submodule matters depends on the imports,
+//! so this is only known after loading.
+
+use std::path::Path;
+
+use foldhash::HashSet;
+
+use crate::history::LoadedVersion;
+use crate::lang::{Dependency, Schemas, SetContents, is_schema};
+use crate::model::rules::not_compared;
+use crate::model::{FileViolation, OldNew, Result, SourceFile, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::plan::ChangeScope;
+use crate::vfs::{ChangedPath, EntryKind, Snapshot, TrackedPath, shell_quote, short_id};
+
+/// Reports the links among `changes` that may affect the `loaded` version.
+pub(super) fn changed(
+    context: &LoadContext<'_>,
+    changes: &ChangeScope,
+    loaded: &LoadedVersion,
+) -> Result<Vec<FileViolation>> {
+    let ChangeScope { diff, checked } = changes;
+    let OldNew { old, new } = &diff.roots;
+    let (Some(old), Some(new)) = (old.tree.track(&old.path)?, new.tree.track(&new.path)?) else {
+        return Ok(Vec::new());
+    };
+    let links = Links { old, new, checked };
+    let schemas = loaded.schemas().cloned().unwrap_or_default();
+
+    let mut violations = Vec::new();
+    for changed in &diff.files.links {
+        let path = Path::new(&changed.path);
+        let violation = match changed.kinds.old {
+            _ if context.exclusions().has_file(path, checked) => None,
+            Some(EntryKind::Submodule) => links.submodule_change(changed, &schemas)?,
+            Some(EntryKind::Symlink)
+                if changed.kinds.new.is_some() && !is_schema(path) && links.is_checked(path) =>
+            {
+                links.symlink_change(path)?
+            }
+            _ => None,
+        };
+        violations.extend(
+            violation
+                .map(|violation| violation.in_file(&links.new.repository.origin_on_disk(path))),
+        );
+    }
+    Ok(violations)
+}
+
+/// Two states of a repository, and the checked path.
+struct Links<'a> {
+    old: TrackedPath,
+    new: TrackedPath,
+    checked: &'a Path,
+}
+
+impl Links<'_> {
+    /// Describes a changed submodule. Returns `None` if its schemas are known to be unchanged, or
+    /// if it is neither in the checked directory nor imported by `schemas`.
+    fn submodule_change(
+        &self,
+        changed: &ChangedPath,
+        schemas: &Schemas,
+    ) -> Result<Option<FileViolation>> {
+        let path = &changed.path;
+        let new = match self.new.submodule(path, &changed.ids.new)? {
+            Some(new) if new.repository.commit_id(&changed.ids.old)?.is_some() => new,
+            _ => return Ok(self.unavailable_submodule_change(changed, schemas)),
+        };
+
+        let commits = OldNew {
+            old: changed.ids.old.clone(),
+            new: new.commit_id()?.unwrap_or_default(),
+        };
+        let old = new.repository.snapshot(&commits.old)?;
+        if !new.diff_since(&old)?.changes_schemas() {
+            return Ok(None);
+        }
+
+        let imports = imports_from(&old, path, schemas)?;
+        let matters = !imports.is_empty() || self.is_checked(Path::new(path));
+        if !matters {
+            return Ok(None);
+        }
+
+        let commits = short_ids(&commits);
+        let message = format!("schemas changed in submodule `{path}`");
+        let help = format!(
+            "run `protoward check --against git:{}` in the submodule, then accept this change",
+            commits.old
+        );
+        let change = not_compared::change(path, message, help);
+        Ok(Some(
+            change
+                .with_content(commits)
+                .affecting(self.unless_imported(path, &imports)),
+        ))
+    }
+
+    /// Describes a changed submodule that is not checked out or is missing either commit. Returns
+    /// `None` if it is outside the checked directory and `schemas` cannot depend on it.
+    fn unavailable_submodule_change(
+        &self,
+        changed: &ChangedPath,
+        schemas: &Schemas,
+    ) -> Option<FileViolation> {
+        let path = &changed.path;
+        let submodule = Path::new(path);
+        let is_read = self.reads_from(submodule, schemas);
+        let mut imports: Vec<_> = schemas
+            .contents()
+            .flat_map(SetContents::dependencies)
+            .collect();
+        imports.retain(|import| import.is_missing);
+        let may_matter = is_read || !imports.is_empty() || self.is_checked(submodule);
+        if !may_matter {
+            return None;
+        }
+
+        let message = format!("schemas may have changed in submodule `{path}`");
+        let help = format!("check out the submodule with its history, or pass `--exclude {path}/`");
+        let change = not_compared::change(path, message, help);
+        let affected = if is_read {
+            None
+        } else {
+            self.unless_imported(path, &imports)
+        };
+        Some(
+            change
+                .with_content(short_ids(&changed.ids))
+                .affecting(affected),
+        )
+    }
+
+    /// Whether any file in `schemas` was read from `submodule`.
+    fn reads_from(&self, submodule: &Path, schemas: &Schemas) -> bool {
+        schemas
+            .contents()
+            .flat_map(SetContents::file_origins)
+            .filter_map(|origin| self.new.repository.path_from_top(Path::new(origin.path())))
+            .any(|file| file.starts_with(submodule))
+    }
+
+    /// Returns the submodule's directory as the only file affected by its change. Returns `None` if
+    /// non-test files import from the submodule.
+    fn unless_imported(&self, submodule: &str, imports: &[Dependency<'_>]) -> Option<SourceFile> {
+        let relative = Path::new(submodule)
+            .strip_prefix(self.checked)
+            .unwrap_or(submodule.as_ref());
+        let is_unused = imports.iter().all(|import| import.is_from_tests);
+        is_unused.then(|| SourceFile::new(format!("{}/", with_slashes(relative)), ""))
+    }
+
+    /// Describes a changed symlink. Returns `None` if its old target contained no schemas.
+    fn symlink_change(&self, symlink: &Path) -> Result<Option<FileViolation>> {
+        let Some(old_target) = self.old.real_path(symlink)? else {
+            return Ok(None);
+        };
+        let new_target = self.new.real_path(symlink)?;
+
+        if new_target.as_ref() == Some(&old_target) {
+            return Ok(None);
+        }
+        let old_files = self.old.all_files()?;
+        if !old_files
+            .below(&old_target)
+            .any(|file| is_schema(file.as_ref()))
+        {
+            return Ok(None);
+        }
+
+        let path = with_slashes(symlink);
+        let argument = shell_quote(self.new.repository.origin_on_disk(symlink).path());
+        let message = format!("symlink `{path}` now points to different schemas");
+        let help = format!("run `protoward check {argument}`, then accept this change");
+        let targets = OldNew {
+            old: with_slashes(&old_target),
+            new: with_slashes(&new_target.unwrap_or_default()),
+        };
+        let change = not_compared::change(&path, message, help);
+        Ok(Some(change.with_content(targets)))
+    }
+
+    /// Whether `path` is strictly below the checked directory.
+    fn is_checked(&self, path: &Path) -> bool {
+        path.starts_with(self.checked) && path != self.checked
+    }
+}
+
+/// Returns the imports that may resolve to a file in the submodule at `submodule_path`.
+fn imports_from<'s>(
+    submodule: &Snapshot,
+    submodule_path: &str,
+    schemas: &'s Schemas,
+) -> Result<Vec<Dependency<'s>>> {
+    // An import can be relative to any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
+    let mut names = HashSet::default();
+    for file in submodule
+        .all_files()?
+        .paths()
+        .filter(|file| is_schema(file.as_ref()))
+    {
+        let path = format!("/{submodule_path}/{file}");
+        names.extend(
+            path.match_indices('/')
+                .map(|(slash, _)| path[slash + 1..].to_owned()),
+        );
+    }
+
+    let imports = schemas.contents().flat_map(SetContents::dependencies);
+    Ok(imports
+        .filter(|import| import.path.is_none_or(|path| names.contains(path)))
+        .collect())
+}
+
+fn short_ids(commits: &OldNew<String>) -> OldNew<String> {
+    commits.as_ref().map(|id| short_id(id))
+}

@@ -1,0 +1,121 @@
+//! Loads all jobs of a subject.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::accept_files;
+use super::job::JobLoader;
+use super::loaded::Loaded;
+use crate::history::{History, LoadedVersion};
+use crate::lang::Mode;
+use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};
+use crate::source::arguments::{Inputs, LoadOptions, Source};
+use crate::source::context::LoadContext;
+use crate::source::plan::Plan;
+
+/// Loads the subject at `index`. The first one also gets the violations that belong to no job.
+pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> Loaded {
+    let subject = &plan.subjects[index];
+    let inputs = &subject.inputs;
+    let context = LoadContext::with_exclusions(inputs, Arc::clone(&subject.exclusions));
+    let arguments = inputs
+        .proposed
+        .iter()
+        .chain(&inputs.against)
+        .filter_map(Source::path);
+    let mut loaded = Loaded {
+        unowned: (index == 0 && mode == Mode::Check)
+            .then(|| unowned(plan))
+            .flatten(),
+        exclusions: Arc::clone(&subject.exclusions),
+        diagnostics: subject.diagnostics.clone().deduplicated(),
+        files: arguments.map(Path::to_owned).collect(),
+        ..Loaded::default()
+    };
+
+    let loader = JobLoader::new(&context, options);
+    for job in &subject.jobs {
+        let mut history = loader.load(job);
+        loaded.log.append(&mut history.log);
+        loaded
+            .files
+            .extend(history.versions.iter().flat_map(LoadedVersion::paths));
+        let history = match mode {
+            Mode::Check => Ok(history),
+            Mode::Audit => auditable(history, inputs),
+        };
+        match history {
+            Ok(history) => loaded.histories.push(history),
+            Err(errors) => loaded.diagnostics.extend(errors),
+        }
+    }
+    // Jobs can share their existing versions.
+    loaded.log = loaded.log.into_iter().unique().collect();
+
+    if let Err(error) = accept_files::load(
+        &context,
+        options.find_rule,
+        &mut loaded,
+        subject.base.as_ref(),
+    ) {
+        loaded.diagnostics.push(error);
+    }
+    loaded
+}
+
+fn unowned(plan: &Plan) -> Option<History> {
+    let history = History {
+        violations: plan.violations(),
+        diagnostics: plan.branch.diagnostics.clone(),
+        base: plan
+            .branch
+            .base
+            .clone()
+            .or_else(|| plan.subjects[0].base.clone()),
+        ..LoadedVersion::empty(Path::new(".").into()).into()
+    };
+    (!history.violations.is_empty() || !history.diagnostics.is_empty()).then_some(history)
+}
+
+/// Fails unless `history` has the versions of exactly one schema.
+fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<InputError>> {
+    if history.versions.is_empty() {
+        // A topic without a schema is not an error. The audit reports it as empty.
+        let [only @ Source::Registry(_)] = &inputs.against[..] else {
+            return Err(why_no_versions(inputs, &history.diagnostics));
+        };
+        history.versions.push(LoadedVersion::empty(only.origin()));
+    }
+    reject_several_topics(&history.versions)?;
+    Ok(history)
+}
+
+/// Returns at least one error explaining why a history is empty.
+fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError> {
+    if diagnostics.has_errors() {
+        return diagnostics.errors().cloned().collect();
+    }
+
+    let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
+    let message = "no versions to audit";
+    let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
+    error.help = diagnostics.notes().next();
+    vec![error]
+}
+
+/// Fails if version 0 appears more than once, which means that the versions come from several
+/// topics.
+fn reject_several_topics(versions: &[LoadedVersion]) -> Result<()> {
+    let mut firsts = versions
+        .iter()
+        .filter(|input| input.names_root() && input.version.number == Some(0))
+        .map(|input| &input.version.origin);
+    let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else {
+        return Ok(());
+    };
+
+    let message = format!("`{one}` and `{other}` both contain a version 0");
+    Err(InputError::new(ErrorKind::Usage, other, message).help("audit one topic at a time"))
+}

@@ -1,0 +1,189 @@
+//! Plans one version for each commit of a revision.
+//!
+//! Old commits cannot be fixed, so a missing or invalid schema is only an error if the user
+//! requested that exact version.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+use super::renames::old_paths;
+use crate::history::NewSchema;
+use crate::model::{ErrorKind, Result, with_slashes};
+use crate::source::arguments::Source;
+use crate::source::context::LoadContext;
+use crate::vfs::{Revision, Snapshot, TrackedPath};
+use crate::wording;
+
+/// Looks up a path in several commits.
+pub(super) struct CommitPlanner<'a> {
+    pub(super) context: &'a LoadContext<'a>,
+    /// The argument that names the commits. Without a path, `tracked` may be new or have moved.
+    pub(super) source: &'a Source,
+    pub(super) tracked: &'a TrackedPath,
+    /// Whether the commits are the history of the checked path itself.
+    pub(super) is_checked_path: bool,
+    pub(super) job: &'a mut Job,
+}
+
+impl CommitPlanner<'_> {
+    /// Adds a version for each commit, oldest first. Skips commits where the path does not exist.
+    pub(super) fn add(mut self, snapshots: &[Snapshot]) -> Result<()> {
+        let Some(latest) = snapshots.last() else {
+            self.job.evidence_of_new = Some(NewSchema::NoCommit);
+            return Ok(());
+        };
+        let paths = if self.is_followed() {
+            old_paths(self.tracked, snapshots)?
+        } else {
+            vec![self.tracked.path.clone(); snapshots.len()]
+        };
+
+        let earlier_versions = self.job.versions.len();
+        let mut without_path = Vec::new();
+        for (snapshot, path) in snapshots.iter().zip(&paths) {
+            // A repository-wide search needs the commit even if the path is missing, because its
+            // types may have been declared elsewhere.
+            if snapshot.contains(path) == Ok(false) && self.job.repository_wide.is_empty() {
+                self.job
+                    .skip(snapshot.origin(path).argument(), "does not exist there");
+                without_path.push(snapshot);
+                continue;
+            }
+
+            let role = if snapshot.name != latest.name {
+                VersionRole::EarlierCommit
+            } else if self.is_followed() {
+                VersionRole::LatestCommit
+            } else {
+                VersionRole::Required
+            };
+            self.add_commit(snapshot, path, role)?;
+            // Earlier commits without the path simply predate the schema.
+            if !self.may_have_outdated_path() {
+                without_path.clear();
+            }
+        }
+
+        self.job.base = self.is_checked_path.then(|| latest.clone());
+        match without_path.last() {
+            Some(last) if self.job.versions.len() == earlier_versions => {
+                self.report_new_path(last)?
+            }
+            Some(_) => {
+                let names = wording::list(without_path.iter().map(|snapshot| &snapshot.name));
+                let path = with_slashes(&self.tracked.path);
+                self.job.diagnostics.note(format!(
+                    "not compared with {names}, where `{path}` does not exist"
+                ));
+            }
+            None => {}
+        }
+        Ok(())
+    }
+
+    fn is_followed(&self) -> bool {
+        self.source.bare_revision().is_some()
+    }
+
+    /// Whether the schema may have lived elsewhere in early commits. Explicit paths don't follow
+    /// renames, so they can be wrong for old releases.
+    fn may_have_outdated_path(&self) -> bool {
+        matches!(
+            self.source,
+            Source::Git {
+                revision: Revision::Tags { .. },
+                path: Some(_),
+                ..
+            }
+        )
+    }
+
+    fn add_commit(&mut self, snapshot: &Snapshot, path: &Path, role: VersionRole) -> Result<()> {
+        let place = self.context.workspace().snapshot(snapshot).at(path);
+        let origin = place.origin();
+        if path != self.tracked.path {
+            let new_path = with_slashes(&self.tracked.path);
+            self.job.diagnostics.note(format!(
+                "`{new_path}` was moved: comparing with `{}`",
+                origin.argument()
+            ));
+        }
+
+        let mut version = if self.job.repository_wide.is_empty() {
+            PlannedVersion::named_by(self.source, &place)
+        } else {
+            PlannedVersion::new(origin.clone(), VersionSource::Directory(place.clone()))
+        };
+        if version
+            .absence(self.context)
+            .is_some_and(|error| error.kind == ErrorKind::NoSchema)
+        {
+            if self
+                .job
+                .versions
+                .last()
+                .is_some_and(|last| last.version.origin.is_in_git())
+            {
+                version.source = VersionSource::Emptied(place);
+            } else if self.is_followed() {
+                self.job.evidence_of_new = Some(NewSchema::NotInGit);
+                self.job.skip(origin.argument(), "has no schemas");
+                if role == VersionRole::LatestCommit {
+                    self.job.diagnostics.note(format!(
+                        "all schemas are new: there are none in `{}`",
+                        self.source
+                    ));
+                }
+                return Ok(());
+            }
+        }
+
+        let changes = self.changes_to_submodules(snapshot, path)?;
+        let commit = self.is_checked_path.then(|| snapshot.clone());
+        self.job.versions.push(PlannedVersion {
+            role,
+            commit,
+            changes,
+            ..version
+        });
+        Ok(())
+    }
+
+    /// Compares `snapshot` with the preceding version, if that is a commit with submodules.
+    fn changes_to_submodules(
+        &self,
+        snapshot: &Snapshot,
+        path: &Path,
+    ) -> Result<Option<ChangeScope>> {
+        if let Some(PlannedVersion {
+            commit: Some(old), ..
+        }) = self.job.versions.last()
+            && Arc::ptr_eq(&old.repository, &snapshot.repository)
+            && old.exists(Path::new(".gitmodules"))?
+        {
+            let diff = self.tracked.in_snapshot(snapshot).diff_since(old)?;
+            return Ok(Some(ChangeScope {
+                diff,
+                checked: path.to_owned(),
+            }));
+        }
+        Ok(None)
+    }
+
+    /// Notes that no commit has the path. Fails if the user named it.
+    fn report_new_path(&mut self, latest: &Snapshot) -> Result<()> {
+        if !self.is_followed() {
+            return Err(latest.missing(&self.tracked.path));
+        }
+        self.job.evidence_of_new = Some(NewSchema::NotInGit);
+        self.job.diagnostics.note(format!(
+            "`{}` is new: it does not exist in {}; if it was moved, pass its old path: \
+             `--against {}:OLD-PATH`",
+            with_slashes(&self.tracked.path),
+            latest.name,
+            self.source
+        ));
+        Ok(())
+    }
+}

@@ -1,0 +1,223 @@
+//! Fills in defaults for the proposed sources and the baseline.
+
+use std::path::{Path, PathBuf};
+
+use itertools::Itertools;
+
+use crate::model::{Diagnostics, ErrorKind, InputError, Result};
+use crate::source::arguments::{NameResolver, Source};
+use crate::source::context::LoadContext;
+use crate::source::layout::HistoryDirectory;
+use crate::vfs::{
+    BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
+    repository_top,
+};
+
+/// The sources of a check, with all defaults filled in.
+pub struct Operands {
+    /// The sources to check. Deduplicated and never empty.
+    pub proposed: Vec<Source>,
+    /// The sources of the existing versions, as named by the user.
+    against: Vec<Source>,
+}
+
+/// What one proposed source is compared with.
+pub enum Against<'a> {
+    /// The arguments of `--against`. Empty if there is nothing to compare with.
+    Named(&'a [Source]),
+    /// The default baseline.
+    Base(BaseCommit),
+}
+
+impl Operands {
+    /// Fails if the sources conflict.
+    pub fn new(context: &LoadContext<'_>) -> Result<Self> {
+        let inputs = context.inputs;
+        let mut operands = Self {
+            proposed: inputs.proposed.clone(),
+            against: inputs.against.clone(),
+        };
+        if operands.proposed.is_empty() {
+            operands.proposed.push(whole_repository(context)?);
+        }
+        if inputs.staged {
+            operands.read_from_index(context)?;
+        }
+
+        if Source::are_bare_revisions(&inputs.against) {
+            // Under pre-commit, the branch being pushed may not be checked out.
+            let pushed = inputs
+                .environment
+                .end_of_range()
+                .map(|name| Revision::Commit(name.to_owned()));
+            for source in &mut operands.proposed {
+                if let Source::Git { path, .. } = source {
+                    path.get_or_insert(GitPath::FromTop(PathBuf::new()));
+                } else if let Some(pushed) = &pushed {
+                    *source = source.at_revision(pushed);
+                }
+            }
+        }
+        operands.proposed = operands.proposed.into_iter().unique().collect();
+
+        let named = operands.proposed[0].commit();
+        if inputs.against.is_empty()
+            && let Some(other) = operands
+                .proposed
+                .iter()
+                .find(|source| source.commit() != named)
+        {
+            let help = "put `--against` before the older one, or check one at a time";
+            return Err(usage(other, "these schemas are from different revisions").help(help));
+        }
+        Ok(operands)
+    }
+
+    /// Switches the sources from the working tree to the git index. Untracked baselines, such as a
+    /// saved registry response, are still read from disk, as are generated inputs in a commit hook.
+    fn read_from_index(&mut self, context: &LoadContext<'_>) -> Result<()> {
+        let is_hook = context.inputs.environment.is_commit_hook();
+        for source in &mut self.proposed {
+            match source.path() {
+                Some(path) if is_hook && is_never_staged(path, context.workspace())? => {}
+                None if !is_hook => {
+                    return Err(usage(
+                        source,
+                        format!("--staged requires paths on disk, not `{source}`"),
+                    ));
+                }
+                _ => *source = source.at_revision(&Revision::Index),
+            }
+        }
+
+        for source in &mut self.against {
+            if let Some(path) = source.path()
+                && let Some(LocatedPath { repository, path }) =
+                    context.workspace().repositories().try_locate(path)?
+                && Snapshot::of_index(&repository)?.exists(&path)?
+            {
+                *source = source.at_revision(&Revision::Index);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the baselines of a proposed source. Only an ambiguous default yields more than one.
+    pub fn baselines(
+        &self,
+        context: &LoadContext<'_>,
+        source: &Source,
+        diagnostics: &mut Diagnostics,
+    ) -> Result<Vec<Against<'_>>> {
+        let named = vec![Against::Named(&self.against)];
+        // In-memory files have no git history, so they are new unless existing versions are given.
+        if !self.against.is_empty() || matches!(source, Source::Memory { .. }) {
+            return Ok(named);
+        }
+        let error = match default_bases(context, source) {
+            Ok(bases) => return Ok(bases.into_iter().map(Against::Base).collect()),
+            Err(error) => error,
+        };
+
+        // A history directory provides its own baseline.
+        match error.kind {
+            _ if !matches!(named_history(context, source), Ok(Some(_))) => return Err(error),
+            ErrorKind::NoRepository => {}
+            ErrorKind::NoRevision if !context.inputs.environment.is_ci() => {
+                diagnostics.note(format!("not compared with git: {}", error.message))
+            }
+            _ => return Err(error),
+        }
+        Ok(named)
+    }
+}
+
+fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseCommit>> {
+    let checked = match source.commit() {
+        Some(name) if context.inputs.environment.end_of_range() == Some(name) => {
+            CheckedRevision::Pushed(name)
+        }
+        Some(name) => CheckedRevision::Named(name),
+        None => CheckedRevision::WorkTree,
+    };
+    match context.track(source) {
+        Ok(tracked) => tracked.bases(checked),
+        Err(_)
+            if source
+                .path()
+                .is_some_and(|path| is_in_bare_repository(context, path)) =>
+        {
+            Err(bare_repository_error(source))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+fn is_in_bare_repository(context: &LoadContext<'_>, path: &Path) -> bool {
+    let directory = if path.is_dir() { path } else { Path::new(".") };
+    context
+        .workspace()
+        .repositories()
+        .open(directory)
+        .is_ok_and(|repository| repository.top.is_none())
+}
+
+/// Returns `source` as a history directory, if the user named one without a baseline. Other
+/// directories don't count, so that old breaks in a history don't fail every later branch.
+pub fn named_history(
+    context: &LoadContext<'_>,
+    source: &Source,
+) -> Result<Option<HistoryDirectory>> {
+    if context.inputs.proposed.is_empty() || !context.inputs.against.is_empty() {
+        return Ok(None);
+    }
+    HistoryDirectory::detect(context, source)
+}
+
+/// Whether a path is ignored, or outside any repository.
+fn is_never_staged(path: &Path, workspace: &Workspace) -> Result<bool> {
+    let Some(LocatedPath { repository, path }) = workspace.repositories().try_locate(path)? else {
+        return Ok(true);
+    };
+    Ok(!Snapshot::of_index(&repository)?.exists(&path)?
+        && repository.ignored_files(&path)?.paths().next().is_some())
+}
+
+/// Returns the source for all schemas in the repository.
+fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
+    for source in &context.inputs.against {
+        if source.bare_revision().is_none() {
+            NameResolver::new(context.inputs, &[]).ensure_known(source)?;
+            let help =
+                "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
+            return Err(usage(source, "no schema to check").help(help));
+        }
+    }
+
+    let home = home(context);
+    let repository = context.workspace().repositories().open(&home)?;
+    let Some(top) = repository.display_path(Path::new("")) else {
+        return Err(bare_repository_error(&Source::Path(home)));
+    };
+    Ok(Source::Path(top))
+}
+
+/// Returns a directory in the repository to check. Prefers the working directory, since several
+/// repositories can share settings.
+fn home(context: &LoadContext<'_>) -> PathBuf {
+    let here = PathBuf::from(".");
+    if repository_top(&here).is_some() {
+        here
+    } else {
+        here.join(&context.inputs.base)
+    }
+}
+
+fn bare_repository_error(source: &Source) -> InputError {
+    let help = "specify the schemas to check: `protoward check git:REF:PATH --against git:REF`";
+    usage(source, "a bare repository has no working tree").help(help)
+}
+
+fn usage(source: &Source, message: impl Into<String>) -> InputError {
+    InputError::new(ErrorKind::Usage, &source.origin(), message)
+}

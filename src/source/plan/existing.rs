@@ -1,0 +1,253 @@
+//! Expands a baseline to versions: files, history directories, commits and registries.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use super::commits::CommitPlanner;
+use super::defaults::Against;
+use super::job::{Job, PlannedVersion};
+use crate::history::NewSchema;
+use crate::model::{Diagnostic, GitBaseline, Result};
+use crate::source::arguments::{NameResolver, Source};
+use crate::source::context::LoadContext;
+use crate::source::layout::directory;
+use crate::vfs::{
+    BaseCommit, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
+    is_commit_id, name_or_head, shell_quote,
+};
+
+/// Adds the existing versions to a job.
+pub(super) struct BaselinePlanner<'a> {
+    pub(super) context: &'a LoadContext<'a>,
+    /// The source of the proposed schema. `None` in an audit.
+    pub(super) proposed: Option<&'a Source>,
+    pub(super) job: &'a mut Job,
+}
+
+impl BaselinePlanner<'_> {
+    pub(super) fn add(mut self, against: &Against<'_>) -> Result<()> {
+        let sources = match against {
+            Against::Base(base) => return self.add_base(base),
+            Against::Named(sources) => *sources,
+        };
+        if sources.is_empty() {
+            self.job.evidence_of_new = Some(NewSchema::NoCommit);
+        }
+        for source in sources {
+            self.job.base = None;
+            if let Err(error) = self.add_source(source) {
+                self.job
+                    .versions
+                    .push(PlannedVersion::unavailable(source.origin(), error));
+            }
+        }
+        Ok(())
+    }
+
+    fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
+        self.job.compared_with = Some(base.description.clone());
+        // Notes suggest this argument, but it is never resolved.
+        let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
+        let source = Source::Git {
+            revision,
+            path: None,
+            is_tree: false,
+        };
+        self.add_commits(&source, &self.find_in_git(None)?, base.snapshot.as_slice())
+    }
+
+    fn add_source(&mut self, source: &Source) -> Result<()> {
+        match source {
+            Source::Git { revision, path, .. } => {
+                return self.add_revision(source, revision, path.as_ref());
+            }
+            Source::Path(path) => {
+                let place = self.context.workspace().disk().at(path);
+                if self.add_if_history(&place)? {
+                    return Ok(());
+                }
+                if !place.exists()? {
+                    let inputs = self.context.inputs;
+                    NameResolver::new(inputs, &inputs.proposed).ensure_known(source)?;
+                }
+            }
+            _ => {}
+        }
+        self.job
+            .versions
+            .push(PlannedVersion::of_source(self.context, source));
+        Ok(())
+    }
+
+    /// Adds the versions in a history directory. Returns whether `place` is one.
+    fn add_if_history(&mut self, place: &TreePath) -> Result<bool> {
+        if !place.is_dir()? {
+            return Ok(false);
+        }
+        let Some(listed) = directory::versions(self.context, place, &self.proposed_names())? else {
+            return Ok(false);
+        };
+
+        self.job.ordered_by = Some(place.origin());
+        self.job.diagnostics.extend(listed.diagnostics);
+        for entry in listed.ignored {
+            self.job.skip(
+                entry,
+                "hidden, or neither a schema file nor a numbered directory",
+            );
+        }
+        for entry in listed.entries {
+            self.job.versions.push(match entry {
+                Ok(entry) => PlannedVersion::at(&place.tree.at(&entry.child.path), entry.number()),
+                Err(error) => PlannedVersion::unavailable(place.origin(), error),
+            });
+        }
+        Ok(true)
+    }
+
+    /// Returns the entry names in the proposed directory. Its errors are reported when it is planned.
+    fn proposed_names(&self) -> Vec<String> {
+        let Some(Ok(Some(TreePath { tree, path }))) =
+            self.proposed.map(|source| self.context.locate(source))
+        else {
+            return Vec::new();
+        };
+        let children = tree.list(&path).unwrap_or_default();
+        children.into_iter().map(|child| child.name).collect()
+    }
+
+    fn add_revision(
+        &mut self,
+        source: &Source,
+        revision: &Revision,
+        path: Option<&GitPath>,
+    ) -> Result<()> {
+        let tracked = self.find_in_git(path)?;
+        let checked = self
+            .proposed
+            .map(|source| source.commit().unwrap_or("HEAD"));
+        let NamedCommits {
+            snapshots,
+            note,
+            incomplete,
+        } = NamedCommits::find(&tracked.repository, revision, &tracked.path, checked)?;
+        self.job.diagnostics.extend(note.map(Diagnostic::Note));
+        self.job.diagnostics.extend(incomplete);
+
+        if let [only] = &snapshots[..]
+            && source.may_list_versions()
+            && self.add_if_history(&tracked.in_snapshot(only).place())?
+        {
+            return Ok(());
+        }
+        if let Some(latest) = snapshots.last()
+            && path.is_none()
+            && self.proposed.is_some()
+        {
+            self.explain_baseline(revision, latest, &tracked)?;
+        }
+        self.add_commits(source, &tracked, &snapshots)
+    }
+
+    fn add_commits(
+        &mut self,
+        source: &Source,
+        tracked: &TrackedPath,
+        snapshots: &[Snapshot],
+    ) -> Result<()> {
+        // A proposed schema outside git has no history.
+        let is_same_path = |proposed: TrackedPath| {
+            Arc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
+        };
+        let is_checked_path = self
+            .proposed
+            .is_none_or(|proposed| self.context.track(proposed).is_ok_and(is_same_path));
+        let planner = CommitPlanner {
+            context: self.context,
+            source,
+            tracked,
+            is_checked_path,
+            job: self.job,
+        };
+        planner.add(snapshots)
+    }
+
+    /// Resolves the `PATH` in `git:REF:PATH`. Defaults to the proposed schema's path, then to the
+    /// repository root.
+    fn find_in_git(&self, path: Option<&GitPath>) -> Result<TrackedPath> {
+        match (path, self.proposed) {
+            (Some(path), _) => self.context.workspace().track(path),
+            (None, Some(proposed)) => self.context.track(proposed),
+            (None, None) => self
+                .context
+                .workspace()
+                .track(&GitPath::FromTop(PathBuf::new())),
+        }
+    }
+
+    /// Describes the commit that `revision` resolved to, where the user may expect another one.
+    fn explain_baseline(
+        &mut self,
+        revision: &Revision,
+        latest: &Snapshot,
+        proposed: &TrackedPath,
+    ) -> Result<()> {
+        let Snapshot {
+            repository,
+            name,
+            commit: Some(id),
+            ..
+        } = latest
+        else {
+            return Ok(());
+        };
+        if self.may_name_checked_commit_by_accident(revision)
+            && proposed.commit_id()?.as_deref() == Some(id)
+            && !proposed.diff_since(latest)?.changes_schemas()
+        {
+            self.job.diagnostics.note(format!(
+                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
+                 commit or release, or omit `--against` in CI"
+            ));
+        }
+
+        let checked = self.proposed.and_then(Source::commit);
+        match revision {
+            Revision::MergeBase(_, other)
+                if other.is_empty() && self.context.inputs.against.len() == 1 =>
+            {
+                self.job.compared_with =
+                    Some(GitBaseline::fork_point(repository.abbreviate(id)?, name));
+            }
+            Revision::Commit(branch)
+                if repository.is_branch(branch)?
+                    && repository.is_behind(
+                        checked.map_or(CheckedRevision::WorkTree, CheckedRevision::Named),
+                        id,
+                    )? =>
+            {
+                let argument = shell_quote(&format!("{branch}...{}", checked.unwrap_or_default()));
+                self.job.hint = Some(format!(
+                    "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
+                ));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Whether `revision` could be the checked commit without the user noticing.
+    ///
+    /// This can happen with a pattern such as `v*`, or with `main` when CI builds that branch.
+    /// `HEAD` and commit IDs are assumed to be deliberate.
+    fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
+        match revision {
+            Revision::Commit(name) | Revision::MergeBase(name, _) => {
+                let is_explicit = name_or_head(name) == "HEAD" || is_commit_id(name);
+                self.context.inputs.environment.is_ci() && !is_explicit
+            }
+            Revision::Tags { .. } => true,
+            Revision::Index | Revision::Range(..) => false,
+        }
+    }
+}

@@ -1,0 +1,315 @@
+//! Gives every changed schema file a status.
+//!
+//! Statuses are derived from the finished jobs, not recorded while planning. If planning drops a
+//! file, the file therefore has no status, and the check is undecided.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::job::{ChangeScope, Job, SkipReason};
+use super::planner::SubjectPlan;
+use crate::lang::{Language, is_schema};
+use crate::model::rules::{file_skipped, not_compared};
+use crate::model::{Diagnostics, FileViolation, Origin};
+use crate::vfs::{FileChange, Snapshot, TreeDiff, TreePath, path_below, relative_to_here};
+
+/// Everything that one run compares.
+#[derive(Debug)]
+pub struct Plan {
+    pub subjects: Vec<SubjectPlan>,
+    pub branch: BranchChanges,
+}
+
+/// What the branch changes, regardless of the subjects and their baselines.
+#[derive(Debug, Default)]
+pub struct BranchChanges {
+    pub base: Option<Snapshot>,
+    pub diff: Option<TreeDiff>,
+    /// The absolute directory whose schemas should all belong to a subject, if there is one.
+    pub project: Option<PathBuf>,
+    /// Edits to the settings.
+    pub violations: Vec<FileViolation>,
+    pub diagnostics: Diagnostics,
+}
+
+/// What a plan does with a changed schema file.
+#[derive(Clone, Copy, Debug)]
+pub enum FileStatus<'p> {
+    Checked(&'p Job),
+    Excluded,
+    Skipped(SkipReason),
+}
+
+/// A changed schema file.
+pub struct PlannedFile<'p> {
+    pub origin: Origin,
+    pub change: FileChange,
+    /// `None` if the plan has lost the file.
+    pub status: Option<FileStatus<'p>>,
+}
+
+impl Plan {
+    /// Returns each changed schema file once. Reads files to tell whether they really changed.
+    pub fn files(&self) -> Vec<PlannedFile<'_>> {
+        let coverage = Coverage::new(self);
+        coverage.describe(self.candidates())
+    }
+
+    /// Returns the violations that belong to no job: edited settings, and files that nothing checks.
+    pub fn violations(&self) -> Vec<FileViolation> {
+        let coverage = Coverage::new(self);
+        let unchecked = self.candidates().filter(|file| {
+            coverage.jobs_for(file).next().is_none()
+                && coverage.skip_reason(file) != Some(SkipReason::NotSelected)
+        });
+
+        let mut violations = self.branch.violations.clone();
+        for PlannedFile { origin, status, .. } in coverage.describe(unchecked) {
+            match status {
+                Some(FileStatus::Skipped(SkipReason::NoSubject)) => {
+                    violations.push(file_skipped::has_no_subject(&origin))
+                }
+                Some(_) => {}
+                None => {
+                    let message = format!("`{origin}` changed, but is not part of any comparison");
+                    violations.push(
+                        not_compared::change(
+                            origin.path(),
+                            message,
+                            "review its changes by hand, and then accept them",
+                        )
+                        .in_file(&origin),
+                    );
+                }
+            }
+        }
+        violations
+    }
+
+    /// Lists the schemas that may have changed: those of each subject since its own baseline, and
+    /// then the branch's other ones.
+    fn candidates(&self) -> impl Iterator<Item = Candidate<'_>> {
+        let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
+        let selected: HashSet<PathBuf> = scopes
+            .clone()
+            .map(|scope| scope.diff.roots.new.join(&scope.checked).location())
+            .collect();
+
+        let inside =
+            scopes.flat_map(|ChangeScope { diff, checked }| Candidate::list(diff, Some(checked)));
+        let outside = self
+            .branch
+            .diff
+            .iter()
+            .flat_map(|diff| Candidate::list(diff, None));
+        inside.chain(outside.filter(move |file| {
+            !file
+                .location
+                .ancestors()
+                .any(|path| selected.contains(path))
+        }))
+    }
+}
+
+/// A schema file that may have changed.
+struct Candidate<'p> {
+    diff: &'p TreeDiff,
+    path: &'p Path,
+    change: FileChange,
+    /// The path in `diff` that a subject selects, unless the file is outside all of them.
+    checked: Option<&'p Path>,
+    location: PathBuf,
+}
+
+impl<'p> Candidate<'p> {
+    fn list(diff: &'p TreeDiff, checked: Option<&'p Path>) -> impl Iterator<Item = Self> {
+        let root = diff.roots.new.location();
+        let schemas = diff
+            .files
+            .below(checked.unwrap_or(Path::new("")))
+            .filter(|(path, _)| is_schema(path));
+        schemas.map(move |(path, change)| Self {
+            diff,
+            path,
+            change,
+            checked,
+            location: root.join(path),
+        })
+    }
+
+    /// Whether `subject` excludes the file. The old package counts, so that a file cannot exclude itself.
+    fn is_excluded_by(&self, subject: &SubjectPlan) -> bool {
+        let SubjectPlan {
+            exclusions, inputs, ..
+        } = subject;
+        let project =
+            || path_below(&self.diff.roots.new.location(), &inputs.base).unwrap_or_default();
+        if exclusions.has_file(
+            self.path,
+            &self.checked.map_or_else(project, Path::to_owned),
+        ) {
+            return true;
+        }
+
+        let root = match self.change {
+            FileChange::Added => &self.diff.roots.new,
+            FileChange::Edited | FileChange::Deleted => &self.diff.roots.old,
+        };
+        if exclusions.has_namespaces()
+            && let Some(language) = Language::of(self.path)
+            && let Ok(text) = root.join(self.path).read(inputs.max_size)
+        {
+            return exclusions.has_namespace(&language.scan_namespace(self.path, &text));
+        }
+        false
+    }
+}
+
+/// A job that reads the files at some location.
+#[derive(Clone, Copy)]
+struct Claim<'p> {
+    subject: &'p SubjectPlan,
+    job: &'p Job,
+    /// The only kind of change that the job would notice there, unless it notices all.
+    only: Option<FileChange>,
+}
+
+/// The jobs and skipped paths of a plan, by location.
+struct Coverage<'p> {
+    plan: &'p Plan,
+    claims: HashMap<PathBuf, Vec<Claim<'p>>>,
+    skipped: HashMap<&'p Path, SkipReason>,
+}
+
+impl<'p> Coverage<'p> {
+    fn new(plan: &'p Plan) -> Self {
+        let skipped = plan.subjects.iter().flat_map(|subject| &subject.skipped);
+        let skipped = skipped
+            .map(|(path, reason)| (path.as_path(), *reason))
+            .collect();
+        let mut coverage = Self {
+            plan,
+            claims: HashMap::default(),
+            skipped,
+        };
+        for subject in &plan.subjects {
+            for job in &subject.jobs {
+                coverage.add(subject, job);
+            }
+        }
+        coverage
+    }
+
+    fn add(&mut self, subject: &'p SubjectPlan, job: &'p Job) {
+        for (age, version) in job.versions.iter().rev().enumerate() {
+            let only = match age {
+                0 if job.proposed().is_some() => None,
+                // A history entry is compared with its predecessor, not with its own past.
+                0 => Some(FileChange::Added),
+                // The checked path may have been moved from here.
+                _ if version.commit.is_some() => Some(FileChange::Deleted),
+                _ => continue,
+            };
+            for location in version
+                .source
+                .place()
+                .into_iter()
+                .flat_map(TreePath::locations)
+            {
+                self.claims
+                    .entry(location)
+                    .or_default()
+                    .push(Claim { subject, job, only });
+            }
+        }
+    }
+
+    fn describe(&self, candidates: impl Iterator<Item = Candidate<'p>>) -> Vec<PlannedFile<'p>> {
+        let changed = candidates
+            .filter(|file| file.change != FileChange::Edited || file.diff.differs(file.path));
+        let describe = |file: Candidate<'_>| PlannedFile {
+            origin: Origin::from(&*relative_to_here(&file.location)),
+            change: file.change,
+            status: self.status(&file),
+        };
+        changed
+            .unique_by(|file| file.location.clone())
+            .map(describe)
+            .collect()
+    }
+
+    fn status(&self, file: &Candidate<'_>) -> Option<FileStatus<'p>> {
+        if let Some(claim) = self
+            .jobs_for(file)
+            .find(|claim| !file.is_excluded_by(claim.subject))
+        {
+            return Some(FileStatus::Checked(claim.job));
+        }
+        if self
+            .plan
+            .subjects
+            .iter()
+            .any(|subject| file.is_excluded_by(subject))
+        {
+            return Some(FileStatus::Excluded);
+        }
+        self.skip_reason(file).map(FileStatus::Skipped)
+    }
+
+    /// Returns the jobs that would notice the change to `file`, the most specific first.
+    fn jobs_for(&self, file: &Candidate<'_>) -> impl Iterator<Item = Claim<'p>> {
+        file.location.ancestors().flat_map(move |place| {
+            let claims = self.claims.get(place).into_iter().flatten().copied();
+            claims.filter(move |Claim { job, only, .. }| {
+                let is_omitted = !job.omitted.is_empty()
+                    && file
+                        .location
+                        .strip_prefix(place)
+                        .is_ok_and(|name| job.omitted.contains(name));
+                !is_omitted && only.is_none_or(|change| change == file.change)
+            })
+        })
+    }
+
+    fn skip_reason(&self, file: &Candidate<'_>) -> Option<SkipReason> {
+        if let Some(reason) = file
+            .location
+            .ancestors()
+            .find_map(|path| self.skipped.get(path))
+        {
+            return Some(*reason);
+        }
+        match &self.plan.branch.project {
+            _ if file.checked.is_some() => None,
+            Some(project) if file.location.starts_with(project) => Some(SkipReason::NoSubject),
+            _ => Some(SkipReason::NotSelected),
+        }
+    }
+}
+
+/// Formats a line for `--verbose`: `changed: api/order.proto: compared with main`.
+impl fmt::Display for PlannedFile<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "changed: {}: ", self.origin)?;
+        let job = match self.status {
+            Some(FileStatus::Checked(job)) => job,
+            Some(FileStatus::Excluded) => return f.write_str("excluded"),
+            Some(FileStatus::Skipped(reason)) => return write!(f, "skipped, because {reason}"),
+            None => return f.write_str("not part of any comparison"),
+        };
+        let [.., baseline, _] = &job.versions[..] else {
+            return f.write_str("new");
+        };
+
+        let name = baseline.version.name();
+        let is_own_past = baseline.commit.is_some() || job.directories().is_some();
+        match self.change {
+            FileChange::Added if is_own_past => write!(f, "new since {name}"),
+            FileChange::Deleted => write!(f, "removed since {name}"),
+            FileChange::Added | FileChange::Edited => write!(f, "compared with {name}"),
+        }
+    }
+}

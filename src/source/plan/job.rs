@@ -1,0 +1,241 @@
+//! The versions of one comparison, before any of them is read.
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use crate::history::{NewSchema, no_sources};
+use crate::lang::{Language, is_schema};
+use crate::model::{
+    Diagnostics, ErrorKind, GitBaseline, InputError, OldNew, Origin, Result, Version,
+};
+use crate::registry::Locator;
+use crate::source::arguments::{InputType, Source};
+use crate::source::context::LoadContext;
+use crate::vfs::{Snapshot, TreeDiff, TreePath};
+use crate::wording;
+
+/// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
+#[derive(Clone, Debug, Default)]
+pub struct Job {
+    /// Oldest first. A check compares the last version with the others.
+    pub versions: Vec<PlannedVersion>,
+    /// Files of the last version that other jobs check, relative to its directory.
+    pub omitted: BTreeSet<PathBuf>,
+    /// The languages whose types may have moved to or from the rest of the repository.
+    pub repository_wide: Vec<Language>,
+    /// The history directory whose names must agree with the version numbers inside its files.
+    pub ordered_by: Option<Origin>,
+
+    /// The reason why there are no existing versions, if known.
+    pub evidence_of_new: Option<NewSchema>,
+    /// The latest commit in which the checked path was looked up.
+    pub base: Option<Snapshot>,
+    /// The baseline, unless the user named its commit.
+    pub compared_with: Option<GitBaseline>,
+    pub diagnostics: Diagnostics,
+    /// A note that only matters if the check fails.
+    pub hint: Option<String>,
+    /// Lines for `--verbose`.
+    pub log: Vec<String>,
+}
+
+/// One version of a job. A registry or a saved response stands for all of its versions.
+#[derive(Clone, Debug)]
+pub struct PlannedVersion {
+    pub version: Arc<Version>,
+    pub source: VersionSource,
+    pub role: VersionRole,
+    /// The commit, if this is an earlier state of the checked path.
+    pub commit: Option<Snapshot>,
+    /// The changes to the repository since the preceding version, if they are needed.
+    pub changes: Option<ChangeScope>,
+}
+
+/// Where a version is read from.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum VersionSource {
+    File(TreePath),
+    /// All sources at or below a path.
+    Directory(TreePath),
+    /// A path whose schemas were deleted.
+    Emptied(TreePath),
+    Stdin,
+    Registry(Locator),
+    /// The version stays in the job, so that an older one is never mistaken for the latest.
+    Unavailable(Box<InputError>),
+}
+
+/// Why a job has a version, which determines what happens if it is invalid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VersionRole {
+    /// The schema that is compared with a baseline.
+    Proposed,
+    /// The user asked for this version, so it must be valid.
+    Required,
+    /// The latest commit. If it is invalid, it is skipped with a warning, so that the fix can be merged.
+    LatestCommit,
+    /// Like `LatestCommit`, but the warning only concerns audits and transitive strategies.
+    EarlierCommit,
+    /// Only searched for reused numbers and names, and ignored if it is invalid.
+    Searched,
+}
+
+/// A diff, and the part of it that a subject must account for.
+#[derive(Clone, Debug)]
+pub struct ChangeScope {
+    pub diff: TreeDiff,
+    /// The checked path, relative to the roots of `diff`.
+    pub checked: PathBuf,
+}
+
+/// Why no job checks a changed file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
+pub enum SkipReason {
+    #[strum(to_string = "it belongs to no subject")]
+    NoSubject,
+    #[strum(to_string = "it is outside the checked paths")]
+    NotSelected,
+    #[strum(to_string = "it is the baseline of a subject")]
+    IsBaseline,
+    #[strum(to_string = "its subject has an error")]
+    InputError,
+    #[strum(to_string = "it has no earlier version")]
+    NoEarlierVersion,
+    #[strum(to_string = "it is only compared where the root uses it")]
+    OnlyImported,
+    #[strum(to_string = "it was deleted from a history")]
+    DeletedVersion,
+}
+
+impl Job {
+    /// Logs why a candidate version was skipped.
+    pub fn skip(&mut self, what: impl Display, why: &str) {
+        self.log.push(format!("skipped: {what}: {why}"));
+    }
+
+    pub fn proposed(&self) -> Option<&PlannedVersion> {
+        self.versions
+            .last()
+            .filter(|last| last.role == VersionRole::Proposed)
+    }
+
+    /// Returns the latest existing and the proposed version, if both are directories.
+    pub fn directories(&self) -> Option<OldNew<TreePath>> {
+        let [.., old, _] = &self.versions[..] else {
+            return None;
+        };
+        match (&old.source, &self.proposed()?.source) {
+            (VersionSource::Directory(old), VersionSource::Directory(new)) => {
+                Some(OldNew { old, new }.map(Clone::clone))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl PlannedVersion {
+    pub fn new(origin: Origin, source: VersionSource) -> Self {
+        Self {
+            version: Arc::new(Version::new(origin, None)),
+            source,
+            role: VersionRole::Required,
+            commit: None,
+            changes: None,
+        }
+    }
+
+    pub fn unavailable(origin: Origin, error: InputError) -> Self {
+        Self::new(origin, VersionSource::Unavailable(Box::new(error)))
+    }
+
+    /// Plans a source as a single version, even if it is a directory of numbered files.
+    pub fn of_source(context: &LoadContext<'_>, source: &Source) -> Self {
+        match (source.locator(), context.locate(source)) {
+            (Some(locator), _) => {
+                Self::new(source.origin(), VersionSource::Registry(locator.clone()))
+            }
+            (None, Ok(Some(place))) => Self::named_by(source, &place),
+            (None, Ok(None)) => Self::new(Origin::Stdin, VersionSource::Stdin),
+            (None, Err(error)) => Self::unavailable(source.origin(), error),
+        }
+    }
+
+    /// Like [`Self::at`], but requires a directory if `source` starts with `tree:`.
+    pub fn named_by(source: &Source, place: &TreePath) -> Self {
+        if source.is_tree()
+            && place.tree.contains(&place.path).is_ok()
+            && place.is_dir() == Ok(false)
+        {
+            let error = InputError::new(ErrorKind::Usage, &place.origin(), "no such directory");
+            return Self::unavailable(place.origin(), error);
+        }
+        Self::at(place, None)
+    }
+
+    /// Plans a file or directory. `number` is the version in its name, if any.
+    pub fn at(place: &TreePath, number: Option<u64>) -> Self {
+        let source = VersionSource::find(place)
+            .unwrap_or_else(|error| VersionSource::Unavailable(Box::new(error)));
+        let origin = source.place().unwrap_or(place).origin();
+        Self {
+            version: Arc::new(Version::new(origin.clone(), number)),
+            ..Self::new(origin, source)
+        }
+    }
+
+    /// Returns the error that loading would report if the path is missing or has no schema.
+    pub fn absence(&self, context: &LoadContext<'_>) -> Option<InputError> {
+        let error = match &self.source {
+            VersionSource::Unavailable(error) => (**error).clone(),
+            // A directory's only input can be a file such as `package.json`.
+            VersionSource::File(file)
+                if InputType::of_name(&file.path) == Some(InputType::Native)
+                    && context.inputs.input_type.is_none() =>
+            {
+                InputType::detect(&file.read(context.inputs.max_size).ok()?, &file.origin())
+                    .err()?
+            }
+            _ => return None,
+        };
+        matches!(error.kind, ErrorKind::NotFound | ErrorKind::NoSchema).then_some(error)
+    }
+}
+
+impl VersionSource {
+    /// Looks at a path. A directory must contain either sources or exactly one other input.
+    fn find(place: &TreePath) -> Result<Self> {
+        let TreePath { tree, path } = place;
+        if !tree.contains(path)? {
+            return Err(tree.missing(path));
+        }
+        if !place.is_dir()? {
+            return Ok(Self::File(place.clone()));
+        }
+
+        match &tree.files_below(path)?[..] {
+            files if files.iter().any(|file| is_schema(file.name.as_ref())) => {
+                Ok(Self::Directory(place.clone()))
+            }
+            [] => Err(no_sources(&place.origin())),
+            [only] => Ok(Self::File(tree.at(path.join(&only.name)))),
+            files => {
+                let names = wording::list(files.iter().map(|file| &file.name));
+                let message = format!("specify one of its schemas: {names}");
+                Err(InputError::new(
+                    ErrorKind::InvalidInput,
+                    &place.origin(),
+                    message,
+                ))
+            }
+        }
+    }
+
+    pub fn place(&self) -> Option<&TreePath> {
+        match self {
+            Self::File(place) | Self::Directory(place) | Self::Emptied(place) => Some(place),
+            Self::Stdin | Self::Registry(_) | Self::Unavailable(_) => None,
+        }
+    }
+}

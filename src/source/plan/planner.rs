@@ -1,0 +1,308 @@
+//! How a subject's arguments become versions.
+//!
+//! 1. Defaults are filled in: the whole repository, the index for `--staged`, and the base commit.
+//! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
+//!    revision is one version per commit, a history directory is one per entry, and anything else is
+//!    one version. A revision without a path has the proposed path, or the one it was moved from.
+//! 3. Further jobs compare new versions in history directories with their predecessors, and
+//!    retargeted symlinks with their old targets.
+//!
+//! An audit has a single job, with only a baseline. Afterwards, `files` verifies that the jobs
+//! leave out no changed file.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use super::added_versions::VersionChanges;
+use super::defaults::{Against, Operands, named_history};
+use super::existing::BaselinePlanner;
+use super::followed::FollowedPath;
+use super::histories::{HistoryJobs, HistoryPlanner};
+use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
+use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, Result};
+use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
+use crate::source::context::LoadContext;
+use crate::source::project::place_of;
+use crate::vfs::{ChangedPath, Snapshot, TreeDiff, TreePath, absolute_path};
+
+/// The jobs of one subject.
+#[derive(Debug, Default)]
+pub struct SubjectPlan {
+    pub inputs: Inputs,
+    pub exclusions: Arc<Exclusions>,
+    /// Can be empty without an error when a hook runs in a repository without schemas.
+    pub jobs: Vec<Job>,
+    pub diagnostics: Diagnostics,
+    /// The latest commit that any proposed schema is compared with.
+    pub base: Option<Snapshot>,
+    /// The changes that the jobs must account for.
+    pub(super) changes: Vec<ChangeScope>,
+    /// The locations of files and directories that are left out on purpose.
+    pub(super) skipped: Vec<(PathBuf, SkipReason)>,
+}
+
+impl SubjectPlan {
+    /// Plans the check of each proposed source. An error in one does not affect the others.
+    pub fn for_check(inputs: Inputs, options: LoadOptions<'_>) -> Self {
+        Self::with(inputs, |context, plan| {
+            let operands = Operands::new(context)?;
+            let mut planner = Planner {
+                context,
+                options,
+                plan,
+            };
+            for source in &operands.proposed {
+                if let Err(error) = planner.add_source(source, &operands) {
+                    planner.plan.diagnostics.push(error);
+                    planner.skip(source, SkipReason::InputError);
+                }
+            }
+            for source in &context.inputs.against {
+                planner.skip(source, SkipReason::IsBaseline);
+            }
+            Ok(())
+        })
+    }
+
+    /// Plans the audit of [`Inputs::against`], where `git:REF` means the whole repository.
+    pub fn for_audit(inputs: Inputs) -> Self {
+        Self::with(inputs, |context, plan| {
+            let mut job = Job::default();
+            BaselinePlanner {
+                context,
+                proposed: None,
+                job: &mut job,
+            }
+            .add(&Against::Named(&context.inputs.against))?;
+            plan.jobs.push(job);
+            Ok(())
+        })
+    }
+
+    fn with(
+        mut inputs: Inputs,
+        fill: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
+    ) -> Self {
+        inputs.workspace = Some(inputs.workspace());
+        let mut plan = Self::default();
+        let result = LoadContext::new(&inputs).and_then(|context| {
+            plan.exclusions = Arc::clone(context.exclusions());
+            fill(&context, &mut plan)
+        });
+        if let Err(error) = result {
+            plan.diagnostics.push(error);
+            let places = inputs
+                .proposed
+                .iter()
+                .filter_map(place_of)
+                .filter_map(|place| absolute_path(&place));
+            plan.skipped
+                .extend(places.map(|place| (place, SkipReason::InputError)));
+        }
+        Self { inputs, ..plan }
+    }
+}
+
+struct Planner<'a> {
+    context: &'a LoadContext<'a>,
+    options: LoadOptions<'a>,
+    plan: &'a mut SubjectPlan,
+}
+
+impl Planner<'_> {
+    fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
+        for against in operands.baselines(self.context, source, &mut self.plan.diagnostics)? {
+            self.add_jobs(source, &against)?;
+        }
+        Ok(())
+    }
+
+    fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
+        let followed = self.follow(source, against)?;
+        let whole = self.job(source, against, followed.as_ref())?;
+        self.plan.base.clone_from(&whole.base);
+        let changes = self.changes_of(&whole)?;
+        self.plan.changes.extend(changes.clone());
+
+        let histories = HistoryPlanner {
+            context: self.context,
+            options: self.options,
+            named: named_history(self.context, source)?,
+            changes: changes.as_ref().map(VersionChanges::new),
+        };
+        let HistoryJobs { jobs, added } = histories.plan()?;
+        let has_histories = !jobs.is_empty();
+        self.plan.jobs.extend(jobs);
+
+        let mut parts = Vec::new();
+        if let Some(followed) = &followed {
+            parts = followed.retargeted_symlinks(self.context)?;
+            // A root is found under its real name.
+            parts.retain(|_| self.options.extent == Extent::Files);
+        }
+        if !has_histories {
+            self.push(source, whole, followed.as_ref())?;
+        } else if let (Some(scope), Some(changes)) =
+            (&changes, histories.changes_to_existing_path()?)
+        {
+            if let Some(separate) = histories.separate_schemas(scope)? {
+                parts.extend(separate.compared);
+                self.plan.skipped.extend(separate.skipped);
+            } else if changes.has_changes_besides(&added) || whole.versions.len() > 2 {
+                self.push(
+                    source,
+                    Job {
+                        omitted: added,
+                        ..whole
+                    },
+                    followed.as_ref(),
+                )?;
+            }
+        } else {
+            self.skip(source, SkipReason::NoEarlierVersion);
+        }
+
+        for part in parts.into_iter().map(|path| source.with_path(path)) {
+            let followed = self.follow(&part, against)?;
+            self.push(
+                &part,
+                self.job(&part, against, followed.as_ref())?,
+                followed.as_ref(),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn follow(&self, source: &Source, against: &Against<'_>) -> Result<Option<FollowedPath>> {
+        match FollowedPath::find(self.context, source, against) {
+            // The job attributes these errors to the version that they concern.
+            Err(error)
+                if matches!(
+                    error.kind,
+                    ErrorKind::NoRevision | ErrorKind::NoRepository | ErrorKind::Usage
+                ) =>
+            {
+                Ok(None)
+            }
+            followed => followed,
+        }
+    }
+
+    /// Plans the baseline, followed by `source`.
+    fn job(
+        &self,
+        source: &Source,
+        against: &Against<'_>,
+        followed: Option<&FollowedPath>,
+    ) -> Result<Job> {
+        let Self {
+            context, options, ..
+        } = *self;
+        let mut job = Job::default();
+        if let Some(followed) = followed
+            && options.extent == Extent::Files
+        {
+            job.repository_wide = followed.languages_to_search()?;
+        }
+        BaselinePlanner {
+            context,
+            proposed: Some(source),
+            job: &mut job,
+        }
+        .add(against)?;
+
+        let proposed = match followed {
+            Some(followed) => {
+                job.diagnostics
+                    .extend(followed.note_if_moved_into()?.map(Diagnostic::Note));
+                followed.proposed(context, source, &job, options.extent)?
+            }
+            None => PlannedVersion::of_source(context, source),
+        };
+        let changes = followed.and_then(|followed| followed.changes.clone());
+        job.versions.push(PlannedVersion {
+            role: VersionRole::Proposed,
+            changes,
+            ..proposed
+        });
+        Ok(job)
+    }
+
+    /// Returns the changed files, if a job compares a path with its git history, or two directories.
+    fn changes_of(&self, job: &Job) -> Result<Option<ChangeScope>> {
+        if let Some(changes) = job.proposed().and_then(|proposed| proposed.changes.clone()) {
+            return Ok(Some(changes));
+        }
+        match job.directories() {
+            Some(directories)
+                if job.versions.len() == 2 && self.options.extent == Extent::Files =>
+            {
+                Ok(Some(ChangeScope {
+                    diff: TreeDiff::of_directories(directories)?,
+                    checked: PathBuf::new(),
+                }))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Adds the job of `source`. Fails if it only seems new, because git cannot know its path.
+    fn push(
+        &mut self,
+        source: &Source,
+        mut job: Job,
+        followed: Option<&FollowedPath>,
+    ) -> Result<()> {
+        if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
+            followed.ensure_exact_case()?;
+            let inputs = self.context.inputs;
+            let mut links = only
+                .changes
+                .iter()
+                .flat_map(|changes| &changes.diff.files.links);
+            match only.absence(self.context).map(|error| error.kind) {
+                None => followed.ensure_not_ignored()?,
+                // The schemas may all be in submodules.
+                Some(ErrorKind::NoSchema) if links.any(ChangedPath::was_submodule) => {
+                    only.source = VersionSource::Emptied(followed.new.place())
+                }
+                // A hook must not block commits in a repository without schemas.
+                Some(ErrorKind::NoSchema)
+                    if inputs.proposed.is_empty() && inputs.is_for_commit() =>
+                {
+                    return Ok(());
+                }
+                Some(_) => {}
+            }
+        }
+
+        if job
+            .proposed()
+            .is_some_and(|proposed| matches!(proposed.source, VersionSource::Unavailable(_)))
+        {
+            self.skip(source, SkipReason::InputError);
+        }
+        self.plan.jobs.push(job);
+        Ok(())
+    }
+
+    fn skip(&mut self, source: &Source, reason: SkipReason) {
+        let place = match source {
+            Source::Git {
+                path: Some(path), ..
+            } => self
+                .context
+                .workspace()
+                .track(path)
+                .ok()
+                .map(|tracked| tracked.place()),
+            _ => source
+                .path()
+                .map(|path| self.context.workspace().disk().at(path)),
+        };
+        let locations = place.iter().flat_map(TreePath::locations);
+        self.plan
+            .skipped
+            .extend(locations.map(|location| (location, reason)));
+    }
+}

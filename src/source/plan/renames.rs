@@ -1,0 +1,93 @@
+//! Finds the earlier paths of a file or directory. A moved schema must not be mistaken for a new
+//! one, which always passes.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use crate::model::Result;
+use crate::vfs::{RenamedFile, Snapshot, TrackedPath};
+
+/// Returns the location of `new` in each of `snapshots` (oldest first). Snapshots that predate
+/// it get the current path.
+pub fn old_paths(new: &TrackedPath, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
+    let mut paths = vec![new.path.clone(); snapshots.len()];
+
+    // Walk backwards, looking for a rename whenever the last known path disappears.
+    let mut last_known = new.path.clone();
+    for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
+        if !snapshot.exists(&last_known)? {
+            let renames = new.renames_since(snapshot)?;
+            let Some(old_path) = path_before_renames(&renames, &new.path) else {
+                break;
+            };
+            last_known = old_path;
+        }
+        path.clone_from(&last_known);
+    }
+    Ok(paths)
+}
+
+/// Returns a file's old path or, for a directory, the directory most of its files came from.
+/// Returns `None` if nothing was renamed to `path`.
+fn path_before_renames(renames: &[RenamedFile], path: &Path) -> Option<PathBuf> {
+    // Git only detects file renames, so each rename votes for a directory.
+    let mut votes = BTreeMap::new();
+    for rename in renames {
+        if rename.to == path {
+            return Some(rename.from.clone());
+        }
+        if let Some(old_directory) = directory_before_rename(rename, path) {
+            *votes.entry(old_directory).or_insert(0) += 1;
+        }
+    }
+
+    let (winner, _) = votes.into_iter().max_by_key(|(_, count)| *count)?;
+    Some(winner.to_owned())
+}
+
+/// Infers the old location of `directory` from one renamed file. If `old/v1/a.proto` became
+/// `new/v1/b.proto`, then `new` was `old`.
+///
+/// Returns `None` if the file is outside `directory` or the intermediate directories changed. The
+/// file name itself can differ.
+fn directory_before_rename<'r>(rename: &'r RenamedFile, directory: &Path) -> Option<&'r Path> {
+    let directories_between = rename.to.strip_prefix(directory).ok()?.parent()?;
+    let old_directory = rename.from.parent()?;
+    if !old_directory.ends_with(directories_between) {
+        return None;
+    }
+
+    let depth = directories_between.components().count();
+    old_directory.ancestors().nth(depth)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn renamed(from: &str, to: &str) -> RenamedFile {
+        RenamedFile {
+            from: from.into(),
+            to: to.into(),
+        }
+    }
+
+    #[test]
+    fn renames() {
+        let renames = [
+            renamed("p/a.proto", "q/b.proto"),
+            renamed("p/x/c.proto", "q/x/c.proto"),
+            renamed("o/d.proto", "q/d.proto"),
+        ];
+
+        for (path, expected) in [
+            ("q/b.proto", Some("p/a.proto")),
+            ("q", Some("p")),
+            ("q/x", Some("p/x")),
+            ("r", None),
+        ] {
+            let old_path = path_before_renames(&renames, Path::new(path));
+            assert_eq!(old_path, expected.map(PathBuf::from), "{path}");
+        }
+    }
+}

@@ -1,0 +1,213 @@
+//! The branch being checked, and its edits to the settings.
+//!
+//! A branch controls its own settings, so its base never depends on them.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use super::settings_file::{SettingsFile, place_of};
+use crate::model::rules::settings_changed::{self, SettingsRole};
+use crate::model::{
+    ErrorKind, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
+};
+use crate::source::arguments::{Inputs, Source};
+use crate::vfs::{
+    BaseCommit, CheckedRevision, GitPath, MaxSize, NamedCommits, Repository, Revision, Snapshot,
+    TrackedPath, TreeDiff, TreePath, repository_top,
+};
+
+/// The working tree or index, paired with its base commit.
+pub struct Branch {
+    /// The directory of the settings, or else a checked path.
+    project: TrackedPath,
+    pub base: Snapshot,
+    pub diff: TreeDiff,
+}
+
+/// Where to look for changed settings files.
+#[derive(Clone, Copy)]
+pub enum SettingsScope {
+    Repository,
+    /// The directory tree rooted at the active settings file.
+    Project,
+}
+
+/// The result of [`Branch::find`].
+pub enum BranchSearch {
+    Found(Branch),
+    /// The base commit is missing from the clone.
+    Hidden(Incomplete),
+    /// There is no repository, or no commit to compare against.
+    Nothing,
+}
+
+impl Branch {
+    /// Resolves the current branch and its base commit.
+    ///
+    /// `inputs` must come from the command line, because the branch may have edited the settings.
+    pub fn find(inputs: &Inputs, settings: Option<&SettingsFile>) -> Result<BranchSearch> {
+        let Some(place) = place_in_repository(inputs, settings) else {
+            return Ok(BranchSearch::Nothing);
+        };
+        let mut project = match inputs.workspace().track(&GitPath::OnDisk(place)) {
+            Err(error) if error.kind == ErrorKind::NoRepository => {
+                return Ok(BranchSearch::Nothing);
+            }
+            project => project?,
+        };
+        if inputs.staged {
+            project = project.in_snapshot(&Snapshot::of_index(&project.repository)?);
+        }
+
+        let named = named_base(inputs, &project.repository)?;
+        match find_base(&project, named) {
+            Ok(Some(base)) => Ok(BranchSearch::Found(Self {
+                diff: project.diff_since(&base)?,
+                project,
+                base,
+            })),
+            Err(error) if error.kind != ErrorKind::NoRevision => Err(error),
+            Err(_) if named.is_none() => {
+                let incomplete =
+                    BaseCommit::incomplete(&project.repository, MissingData::Settings)?;
+                Ok(incomplete.map_or(BranchSearch::Nothing, BranchSearch::Hidden))
+            }
+            // Each subject already reports a missing `--against` revision.
+            Ok(None) | Err(_) => Ok(BranchSearch::Nothing),
+        }
+    }
+
+    /// Maps an on-disk source to the same path in the base commit.
+    pub fn on_target(&self, source: &Source) -> Source {
+        let commit = self.base.commit.as_deref().map(str::to_owned);
+        source.at_revision(&commit.map_or(Revision::Index, Revision::Commit))
+    }
+
+    /// Reports changes to the `active` settings file and to any other file called `name` in `scope`.
+    /// Untracked files are ignored.
+    pub fn changed_settings(
+        &self,
+        active: Option<&SettingsFile>,
+        name: &str,
+        scope: SettingsScope,
+    ) -> Result<Vec<FileViolation>> {
+        let repository = &self.project.repository;
+        let directory = match scope {
+            SettingsScope::Repository => Path::new(""),
+            SettingsScope::Project => &self.project.path,
+        };
+        let changed = self.diff.files.below(directory).map(|(path, _)| path);
+        let mut paths: BTreeSet<_> = changed.filter(|path| path.ends_with(name)).collect();
+
+        // Always compare the active settings file, because it can have a different name or be a
+        // symlink to the file that changed.
+        let followed = active.and_then(|file| repository.path_from_top(&file.path));
+        paths.extend(followed.as_deref());
+
+        let mut violations = Vec::new();
+        let tracked = LazyCell::new(|| repository.tracked_paths());
+        for path in paths {
+            let old = read_settings(&self.diff.roots.old.join(path))?;
+            if old.is_none()
+                && !tracked
+                    .as_ref()
+                    .map_err(Clone::clone)?
+                    .contains(&with_slashes(path))
+            {
+                continue;
+            }
+            let (role, new) = match active {
+                Some(file) if followed.as_deref() == Some(path) => {
+                    (SettingsRole::Followed, Some(file.bytes.clone()))
+                }
+                _ => (
+                    SettingsRole::Other,
+                    read_settings(&self.diff.roots.new.join(path))?,
+                ),
+            };
+
+            let texts = OldNew {
+                old: old.as_deref(),
+                new: new.as_deref(),
+            };
+            violations.extend(settings_changed::compare(
+                &repository.origin_on_disk(path),
+                role,
+                &self.base.name,
+                texts,
+            ));
+        }
+        Ok(violations)
+    }
+}
+
+fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<Snapshot>> {
+    let repository = &project.repository;
+    if let Some(revision) = named {
+        return Ok(
+            NamedCommits::find(repository, revision, &project.path, None)?
+                .snapshots
+                .pop(),
+        );
+    }
+    match project.bases(CheckedRevision::WorkTree)?.into_iter().next() {
+        // All commits of a release are already merged.
+        Some(base) if base.is_for_release => repository.snapshot("HEAD").map(Some),
+        base => Ok(base.and_then(|base| base.snapshot)),
+    }
+}
+
+/// Reads a settings file, if it exists. One that must not be read counts as empty, so that it is
+/// still reported.
+fn read_settings(file: &TreePath) -> Result<Option<Vec<u8>>> {
+    match file.read(MaxSize::default()) {
+        Err(error) if error.kind == ErrorKind::NotFound || file.is_dir()? => Ok(None),
+        Err(error) if error.kind == ErrorKind::Unreadable => Ok(Some(Vec::new())),
+        text => text.map(Some),
+    }
+}
+
+/// Returns the `HEAD` commit ID of the repository containing `directory`, if any.
+pub fn head_commit(directory: &Path, inputs: &Inputs) -> Result<Option<String>> {
+    match inputs
+        .workspace()
+        .disk()
+        .track(&Path::new(".").join(directory))?
+    {
+        Some(tracked) => tracked.commit_id(),
+        None => Ok(None),
+    }
+}
+
+/// Returns a path inside the repository being checked, if any.
+fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Option<PathBuf> {
+    let here = PathBuf::from(".");
+    let beside_settings = here.join(&inputs.base);
+
+    // Prefer the repository that contains the settings file, even if a checked path is in one of
+    // its submodules.
+    let top = repository_top(&here);
+    if settings.is_some() && top.is_some() && top == repository_top(&beside_settings) {
+        return Some(beside_settings);
+    }
+
+    // Several repositories can share a settings file, so look for the repository at the checked
+    // paths first.
+    let checked = inputs.proposed.iter().filter_map(place_of);
+    let mut places = checked.chain([here, beside_settings]);
+    places.find(|place| repository_top(place).is_some())
+}
+
+/// Returns the `--against` revision, if it can serve as the branch's base.
+fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<&'i Revision>> {
+    let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
+        return Ok(None);
+    };
+    // A release cannot be the branch's base, because the changes since then include work from other
+    // branches.
+    if revision.is_list() || repository.is_tag(&revision.to_string())? {
+        return Ok(None);
+    }
+    Ok(Some(revision))
+}

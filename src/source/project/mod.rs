@@ -1,0 +1,13 @@
+//! Operations on a whole project rather than a single schema.
+//!
+//! `settings_file` finds and reads the settings. `branch` finds the commit that they are compared with.
+
+mod settings_file;
+mod proto_files;
+mod branch;
+mod next_commit;
+
+pub use branch::{Branch, BranchSearch, SettingsScope, head_commit};
+pub use next_commit::NextCommit;
+pub use proto_files::proto_files_in;
+pub use settings_file::{SettingsFile, place_of};

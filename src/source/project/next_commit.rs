@@ -1,0 +1,110 @@
+//! Inspects staged changes so that a hook only blocks commits that affect schemas.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use crate::lang::is_schema;
+use crate::model::{AcceptFile, OldNew, Origin, Result};
+use crate::source::arguments::{InputType, is_input_name};
+use crate::source::formats::is_json_schema;
+use crate::vfs::{ChangedPath, Repository, Workspace};
+
+/// The staged commit in the current repository.
+pub struct NextCommit<'a> {
+    repository: Arc<Repository>,
+    settings_name: &'a str,
+    /// Path arguments, relative to the repository root.
+    named: Vec<PathBuf>,
+}
+
+impl<'a> NextCommit<'a> {
+    /// Returns `None` unless the working directory and all `checked` paths are in the same
+    /// repository. `others` are additional inputs, which can be anywhere.
+    pub fn find(
+        workspace: &Workspace,
+        settings_name: &'a str,
+        checked: &[&Path],
+        others: &[&Path],
+    ) -> Result<Option<Self>> {
+        let repositories = workspace.repositories();
+        let Some(here) = repositories.try_locate(Path::new("."))? else {
+            return Ok(None);
+        };
+        let repository = here.repository;
+        for path in checked {
+            if repositories
+                .try_locate(path)?
+                .is_some_and(|other| other.repository.git_dir != repository.git_dir)
+            {
+                return Ok(None);
+            }
+        }
+
+        let named = checked
+            .iter()
+            .chain(others)
+            .filter_map(|path| repository.path_from_top(path))
+            .collect();
+        Ok(Some(Self {
+            repository,
+            settings_name,
+            named,
+        }))
+    }
+
+    /// Whether the commit changes a schema, the settings or the accepted breaks.
+    pub fn affects_check(&self) -> Result<bool> {
+        let changes = self.repository.staged_changes()?;
+        Ok(changes.iter().any(|change| {
+            self.is_input(change.path.as_ref())
+                || change.involves_symlink_or_submodule()
+                || self.has_schema_contents(change)
+        }))
+    }
+
+    /// Returns the inputs with unstaged changes.
+    pub fn unstaged_inputs(&self) -> Result<Vec<Origin>> {
+        let files = self.repository.unstaged_files()?;
+        let inputs = files
+            .iter()
+            .map(Path::new)
+            .filter(|path| self.is_input(path));
+        Ok(inputs
+            .map(|path| self.repository.origin_on_disk(path))
+            .collect())
+    }
+
+    fn is_input(&self, path: &Path) -> bool {
+        is_schema(path)
+            || path.ends_with(self.settings_name)
+            || path
+                .parent()
+                .is_some_and(|parent| parent.ends_with(AcceptFile::DIRECTORY))
+            || self.named.iter().any(|named| named == path)
+    }
+
+    /// Whether the old or new contents of a changed file are a schema. The extension is not enough,
+    /// since most `.json`, `.pb` and `.bin` files are not schemas.
+    fn has_schema_contents(&self, change: &ChangedPath) -> bool {
+        let OldNew { old, new } = change
+            .kinds
+            .zip(change.ids.as_ref())
+            .map(|(kind, id)| kind.and(Some(id)));
+        // Treat an unreadable file as a schema. The check reports the error if it needs the file.
+        is_input_name(change.path.as_ref())
+            && old.into_iter().chain(new).any(|id| {
+                self.repository
+                    .content(id)
+                    .ok()
+                    .is_none_or(|bytes| is_schema_data(&bytes))
+            })
+    }
+}
+
+fn is_schema_data(bytes: &[u8]) -> bool {
+    is_json_schema(bytes)
+        || matches!(
+            InputType::detect(bytes, &Origin::Stdin),
+            Ok(InputType::Avro | InputType::Native | InputType::DescriptorSet)
+        )
+}

@@ -1,0 +1,17 @@
+//! Lists a project's Protobuf sources for use in generating settings.
+
+use std::path::{Path, PathBuf};
+
+use crate::lang::protobuf::is_proto;
+use crate::model::Result;
+use crate::source::arguments::Inputs;
+
+/// Returns the `.proto` files that a check of `directory` would include, as relative paths.
+pub fn proto_files_in(directory: &Path) -> Result<Vec<PathBuf>> {
+    let files = Inputs::default()
+        .workspace()
+        .disk()
+        .files_below(directory)?;
+    let paths = files.into_iter().map(|file| PathBuf::from(file.name));
+    Ok(paths.filter(|path| is_proto(path)).collect())
+}

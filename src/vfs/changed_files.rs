@@ -1,0 +1,105 @@
+//! The paths that differ between two versions of a repository or directory.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::git::{ChangedPath, Snapshot};
+use crate::model::{OldNew, Result};
+
+/// What happened to a path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FileChange {
+    Added,
+    /// Both versions have the file. Its contents can still be equal, for example if it was only touched.
+    Edited,
+    Deleted,
+}
+
+/// The only paths that can differ, relative to the repository or directory.
+#[derive(Debug, Default)]
+pub struct ChangedFiles {
+    paths: BTreeMap<PathBuf, FileChange>,
+    /// Details for those paths that are a symlink or submodule in either version.
+    pub links: Vec<ChangedPath>,
+}
+
+impl ChangedFiles {
+    /// Compares `old` with `new`, or with the working tree if that is `None`.
+    pub(super) fn in_git(old: &Snapshot, new: Option<&Snapshot>) -> Result<Self> {
+        let mut changes = Self::default();
+        for changed in old.diff(new)? {
+            let change = match changed.kinds {
+                OldNew { old: None, .. } => FileChange::Added,
+                OldNew { new: None, .. } => FileChange::Deleted,
+                _ => FileChange::Edited,
+            };
+            changes.paths.insert(PathBuf::from(&changed.path), change);
+            if changed.involves_symlink_or_submodule() {
+                changes.links.push(changed);
+            }
+        }
+        if new.is_some() {
+            return Ok(changes);
+        }
+
+        let repository = &old.repository;
+        let work_tree = repository.work_tree_files()?;
+        for path in work_tree.untracked() {
+            changes.add_new(path.into());
+        }
+        for path in work_tree.hidden_from_diff().map(PathBuf::from) {
+            if !repository.work_tree_lacks(&path)? {
+                changes.paths.entry(path).or_insert(FileChange::Edited);
+            } else if !repository.left_out_files()?.contains(&path) {
+                changes.paths.insert(path, FileChange::Deleted);
+            }
+        }
+        Ok(changes)
+    }
+
+    /// Compares two listings.
+    pub(super) fn between(names: OldNew<&[String]>) -> Self {
+        let paths = names
+            .old
+            .iter()
+            .map(|name| (name.into(), FileChange::Deleted))
+            .collect();
+        let mut changes = Self {
+            paths,
+            links: Vec::new(),
+        };
+        for name in names.new {
+            changes.add_new(name.into());
+        }
+        changes
+    }
+
+    /// Records a file of the new version, which may have counted as deleted so far.
+    fn add_new(&mut self, path: PathBuf) {
+        self.paths
+            .entry(path)
+            .and_modify(|change| *change = FileChange::Edited)
+            .or_insert(FileChange::Added);
+    }
+
+    pub fn contains(&self, path: &Path) -> bool {
+        self.paths.contains_key(path)
+    }
+
+    /// Returns the changes at or below `path`, in sorted order.
+    pub fn below<'a>(
+        &'a self,
+        path: &Path,
+    ) -> impl Iterator<Item = (&'a Path, FileChange)> + use<'a> {
+        let path = path.to_owned();
+        let later = self
+            .paths
+            .range(path.clone()..)
+            .map(|(file, change)| (file.as_path(), *change));
+        later.take_while(move |(file, _)| file.starts_with(&path))
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = (&Path, FileChange)> {
+        self.below(Path::new(""))
+    }
+}

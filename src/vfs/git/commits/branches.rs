@@ -1,0 +1,189 @@
+//! Finds the default branch, locally or on a remote.
+
+use itertools::Itertools;
+
+use super::ci::CiBuild;
+use crate::model::Result;
+use crate::vfs::git::repository::Repository;
+
+/// The conventional name for the repository that `origin` was forked from.
+const UPSTREAM: &str = "upstream";
+
+/// The revision containing the proposed schemas.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum CheckedRevision<'a> {
+    /// The working tree or index, on top of `HEAD`.
+    WorkTree,
+    /// A commit specified by the user.
+    Named(&'a str),
+    /// The commit being pushed, as reported by pre-commit.
+    Pushed(&'a str),
+}
+
+impl<'a> CheckedRevision<'a> {
+    /// Returns the git name of the latest checked commit.
+    pub fn name(self) -> &'a str {
+        match self {
+            Self::WorkTree => "HEAD",
+            Self::Named(name) | Self::Pushed(name) => name,
+        }
+    }
+}
+
+impl Repository {
+    /// Returns the merge base of `other` and `head`, the tip of the `checked` revision.
+    pub(super) fn merge_base(
+        &self,
+        other: &str,
+        head: &str,
+        checked: CheckedRevision<'_>,
+    ) -> Result<Option<String>> {
+        // During a merge, the files already contain the changes of the merged branches.
+        let merged = if checked == CheckedRevision::WorkTree {
+            self.merged_commits()?
+        } else {
+            Vec::new()
+        };
+        if other == head {
+            return Ok(Some(head.to_owned()));
+        }
+        let mut args = vec!["merge-base", "--end-of-options", other, head];
+        args.extend(merged.iter().map(String::as_str));
+        self.query(&args)
+    }
+
+    /// Whether `descendant` is `ancestor` or contains it. Both are full IDs.
+    pub(super) fn is_ancestor(&self, ancestor: &str, descendant: &str) -> Result<bool> {
+        let base = self.merge_base(ancestor, descendant, CheckedRevision::Named(descendant))?;
+        Ok(base.as_deref() == Some(ancestor))
+    }
+}
+
+/// The latest commit on a branch.
+pub struct BranchTip {
+    /// The display name, such as `origin/main`.
+    pub name: String,
+    pub id: String,
+}
+
+/// The branches of one remote, or the local branches.
+pub(super) struct Branches<'r> {
+    repository: &'r Repository,
+    pub(super) remote: Option<String>,
+}
+
+impl<'r> Branches<'r> {
+    /// Selects the main remote, or the local branches if nothing was ever pushed or fetched.
+    pub(super) fn main(repository: &'r Repository) -> Result<Self> {
+        let remote = if repository
+            .refs()?
+            .below("refs/remotes/origin/")
+            .next()
+            .is_some()
+        {
+            Some("origin".to_owned())
+        } else if may_have_used_remote(repository)? {
+            repository.main_remote()?
+        } else {
+            None
+        };
+        Ok(Self { repository, remote })
+    }
+
+    /// Returns the tips of the default branch on the main remote and on `upstream`, as far as the
+    /// clone has them.
+    pub(super) fn default_tips(
+        repository: &'r Repository,
+        build: &CiBuild,
+    ) -> Result<Vec<BranchTip>> {
+        let main = Self::main(repository)?;
+        let upstream = Self {
+            repository,
+            remote: Some(UPSTREAM.to_owned()),
+        };
+
+        let name = main.default_name(build.default_branch.as_deref())?;
+        let mut tips = Vec::new();
+        // A fork usually has the same default branch as its upstream.
+        let mut inherited = None;
+        if let Some(name) = &name {
+            tips.extend(main.tip(name)?);
+            inherited = upstream.tip(name)?.and(Some(name.as_str()));
+        }
+        if let Some(name) = upstream.default_name(inherited)? {
+            tips.extend(upstream.tip(&name)?);
+        }
+        Ok(tips)
+    }
+
+    /// Returns the default branch, if known, without the remote prefix. `fallback` applies unless
+    /// the clone has recorded the remote's `HEAD`.
+    pub(super) fn default_name(&self, fallback: Option<&str>) -> Result<Option<String>> {
+        if let Some(branch) = self.remote_head()?.as_deref().or(fallback) {
+            return Ok(Some(branch.to_owned()));
+        }
+        for branch in ["main", "master"] {
+            if self.tip(branch)?.is_some() {
+                return Ok(Some(branch.to_owned()));
+            }
+        }
+
+        // Without a remote, a lone branch is the default regardless of its name.
+        if self.remote.is_some() {
+            return Ok(None);
+        }
+        let refs = self.repository.refs()?;
+        let only = refs.below("refs/heads/").exactly_one().ok();
+        Ok(only.map(|branch| branch.name.to_owned()))
+    }
+
+    /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.
+    fn remote_head(&self) -> Result<Option<String>> {
+        if self.remote.is_none() || self.tip("HEAD")?.is_none() {
+            return Ok(None);
+        }
+        let target =
+            self.repository
+                .query(&["symbolic-ref", "--quiet", &self.full_name("HEAD")])?;
+        Ok(target
+            .unwrap_or_default()
+            .strip_prefix(&self.full_name(""))
+            .map(str::to_owned))
+    }
+
+    /// Returns the latest commit of `branch`, or `None` if it is missing from the clone.
+    pub(super) fn tip(&self, branch: &str) -> Result<Option<BranchTip>> {
+        let id = self.repository.ref_target(&self.full_name(branch))?;
+        Ok(id.map(|id| BranchTip {
+            name: self.with_remote(branch),
+            id,
+        }))
+    }
+
+    /// Turns `main` into `origin/main`, if there is a remote.
+    pub(super) fn with_remote(&self, branch: &str) -> String {
+        match &self.remote {
+            Some(remote) => format!("{remote}/{branch}"),
+            None => branch.to_owned(),
+        }
+    }
+
+    fn full_name(&self, branch: &str) -> String {
+        match &self.remote {
+            Some(remote) => format!("refs/remotes/{remote}/{branch}"),
+            None => format!("refs/heads/{branch}"),
+        }
+    }
+}
+
+/// Whether anything suggests that this repository has exchanged commits with a remote.
+fn may_have_used_remote(repository: &Repository) -> Result<bool> {
+    let fetch_head = repository.git_dir.join("FETCH_HEAD");
+    let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
+    if has_fetched || repository.environment.is_ci() {
+        return Ok(true);
+    }
+
+    let has_remote_branch = repository.refs()?.below("refs/remotes/").next().is_some();
+    Ok(has_remote_branch || repository.is_shallow()?)
+}

@@ -1,0 +1,218 @@
+//! Follows declarations back through the first-parent history of the baseline.
+//!
+//! A single `git log` covers many files. Nothing else is read as long as a declaration stays in its
+//! file. When it disappears, the language searches the rest of the commit, and a new `git log`
+//! continues from the previous file.
+
+use std::collections::BTreeMap;
+use std::mem;
+use std::sync::Arc;
+
+use super::archive::{Archive, ArchivedText, ReadPurpose};
+use super::log::ChangedFile;
+use crate::model::{OldNew, Result};
+
+/// The maximum number of earlier file versions to search for a declaration.
+const MAX_VERSIONS: usize = 1_000;
+
+/// The maximum number of paths per `git log`.
+const MAX_PATHS: usize = 200;
+
+/// The part of a history walk that depends on the language.
+pub trait Trace {
+    type Declaration;
+
+    /// Looks up `followed` in their file as it was before `commit`, and updates their presence. A
+    /// version that is invalid, or that has no news, leaves them unchanged.
+    fn search_version(
+        &mut self,
+        text: ArchivedText,
+        followed: &mut [Followed<Self::Declaration>],
+        commit: &str,
+    );
+
+    /// Searches the older of two `commits` for declarations that the newer one added to their files.
+    /// Updates the path and presence of those that were only moved or renamed.
+    fn find_origins(
+        &mut self,
+        archive: &mut Archive,
+        commits: OldNew<&str>,
+        added: &mut [Followed<Self::Declaration>],
+    ) -> Result<()>;
+}
+
+/// A declaration at the current point of a walk.
+pub struct Followed<D> {
+    pub declaration: D,
+    /// The file in which it was last seen, relative to the repository root.
+    pub path: Arc<str>,
+    pub presence: Presence,
+    versions_read: usize,
+}
+
+/// Whether a declaration exists at the current point of a walk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Presence {
+    Present,
+    /// Older commits can still contain it, because declarations can be removed and restored.
+    Absent,
+    /// The language needs no older versions.
+    Irrelevant,
+}
+
+impl<D> Followed<D> {
+    /// Starts following a declaration of the baseline.
+    pub fn new(declaration: D, path: &str) -> Self {
+        Self {
+            declaration,
+            path: path.into(),
+            presence: Presence::Present,
+            versions_read: 0,
+        }
+    }
+
+    fn is_present(&self) -> bool {
+        self.presence == Presence::Present
+    }
+}
+
+impl Archive {
+    /// Shows `trace` the earlier versions of each declaration, newest first.
+    pub fn walk<T: Trace>(
+        &mut self,
+        trace: &mut T,
+        declarations: impl IntoIterator<Item = Followed<T::Declaration>>,
+    ) -> Result<()> {
+        let base = Arc::clone(&self.base);
+        let mut walk = Walk {
+            archive: self,
+            trace,
+            pending: Vec::new(),
+        };
+        for followed in declarations {
+            walk.queue(&base, followed);
+        }
+        while let Some(query) = walk.pending.pop() {
+            walk.run(query)?;
+        }
+        Ok(())
+    }
+}
+
+/// One run of `git log`.
+struct LogQuery<D> {
+    start: String,
+    files: BTreeMap<Arc<str>, Vec<Followed<D>>>,
+}
+
+struct Walk<'a, T: Trace> {
+    archive: &'a mut Archive,
+    trace: &'a mut T,
+    pending: Vec<LogQuery<T::Declaration>>,
+}
+
+impl<T: Trace> Walk<'_, T> {
+    /// Follows a declaration from commit `start`. Those that moved together share a query.
+    fn queue(&mut self, start: &str, followed: Followed<T::Declaration>) {
+        let path = Arc::clone(&followed.path);
+        for query in self.pending.iter_mut().rev() {
+            let has_room = query.files.len() < MAX_PATHS || query.files.contains_key(&path);
+            if query.start == start && has_room {
+                query.files.entry(path).or_default().push(followed);
+                return;
+            }
+        }
+        self.pending.push(LogQuery {
+            start: start.to_owned(),
+            files: BTreeMap::from([(path, vec![followed])]),
+        });
+    }
+
+    fn run(&mut self, LogQuery { start, mut files }: LogQuery<T::Declaration>) -> Result<()> {
+        let paths: Vec<&str> = files.keys().map(|path| &**path).collect();
+        for commit in self.archive.log(&start, &paths)?.unwrap_or_default() {
+            let Some(parent) = &commit.parent else {
+                if files.values().flatten().any(Followed::is_present) {
+                    self.archive.note_end_of_log(&commit)?;
+                }
+                break;
+            };
+
+            let mut added = Vec::new();
+            for change in &commit.files {
+                if let Some(file) = files.get_mut(&*change.path) {
+                    added.extend(self.undo_change(file, change, &commit.id)?);
+                }
+            }
+            if added.is_empty() {
+                continue;
+            }
+
+            let commits = OldNew {
+                old: parent.as_str(),
+                new: &commit.id,
+            };
+            self.trace.find_origins(self.archive, commits, &mut added)?;
+            added.retain(|followed| followed.presence != Presence::Irrelevant);
+            for followed in added {
+                match files.get_mut(&followed.path) {
+                    Some(file) => file.push(followed),
+                    None => self.queue(parent, followed),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Searches a file as it was before `commit`. Removes and returns the declarations that the
+    /// commit added, since they may have been moved from elsewhere.
+    fn undo_change(
+        &mut self,
+        file: &mut Vec<Followed<T::Declaration>>,
+        change: &ChangedFile,
+        commit: &str,
+    ) -> Result<Vec<Followed<T::Declaration>>> {
+        self.count_version(file);
+        if file.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let were_present: Vec<bool> = file.iter().map(Followed::is_present).collect();
+        if let Some(id) = &change.ids.old {
+            match self.archive.read(&change.path, id, ReadPurpose::Version)? {
+                Some(text) => self.trace.search_version(text, file, commit),
+                // All older versions are unavailable, too.
+                None => file.clear(),
+            }
+        } else {
+            for followed in file.iter_mut() {
+                followed.presence = Presence::Absent;
+            }
+        }
+
+        let mut added = Vec::new();
+        for (followed, was_present) in mem::take(file).into_iter().zip(were_present) {
+            match followed.presence {
+                Presence::Absent if was_present => added.push(followed),
+                Presence::Absent | Presence::Present => file.push(followed),
+                Presence::Irrelevant => {}
+            }
+        }
+        Ok(added)
+    }
+
+    /// Counts a version for each declaration, and drops those that have reached a limit.
+    fn count_version(&mut self, file: &mut Vec<Followed<T::Declaration>>) {
+        let is_exhausted = self.archive.is_exhausted(ReadPurpose::Version);
+        for mut followed in mem::take(file) {
+            if !is_exhausted && followed.versions_read < MAX_VERSIONS {
+                followed.versions_read += 1;
+                file.push(followed);
+            } else if followed.is_present() {
+                // The search is incomplete only if it has not reached the commit that added the
+                // declaration. Shallow clones are treated the same way.
+                self.archive.note_limit();
+            }
+        }
+    }
+}

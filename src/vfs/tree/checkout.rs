@@ -1,0 +1,255 @@
+//! What git knows about a tree: its repository, files, changes and history.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::{FileTree, Storage, Tree, TreePath, Workspace};
+use crate::model::{Incomplete, MissingData, OldNew, Origin, Result};
+use crate::vfs::cache::cached;
+use crate::vfs::changed_files::ChangedFiles;
+use crate::vfs::git::{Archive, Listing, LocatedPath, RenamedFile, Repository, Snapshot};
+use crate::vfs::paths::repository_top;
+use crate::vfs::revision::GitPath;
+
+/// At this many files, asking git which of them are unchanged on disk is faster than reading all of
+/// them from git.
+const MANY_FILES: usize = 200;
+
+/// A path in a working tree, the index or a commit. It need not exist.
+#[derive(Clone, Debug)]
+pub struct TrackedPath {
+    pub repository: Arc<Repository>,
+    pub tree: FileTree,
+    /// The path relative to the repository root.
+    pub path: PathBuf,
+}
+
+impl Workspace {
+    /// Locates a path in the working tree. Fails outside a repository.
+    pub fn track(&self, path: &GitPath) -> Result<TrackedPath> {
+        let LocatedPath { repository, path } = self.repositories().locate(path)?;
+        Ok(TrackedPath {
+            repository,
+            tree: self.disk(),
+            path,
+        })
+    }
+
+    /// Returns the paths that can differ between two states of a repository.
+    pub(super) fn changes(&self, old: &Snapshot, new: &FileTree) -> Result<Arc<ChangedFiles>> {
+        let key = (old.clone(), new.0.storage.clone());
+        cached(&self.0.changes, &key, || {
+            old.prefetch(new.snapshot());
+            ChangedFiles::in_git(old, new.snapshot()).map(Arc::new)
+        })
+    }
+}
+
+impl TrackedPath {
+    /// Returns the same path in another state of the repository.
+    #[must_use]
+    pub fn in_snapshot(&self, snapshot: &Snapshot) -> Self {
+        Self {
+            tree: self.tree.workspace().snapshot(snapshot),
+            ..self.clone()
+        }
+    }
+
+    /// Returns the root of the repository.
+    pub fn top(&self) -> TreePath {
+        match self.tree.snapshot() {
+            Some(_) => self.tree.at(""),
+            None => self.tree.at(self.repository.directory()),
+        }
+    }
+
+    pub fn place(&self) -> TreePath {
+        self.top().join(&self.path)
+    }
+
+    /// Lists every file of the repository that is not ignored.
+    pub fn all_files(&self) -> Result<Listing> {
+        match self.tree.snapshot() {
+            Some(snapshot) => snapshot.all_files(),
+            None => self.repository.work_tree_files(),
+        }
+    }
+
+    /// Resolves symlinks. Both paths are relative to the repository root. Returns `None` if the
+    /// target is missing or outside the repository.
+    pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        let top = self.top().path;
+        let real = self.tree.real_path(&top.join(path))?;
+        Ok(real.and_then(|real| self.tree.path_below(&top, &real)))
+    }
+
+    /// Returns the schemas renamed since `old`, and the renamed files of the same types as the
+    /// inputs at this path.
+    pub fn renames_since(&self, old: &Snapshot) -> Result<Vec<RenamedFile>> {
+        let file_types = self.tree.repositories().file_types;
+        let mut suffixes: BTreeSet<_> = file_types
+            .schema_suffixes
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+
+        let files = self.all_files()?;
+        let files = || files.below(&self.path).map(Path::new);
+        if !files().any(|file| file_types.is_schema(file)) && !self.path.as_os_str().is_empty() {
+            let inputs = files().filter(|file| (file_types.is_input)(file) || *file == self.path);
+            suffixes.extend(inputs.map(|file| {
+                file.extension()
+                    .unwrap_or_default()
+                    .to_string_lossy()
+                    .into_owned()
+            }));
+        }
+        old.renames(self.tree.snapshot(), &suffixes)
+    }
+
+    /// Opens the submodule at `path`, for which git records `commit`. A working tree uses the files
+    /// on disk instead. Returns `None` if they are unavailable.
+    pub fn submodule(&self, path: &str, commit: &str) -> Result<Option<Self>> {
+        let top = self.repository.directory().join(path);
+        let Some(repository) = self.tree.repositories().open_at_top(&top)? else {
+            return Ok(None);
+        };
+        let tree = match self.tree.snapshot() {
+            None => self.tree.clone(),
+            Some(_) if repository.commit_id(commit)?.is_none() => return Ok(None),
+            Some(_) => self
+                .tree
+                .workspace()
+                .snapshot(&repository.snapshot(commit)?),
+        };
+        Ok(Some(Self {
+            repository,
+            tree,
+            path: PathBuf::new(),
+        }))
+    }
+
+    /// Returns the full ID of the commit that the files are in or on top of, if there is one.
+    pub fn commit_id(&self) -> Result<Option<String>> {
+        match self.tree.commit() {
+            Some(id) => Ok(Some(id.to_string())),
+            None => self.repository.commit_id("HEAD"),
+        }
+    }
+}
+
+impl FileTree {
+    /// Finds the repository containing `path`, if any. Symlinks to directories are resolved,
+    /// because git only knows files by their real paths.
+    pub fn track(&self, path: &Path) -> Result<Option<TrackedPath>> {
+        let real = if self.is_dir(path)? {
+            self.real_path(path)?
+        } else {
+            None
+        };
+        let path = real.unwrap_or_else(|| path.to_owned());
+
+        let repositories = self.repositories();
+        let located = match &self.0.storage {
+            Storage::Git(snapshot) => Some(LocatedPath {
+                repository: Arc::clone(&snapshot.repository),
+                path,
+            }),
+            Storage::Disk
+                if repository_top(&path).is_some() || repositories.has_explicit_work_tree() =>
+            {
+                repositories.try_locate(&path)?
+            }
+            Storage::Disk | Storage::Memory(_) => None,
+        };
+        Ok(located.map(|LocatedPath { repository, path }| TrackedPath {
+            repository,
+            tree: self.clone(),
+            path,
+        }))
+    }
+
+    /// Returns an equal tree that is fast at reading `count` regular files.
+    pub fn for_reading(&self, count: usize) -> Result<Self> {
+        let workspace = self.workspace();
+        match self.snapshot() {
+            Some(snapshot) if count >= MANY_FILES && snapshot.repository.top.is_some() => {
+                Ok(Self(Arc::new(Tree {
+                    workspace: workspace.clone(),
+                    storage: self.0.storage.clone(),
+                    changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
+                })))
+            }
+            _ => Ok(self.clone()),
+        }
+    }
+
+    /// Whether a file of this tree no longer exists in the working tree.
+    pub fn was_deleted_since(&self, path: &Path) -> Result<bool> {
+        match self.snapshot() {
+            Some(snapshot) => snapshot.repository.work_tree_lacks(path),
+            None => Ok(false),
+        }
+    }
+
+    /// Whether a partial clone is expected to lack a file, because it is unchanged and outside the
+    /// sparse checkout.
+    pub fn may_be_unfetched(&self, path: &Path) -> Result<bool> {
+        let Some(TrackedPath {
+            repository, path, ..
+        }) = self.track(path)?
+        else {
+            return Ok(false);
+        };
+        let index = Snapshot::of_index(&repository)?;
+        self.snapshot()
+            .unwrap_or(&index)
+            .is_outside_sparse_checkout(&path)
+    }
+
+    /// Explains why `count` files around `path` are unreadable, if this is a partial clone.
+    pub fn unfetched_files(&self, path: &Path, count: usize) -> Result<Option<Incomplete>> {
+        match self.track(path)? {
+            Some(tracked) => tracked
+                .repository
+                .incomplete_if_partial(MissingData::Files(count)),
+            None => Ok(None),
+        }
+    }
+
+    /// Returns the history that leads to the old tree, if that is another commit than the new one.
+    pub fn archive(trees: OldNew<Option<&Self>>) -> Option<Archive> {
+        let old = trees.old.filter(|_| trees.old != trees.new)?;
+        let repository = Arc::clone(&old.snapshot()?.repository);
+        Some(Archive::new(
+            repository,
+            old.commit()?,
+            trees.new.and_then(Self::commit),
+        ))
+    }
+
+    /// Returns the commit where two trees diverged, if the old one is a commit on another branch.
+    pub fn fork_point(trees: OldNew<Option<&Self>>) -> Result<Option<Self>> {
+        let (Some(old), Some(archive)) = (trees.old, Self::archive(trees)) else {
+            return Ok(None);
+        };
+        Ok(archive
+            .fork_point()?
+            .map(|fork| old.workspace().snapshot(&fork)))
+    }
+
+    /// Returns the path in this commit of a file from any state of its repository.
+    pub fn path_of(&self, file: &Origin) -> Option<PathBuf> {
+        if file.is_in_git() {
+            return Some(file.path().into());
+        }
+        self.snapshot()?
+            .repository
+            .path_from_top(file.path().as_ref())
+    }
+
+    fn commit(&self) -> Option<Arc<str>> {
+        self.snapshot()?.commit.clone()
+    }
+}

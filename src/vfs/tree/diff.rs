@@ -1,0 +1,101 @@
+//! Compares two trees by path.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::TreePath;
+use super::checkout::TrackedPath;
+use crate::model::{OldNew, Result};
+use crate::vfs::cache::cached;
+use crate::vfs::changed_files::{ChangedFiles, FileChange};
+use crate::vfs::git::{BaseCommit, CheckedRevision, Snapshot};
+use crate::vfs::max_size::MaxSize;
+
+/// The changes between two directories or two states of a repository. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct TreeDiff {
+    /// The directories that all paths are relative to.
+    pub roots: OldNew<TreePath>,
+    pub files: Arc<ChangedFiles>,
+}
+
+impl TreeDiff {
+    /// Compares the listings of two directories. Every file that both have counts as edited.
+    pub fn of_directories(roots: OldNew<TreePath>) -> Result<Self> {
+        let names = |root: &TreePath| -> Result<Vec<String>> {
+            let files = root.tree.files_below(&root.path)?;
+            Ok(files.into_iter().map(|file| file.name).collect())
+        };
+        let files = Arc::new(ChangedFiles::between(OldNew {
+            old: &names(&roots.old)?,
+            new: &names(&roots.new)?,
+        }));
+        Ok(Self { roots, files })
+    }
+
+    /// Compares the whole repository, if two paths are in different states of the same one.
+    pub fn of_repository(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
+        if let Some(old) = paths.old.tree.snapshot()
+            && let Some(new) = paths.new.tree.track(&paths.new.path)?
+            && Arc::ptr_eq(&old.repository, &new.repository)
+        {
+            return new.diff_since(old).map(Some);
+        }
+        Ok(None)
+    }
+
+    /// Whether the contents of a file differ. A missing or unreadable file does.
+    pub fn differs(&self, file: &Path) -> bool {
+        let texts = self
+            .roots
+            .as_ref()
+            .map(|root| root.join(file).read(MaxSize::default()).ok());
+        texts.both().is_none_or(|texts| texts.old != texts.new)
+    }
+
+    /// Whether the contents of any schema source differ.
+    pub fn changes_schemas(&self) -> bool {
+        let file_types = self.roots.new.tree.repositories().file_types;
+        self.files
+            .all()
+            .any(|(file, _)| file_types.is_schema(file) && self.differs(file))
+    }
+}
+
+impl TrackedPath {
+    /// Compares the whole repository with `old`.
+    pub fn diff_since(&self, old: &Snapshot) -> Result<TreeDiff> {
+        Ok(TreeDiff {
+            roots: OldNew {
+                old: self.in_snapshot(old).top(),
+                new: self.top(),
+            },
+            files: self.tree.workspace().changes(old, &self.tree)?,
+        })
+    }
+
+    /// Returns the default baseline of this tree, which the user calls `checked`.
+    /// See [`BaseCommit::find`].
+    pub fn bases(&self, checked: CheckedRevision<'_>) -> Result<Vec<BaseCommit>> {
+        let is_input = self.tree.repositories().file_types.is_input;
+        let has_changes = |head: &Snapshot| {
+            let diff = self.diff_since(head)?;
+            // A new `.json` file is more likely a report than a schema.
+            let mut edited = diff
+                .files
+                .all()
+                .filter(|(_, change)| *change == FileChange::Edited);
+            Ok(self.repository.environment.is_commit_hook()
+                || diff.changes_schemas()
+                || edited.any(|(file, _)| is_input(file) && diff.differs(file)))
+        };
+
+        let key = (
+            self.tree.0.storage.clone(),
+            self.repository.git_dir.join(checked.name()),
+        );
+        cached(&self.tree.workspace().0.bases, &key, || {
+            BaseCommit::find(&self.repository, checked, &has_changes)
+        })
+    }
+}

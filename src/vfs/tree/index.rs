@@ -1,0 +1,103 @@
+//! Lists the schemas of a tree, in git and outside it.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::checkout::TrackedPath;
+use super::walk::walk_files;
+use super::{FileTree, TreePath};
+use crate::model::{Result, with_slashes};
+use crate::vfs::cache::cached;
+use crate::vfs::file_index::FileIndex;
+
+/// The files among which the imports of a directory are searched.
+#[derive(Clone)]
+pub struct TreeIndex {
+    /// The indexed directory, as an [absolute](FileTree::absolute) path.
+    pub top: TreePath,
+    pub files: Arc<FileIndex>,
+    /// The requested path relative to `top`, if the index covers its whole repository.
+    pub path_in_git: Option<PathBuf>,
+}
+
+/// A file in a directory tree.
+pub struct DirectoryFile {
+    /// The path relative to the directory, with `/` as the separator.
+    pub name: String,
+    /// The path relative to the repository, with symlinks resolved. `None` unless git listed it.
+    pub path_in_git: Option<String>,
+}
+
+impl TrackedPath {
+    /// Indexes the schemas of the whole repository.
+    pub fn index(&self) -> Result<TreeIndex> {
+        let top = self.top();
+        let files = cached_index(&top, || match self.tree.snapshot() {
+            Some(snapshot) => snapshot.index_files(),
+            None => self.repository.index_files(),
+        })?;
+        Ok(TreeIndex {
+            top,
+            files,
+            path_in_git: Some(self.path.clone()),
+        })
+    }
+}
+
+impl FileTree {
+    /// Indexes the repository around `directory`. If git knows no schemas there, as in an ignored
+    /// directory, indexes the inputs of all types in the directory itself.
+    pub fn index(&self, directory: &Path) -> Result<TreeIndex> {
+        if !self.contains(directory)? {
+            return Err(self.missing(directory));
+        }
+        if let Some(tracked) = self.track(directory)? {
+            let index = tracked.index()?;
+            // The repository root is never ignored.
+            if tracked.path.as_os_str().is_empty()
+                || index.files.has_any_below(&with_slashes(&tracked.path))
+            {
+                return Ok(index);
+            }
+        }
+
+        let top = self.at(self.absolute(directory));
+        let files = cached_index(&top, || {
+            let names = walk_files(self, directory, self.repositories().file_types.is_input)?;
+            Ok(FileIndex::new(names, Vec::new()))
+        })?;
+        Ok(TreeIndex {
+            top,
+            files,
+            path_in_git: None,
+        })
+    }
+
+    /// Lists the [indexed](Self::index) files under a directory, sorted by name.
+    pub fn files_below(&self, directory: &Path) -> Result<Vec<DirectoryFile>> {
+        let TreeIndex {
+            files, path_in_git, ..
+        } = self.index(directory)?;
+        let prefix = path_in_git.as_deref().map(with_slashes);
+        let found = files
+            .below(prefix.as_deref().unwrap_or_default())
+            .unwrap_or_default();
+        Ok(found
+            .into_iter()
+            .map(|file| DirectoryFile {
+                name: file.name.to_owned(),
+                path_in_git: prefix.is_some().then(|| file.path.to_owned()),
+            })
+            .collect())
+    }
+}
+
+fn cached_index(
+    top: &TreePath,
+    build: impl FnOnce() -> Result<FileIndex>,
+) -> Result<Arc<FileIndex>> {
+    let key = (top.tree.0.storage.clone(), top.path.clone());
+    cached(&top.tree.workspace().0.indexes, &key, || {
+        build().map(Arc::new)
+    })
+}

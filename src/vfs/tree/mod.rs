@@ -1,0 +1,426 @@
+//! A common interface to files on disk, in memory, in a commit or in the git index.
+//!
+//! [`FileTree`] is the only way to read a checked file, and its kind is private. `checkout` adds what
+//! git knows about a tree, `index` lists its schemas, and `diff` compares two trees.
+
+mod walk;
+mod checkout;
+mod index;
+mod diff;
+
+use std::hash::{Hash, Hasher};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+pub use checkout::TrackedPath;
+pub use diff::TreeDiff;
+pub use index::{DirectoryFile, TreeIndex};
+pub use walk::walk_files;
+
+use super::cache::Cache;
+use super::changed_files::ChangedFiles;
+use super::disk;
+use super::environment::Environment;
+use super::file_index::FileIndex;
+use super::file_system::FileSystem;
+use super::git::{BaseCommit, Repositories, Snapshot};
+use super::max_size::MaxSize;
+use super::memory::MemoryFiles;
+use super::paths::{
+    Child, FileFilter, FileTypes, absolute_path, path_below, relative_to, repository_top,
+    without_dots,
+};
+use crate::model::{ErrorKind, InputError, Origin, Result};
+
+/// Everything that one run knows about the disk and its repositories. Cheap to clone.
+///
+/// Each repository, baseline, listing and diff is resolved once, and shared by all subjects and
+/// threads. Create a new workspace after changing a file.
+#[derive(Clone, Debug)]
+pub struct Workspace(Arc<Resolved>);
+
+#[derive(Debug)]
+struct Resolved {
+    file_system: FileSystem,
+    /// Keyed by the checked tree, and its name within the git directory.
+    bases: Cache<(Storage, PathBuf), Vec<BaseCommit>>,
+    /// Keyed by the tree and its indexed directory.
+    indexes: Cache<(Storage, PathBuf), Arc<FileIndex>>,
+    /// Keyed by the old and the new state of a repository.
+    changes: Cache<(Snapshot, Storage), Arc<ChangedFiles>>,
+}
+
+impl Workspace {
+    pub fn new(environment: &Environment, file_types: FileTypes) -> Self {
+        Self(Arc::new(Resolved {
+            file_system: FileSystem::new(Repositories::new(environment, file_types)),
+            bases: Cache::default(),
+            indexes: Cache::default(),
+            changes: Cache::default(),
+        }))
+    }
+
+    pub fn repositories(&self) -> &Repositories {
+        &self.0.file_system.repositories
+    }
+
+    /// Returns the file system, whose paths are absolute or relative to the working directory.
+    pub fn disk(&self) -> FileTree {
+        self.tree(Storage::Disk)
+    }
+
+    pub fn memory(&self, files: &MemoryFiles) -> FileTree {
+        self.tree(Storage::Memory(files.clone()))
+    }
+
+    /// Returns a commit or the index, whose paths are relative to the repository root.
+    pub fn snapshot(&self, snapshot: &Snapshot) -> FileTree {
+        self.tree(Storage::Git(snapshot.clone()))
+    }
+
+    fn tree(&self, storage: Storage) -> FileTree {
+        FileTree(Arc::new(Tree {
+            workspace: self.clone(),
+            storage,
+            changed_on_disk: None,
+        }))
+    }
+}
+
+/// Where files are read from. Cheap to clone.
+///
+/// A tree follows symlinks, but never a tracked one out of its repository or to a secret.
+#[derive(Clone, Debug)]
+pub struct FileTree(Arc<Tree>);
+
+#[derive(Debug)]
+struct Tree {
+    workspace: Workspace,
+    storage: Storage,
+    /// If set, all other files of a snapshot are read from the working tree, which is faster.
+    changed_on_disk: Option<Arc<ChangedFiles>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+enum Storage {
+    Disk,
+    Memory(MemoryFiles),
+    Git(Snapshot),
+}
+
+/// A path within a specific tree.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct TreePath {
+    pub tree: FileTree,
+    pub path: PathBuf,
+}
+
+/// Identifies the contents of a file without reading it. Equal keys imply equal contents.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct ContentKey {
+    location: PathBuf,
+    blob: Option<Arc<str>>,
+}
+
+/// Reading.
+impl FileTree {
+    /// Reads a regular file. Fails if it is too large, or if confinement forbids it.
+    pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
+        match &self.0.storage {
+            Storage::Disk => self.file_system().read(path, max_size),
+            Storage::Memory(files) => files.read(path, max_size),
+            Storage::Git(_) if self.is_cheap_to_read(path) => {
+                self.file_system().read(&self.location(path), max_size)
+            }
+            Storage::Git(snapshot) => snapshot.read(path, max_size),
+        }
+    }
+
+    /// Like [`Self::read`], for a path that the checkout chose. In a repository, an untracked file must
+    /// also match `is_importable`.
+    pub fn read_import(
+        &self,
+        path: &Path,
+        is_importable: FileFilter,
+        max_size: MaxSize,
+    ) -> Result<Vec<u8>> {
+        if self.0.storage == Storage::Disk && !is_importable(path) && repository_top(path).is_some()
+        {
+            self.repositories().reject_secret(path, is_importable)?;
+        }
+        self.read(path, max_size)
+    }
+
+    /// Whether reading a file again is cheaper than keeping it in memory.
+    pub fn is_cheap_to_read(&self, path: &Path) -> bool {
+        match &self.0.changed_on_disk {
+            Some(changed) => !changed.contains(path),
+            None => self.0.storage == Storage::Disk,
+        }
+    }
+
+    /// Returns a key for sharing a file between the trees of a repository.
+    pub fn content_key(&self, path: &Path) -> Result<ContentKey> {
+        let blob = match self.snapshot() {
+            Some(snapshot) if !self.is_cheap_to_read(path) => snapshot.object_id(path)?,
+            _ => None,
+        };
+        Ok(ContentKey {
+            location: self.location(path),
+            blob,
+        })
+    }
+
+    /// Lists a directory, sorted by name.
+    pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
+        let mut children = match &self.0.storage {
+            Storage::Disk => self.file_system().list(directory)?,
+            Storage::Memory(files) => files.list(directory),
+            Storage::Git(snapshot) => snapshot.list(directory)?,
+        };
+        children.sort_unstable();
+        children.dedup();
+        Ok(children)
+    }
+
+    /// Whether errors must avoid quoting a file, because it is untracked and fails `is_schema`.
+    pub fn is_confidential(&self, path: &Path, is_schema: FileFilter) -> Result<bool> {
+        Ok(self.0.storage == Storage::Disk
+            && self.repositories().is_confidential(path, is_schema)?)
+    }
+}
+
+/// Looking up paths. All of these follow symlinks, except `is_symlink`.
+impl FileTree {
+    /// Resolves symlinks and `..`. Returns `None` if the path does not exist.
+    pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        match &self.0.storage {
+            Storage::Disk => self.file_system().real_path(path),
+            Storage::Memory(files) => {
+                let mut spellings = std::iter::once(path.to_owned()).chain(without_dots(path));
+                Ok(spellings.find(|path| files.is_file(path) || files.is_dir(path)))
+            }
+            Storage::Git(snapshot) => snapshot.real_path(path),
+        }
+    }
+
+    /// Like [`Self::real_path`], but returns `None` for a directory.
+    pub fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
+        match self.real_path(path)? {
+            Some(real) if !self.is_dir(&real)? => Ok(Some(real)),
+            _ => Ok(None),
+        }
+    }
+
+    pub fn exists(&self, path: &Path) -> Result<bool> {
+        Ok(self.real_path(path)?.is_some() || self.is_pipe(path))
+    }
+
+    /// Like [`Self::exists`], for a path that the user named. Fails if it leads out of the tree,
+    /// through a tracked symlink or into a submodule.
+    pub fn contains(&self, path: &Path) -> Result<bool> {
+        match &self.0.storage {
+            Storage::Disk => self.repositories().reject_escaping_symlinks(path)?,
+            Storage::Memory(_) => {}
+            Storage::Git(snapshot) => return snapshot.contains(path),
+        }
+        self.exists(path)
+    }
+
+    pub fn is_dir(&self, path: &Path) -> Result<bool> {
+        match &self.0.storage {
+            Storage::Disk => self.file_system().is_dir(path),
+            Storage::Memory(files) => Ok(files.is_dir(path)),
+            Storage::Git(snapshot) => snapshot.is_dir(path),
+        }
+    }
+
+    /// Whether `path` is a pipe or a device, which can be read at most once.
+    pub fn is_pipe(&self, path: &Path) -> bool {
+        self.0.storage == Storage::Disk
+            && path
+                .metadata()
+                .is_ok_and(|found| !found.is_file() && !found.is_dir())
+    }
+
+    /// Returns the size of a file in bytes, if it is known without reading it.
+    pub fn size_hint(&self, path: &Path) -> Option<u64> {
+        let metadata = (self.0.storage == Storage::Disk).then(|| path.metadata())?;
+        Some(metadata.ok()?.len())
+    }
+
+    /// Whether the last component of `path` is a symlink.
+    pub fn is_symlink(&self, path: &Path) -> Result<bool> {
+        match &self.0.storage {
+            Storage::Disk => Ok(disk::file_type(path)?.is_some_and(|found| found.is_symlink())),
+            Storage::Memory(_) => Ok(false),
+            Storage::Git(snapshot) => snapshot.is_symlink(path),
+        }
+    }
+
+    /// Finds an import directory, given its path on disk, as this tree sees it. A commit has its
+    /// own version of a tracked directory. Returns `None` if the directory does not exist.
+    pub fn import_directory(&self, on_disk: &Path) -> Result<Option<TreePath>> {
+        let disk = self.workspace().disk();
+        let exists = disk.contains(on_disk)? && disk.is_dir(on_disk)?;
+        if let Some(snapshot) = self.snapshot()
+            && let Some(path) = snapshot.tracked_directory(on_disk)?
+        {
+            return Ok(Some(self.at(path)));
+        }
+        Ok(exists.then(|| disk.at(on_disk)))
+    }
+}
+
+/// Spelling paths.
+impl FileTree {
+    pub fn at(&self, path: impl Into<PathBuf>) -> TreePath {
+        TreePath {
+            tree: self.clone(),
+            path: path.into(),
+        }
+    }
+
+    /// Spells a path so that it does not depend on the working directory.
+    pub fn absolute(&self, path: &Path) -> PathBuf {
+        match self.0.storage {
+            Storage::Disk => absolute_path(&self.file_system().working_directory.join(path))
+                .unwrap_or_else(|| path.to_owned()),
+            Storage::Memory(_) | Storage::Git(_) => path.to_owned(),
+        }
+    }
+
+    /// The inverse of [`Self::absolute`].
+    pub fn relative(&self, path: &Path) -> PathBuf {
+        match self.0.storage {
+            Storage::Disk => relative_to(&self.file_system().working_directory, path),
+            Storage::Memory(_) | Storage::Git(_) => path.components().collect(),
+        }
+    }
+
+    /// Returns `path` relative to the [absolute](Self::absolute) directory `top`, if it is inside.
+    pub fn path_below(&self, top: &Path, path: &Path) -> Option<PathBuf> {
+        match self.0.storage {
+            Storage::Disk => path_below(top, path),
+            Storage::Memory(_) | Storage::Git(_) => path.strip_prefix(top).ok().map(Path::to_owned),
+        }
+    }
+
+    /// Returns the root of the repository or in-memory tree that contains `path`, if there is one.
+    pub fn root_around(&self, path: &Path) -> Option<PathBuf> {
+        match self.0.storage {
+            Storage::Disk => repository_top(path),
+            Storage::Memory(_) | Storage::Git(_) => Some(PathBuf::new()),
+        }
+    }
+
+    /// Returns where a file is, or would be checked out. This is the same in all of its versions.
+    pub fn location(&self, path: &Path) -> PathBuf {
+        match self.snapshot() {
+            Some(snapshot) => snapshot.repository.directory().join(path),
+            None => self.absolute(path),
+        }
+    }
+
+    pub fn origin(&self, path: &Path) -> Origin {
+        match self.snapshot() {
+            Some(snapshot) => snapshot.origin(path),
+            None => Origin::from(path),
+        }
+    }
+
+    /// Returns the origin to use for source locations. Staged files map to their editable working
+    /// tree copy.
+    pub fn editable(&self, path: &Path) -> Origin {
+        match self.snapshot() {
+            Some(snapshot) if snapshot.is_index() => snapshot.repository.origin_on_disk(path),
+            _ => self.origin(path),
+        }
+    }
+
+    /// Returns the error for a path that does not exist.
+    pub fn missing(&self, path: &Path) -> InputError {
+        match self.snapshot() {
+            Some(snapshot) => snapshot.missing(path),
+            None if self.0.storage == Storage::Disk => disk::missing(path),
+            None => InputError::new(ErrorKind::NotFound, &path.into(), "no such file"),
+        }
+    }
+
+    pub fn workspace(&self) -> &Workspace {
+        &self.0.workspace
+    }
+
+    fn file_system(&self) -> &FileSystem {
+        &self.workspace().0.file_system
+    }
+
+    fn repositories(&self) -> &Repositories {
+        self.workspace().repositories()
+    }
+
+    fn snapshot(&self) -> Option<&Snapshot> {
+        match &self.0.storage {
+            Storage::Git(snapshot) => Some(snapshot),
+            Storage::Disk | Storage::Memory(_) => None,
+        }
+    }
+}
+
+impl PartialEq for FileTree {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.storage == other.0.storage
+    }
+}
+
+impl Eq for FileTree {}
+
+impl Hash for FileTree {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.storage.hash(state);
+    }
+}
+
+impl TreePath {
+    /// Returns an entry of this directory, spelled for display.
+    #[must_use]
+    pub fn join(&self, name: impl AsRef<Path>) -> Self {
+        self.tree.at(self.tree.relative(&self.path.join(name)))
+    }
+
+    pub fn origin(&self) -> Origin {
+        self.tree.origin(&self.path)
+    }
+
+    pub fn location(&self) -> PathBuf {
+        self.tree.location(&self.path)
+    }
+
+    /// Returns the location as spelled and, if that differs, with symlinks resolved.
+    pub fn locations(&self) -> Vec<PathBuf> {
+        let existing = self
+            .path
+            .ancestors()
+            .find_map(|ancestor| Some((ancestor, self.tree.real_path(ancestor).ok()??)));
+        let mut locations = vec![self.location()];
+        if let Some((ancestor, real)) = existing
+            && let Ok(rest) = self.path.strip_prefix(ancestor)
+        {
+            locations.push(self.tree.location(&real.join(rest)));
+        }
+        locations.dedup();
+        locations
+    }
+
+    pub fn exists(&self) -> Result<bool> {
+        self.tree.exists(&self.path)
+    }
+
+    pub fn is_dir(&self) -> Result<bool> {
+        self.tree.is_dir(&self.path)
+    }
+
+    pub fn read(&self, max_size: MaxSize) -> Result<Vec<u8>> {
+        self.tree.read(&self.path, max_size)
+    }
+}

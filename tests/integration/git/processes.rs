@@ -1,0 +1,101 @@
+//! Counts git processes, and makes each of them fail in turn.
+
+use std::os::unix::fs::PermissionsExt;
+use std::{env, fs};
+
+use super::record_source;
+use crate::support::scratch::{Output, Scratch};
+
+/// Logs each command, and runs `$FAULT` instead of `$VICTIM`.
+const WRAPPER: &str = r#"#!/bin/sh
+PATH=${PATH#*:}
+printf '%s\n' "$*" >> "$LOG"
+if [ "$*" = "$VICTIM" ]; then eval "$FAULT"; fi
+exec git "$@"
+"#;
+
+const FAULTS: [&str; 3] = [
+    "echo 'fatal: injected' >&2; exit 128",
+    "kill -9 $$",
+    r#"git "$@" < /dev/null | head -c 30; kill -9 $$"#,
+];
+
+/// Creates a branch that replaces the `old` files with the `new` ones.
+fn branch(old: &[(&str, &str)], new: &[(&str, &str)]) -> Scratch {
+    let scratch = Scratch::with_repository();
+    scratch.write("bin/git", WRAPPER);
+    fs::set_permissions(
+        scratch.path.join("bin/git"),
+        fs::Permissions::from_mode(0o755),
+    )
+    .expect("a script");
+
+    scratch.commit(old);
+    scratch.git("repo", &["checkout", "-qb", "topic"]);
+    scratch.git("repo", &["rm", "-qr", "."]);
+    scratch.commit(new);
+    scratch
+}
+
+/// Runs a check, and also returns its git commands.
+fn check(scratch: &Scratch, args: &[&str], victim: &str, fault: &str) -> (Output, Vec<String>) {
+    let top = scratch.path.display();
+    let path = format!("{top}/bin:{}", env::var("PATH").expect("a path"));
+    let log = format!("{top}/log");
+    scratch.write("log", "");
+
+    let output = scratch.check_with(
+        "repo",
+        args,
+        &[
+            ("PATH", &path),
+            ("LOG", &log),
+            ("VICTIM", victim),
+            ("FAULT", fault),
+        ],
+    );
+    let commands = fs::read_to_string(log).expect("a log");
+    (output, commands.lines().map(str::to_owned).collect())
+}
+
+#[test]
+fn one_break_needs_few_commands() {
+    let scratch = branch(
+        &[("a.proto", &record_source("int32"))],
+        &[("a.proto", &record_source("string"))],
+    );
+    let (output, commands) = check(&scratch, &[], "", "");
+    output.exits_with(1, &["TYPE_CHANGED"]);
+    assert!(commands.len() <= 12, "{commands:#?}");
+}
+
+#[test]
+fn a_failing_command_never_hides_a_break() {
+    let [old, new] = &["int32", "string"].map(record_source);
+    let [old_avro, new_avro] = &["int", "string"].map(|field_type| format!(r#"{{"type": "record", "name": "R", "fields": [{{"name": "a", "type": "{field_type}"}}]}}"#));
+    let branches = [
+        branch(&[("api/a.proto", old)], &[("api/a.proto", new)]),
+        branch(&[("idl/a.proto", old)], &[("api/a.proto", new)]),
+        branch(&[("idl/a.avsc", old_avro)], &[("api/a.avsc", new_avro)]),
+        branch(
+            &[("api/v1.proto", old)],
+            &[("api/v1.proto", old), ("api/v2.proto", new)],
+        ),
+    ];
+
+    for scratch in &branches {
+        scratch.git("repo", &["tag", "v1", "main"]);
+        for args in [&[][..], &["api"], &["git:topic", "--against", "v*"]] {
+            let (output, commands) = check(scratch, args, "", "");
+            output.exits_with(1, &[]);
+            for (victim, fault) in itertools::iproduct!(&commands, FAULTS) {
+                let (output, _) = check(scratch, args, victim, fault);
+                assert!(
+                    matches!(output.exit, Some(1..=3)),
+                    "{args:?}, `{fault}` for `{victim}`:\n{}",
+                    output.text
+                );
+            }
+        }
+    }
+}
