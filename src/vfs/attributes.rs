@@ -28,7 +28,7 @@ pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
     let Ok(text) = String::from_utf8(disk::read(&path, MaxSize::default())?) else {
         return Ok(true);
     };
-    Ok(["ident", ENCODING, "\0"]
+    Ok(["ident", "$Id", ENCODING, "\0"]
         .iter()
         .any(|word| text.contains(word)))
 }
@@ -71,7 +71,7 @@ pub(super) fn undo_rewrites(
                 &located.repository.origin_on_disk(&located.path),
                 message,
             );
-            Err(error.help("check the original text with `protoward check --staged`"))
+            Err(error.help("check the committed text with `protoward check git:HEAD`"))
         }
         _ => Ok(on_disk),
     }

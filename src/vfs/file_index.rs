@@ -284,11 +284,7 @@ mod tests {
             path: path.to_owned(),
             target: target.map(str::to_owned),
         });
-        FileIndex::new(
-            paths.map(str::to_owned).to_vec(),
-            symlinks.into(),
-            foldhash::HashSet::default(),
-        )
+        FileIndex::new(paths.map(str::to_owned).to_vec(), symlinks.into())
     }
 
     #[test]

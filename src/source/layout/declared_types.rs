@@ -20,6 +20,15 @@ pub struct TypeName {
     name: String,
 }
 
+impl TypeName {
+    fn all(language: Language, names: Vec<String>) -> Vec<Self> {
+        names
+            .into_iter()
+            .map(|name| Self { language, name })
+            .collect()
+    }
+}
+
 /// The types that identify the schema in a file or directory.
 #[derive(Default)]
 pub struct DeclaredTypes {
@@ -128,15 +137,12 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
     let scanned = match Language::of(path) {
         Some(language) => tree
             .read(path, context.inputs.max_size)
-            .map(|text| (language, language.scan_type_names(path, &text)))
+            .map(|text| TypeName::all(language, language.scan_type_names(path, &text)))
             .map_err(Vec::from),
         None => roots_of_descriptor(context, tree, path),
     };
     match scanned {
-        Ok((language, names)) => Ok(names
-            .into_iter()
-            .map(|name| TypeName { language, name })
-            .collect()),
+        Ok(names) => Ok(names),
         // If git fails, the file may be readable later, and would then be taken for unrelated.
         Err(errors) => errors
             .into_iter()
@@ -150,16 +156,16 @@ fn roots_of_descriptor(
     context: &LoadContext<'_>,
     tree: &FileTree,
     path: &Path,
-) -> Result<(Language, Vec<String>), Vec<InputError>> {
+) -> Result<Vec<TypeName>, Vec<InputError>> {
     let version = Version::new(tree.origin(path), None).into();
     let latest = Reader::new(context, tree.clone(), None)
         .file(path, &version)?
         .versions
         .pop();
     Ok(match latest {
-        Some(latest) if latest.is_avro() => (Language::Avro, latest.roots()),
-        Some(latest) => (Language::Protobuf, latest.roots()),
-        None => (Language::Protobuf, Vec::new()),
+        Some(latest) if latest.is_avro() => TypeName::all(Language::Avro, latest.roots()),
+        Some(latest) => TypeName::all(Language::Protobuf, latest.roots()),
+        None => Vec::new(),
     })
 }
 

@@ -161,7 +161,7 @@ impl<'a> JobLoader<'a> {
                 .diagnostics
                 .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
             (Some(message), _) if !self.context.inputs.against.is_empty() => {
-                history.diagnostics.note(message)
+                history.diagnostics.note(message);
             }
             _ => {}
         }

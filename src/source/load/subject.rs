@@ -35,9 +35,9 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         ..Loaded::default()
     };
 
-    let loader = JobLoader::new(&context, options);
+    let job_loader = JobLoader::new(&context, options);
     for job in &subject.jobs {
-        let mut history = loader.load(job);
+        let mut history = job_loader.load(job);
         loaded.log.append(&mut history.log);
         loaded
             .files

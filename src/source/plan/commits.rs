@@ -68,7 +68,7 @@ impl CommitPlanner<'_> {
         self.job.base = self.is_checked_path.then(|| latest.clone());
         match without_path.last() {
             Some(last) if self.job.versions.len() == earlier_versions => {
-                self.report_new_path(last)?
+                self.report_new_path(last)?;
             }
             Some(_) => {
                 let names = wording::list(without_path.iter().map(|snapshot| &snapshot.name));
@@ -106,7 +106,7 @@ impl CommitPlanner<'_> {
             let new_path = with_slashes(&self.tracked.path);
             self.job.diagnostics.note(format!(
                 "`{new_path}` was moved: comparing with `{}`",
-                origin.argument()
+                self.argument_for(snapshot, path)
             ));
         }
 
@@ -119,12 +119,9 @@ impl CommitPlanner<'_> {
             .absence(self.context)
             .is_some_and(|error| error.kind == ErrorKind::NoSchema)
         {
-            if self
-                .job
-                .versions
-                .last()
-                .is_some_and(|last| last.version.origin.is_in_git())
-            {
+            if self.job.versions.last().is_some_and(|last| {
+                last.commit.is_some() || last.role == VersionRole::EarlierCommit
+            }) {
                 version.source = VersionSource::Emptied(place);
             } else if self.is_followed() {
                 self.job.evidence_of_new = Some(NewSchema::NotInGit);
@@ -148,6 +145,19 @@ impl CommitPlanner<'_> {
             ..version
         });
         Ok(())
+    }
+
+    /// Spells a version so that it can be pasted. A merge base is named after a branch that may have moved on.
+    fn argument_for(&self, snapshot: &Snapshot, path: &Path) -> String {
+        let base = self
+            .job
+            .compared_with
+            .as_ref()
+            .and_then(|base| base.commit.as_ref());
+        match base {
+            Some(commit) => format!("git:{commit}:{}", with_slashes(path)),
+            None => snapshot.origin(path).argument(),
+        }
     }
 
     /// Compares `snapshot` with the preceding version, if that is a commit with submodules.

@@ -124,7 +124,7 @@ impl Operands {
             _ if !matches!(named_history(context, source), Ok(Some(_))) => return Err(error),
             ErrorKind::NoRepository => {}
             ErrorKind::NoRevision if !context.inputs.environment.is_ci() => {
-                diagnostics.note(format!("not compared with git: {}", error.message))
+                diagnostics.note(format!("not compared with git: {}", error.message));
             }
             _ => return Err(error),
         }

@@ -3,13 +3,14 @@
 //! Statuses are derived from the finished jobs, not recorded while planning. If planning drops a
 //! file, the file therefore has no status, and the check is undecided.
 
+use std::cell::OnceCell;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::job::{ChangeScope, Job, SkipReason};
+use super::job::{ChangeScope, Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use crate::lang::{Language, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
@@ -70,7 +71,7 @@ impl Plan {
         for PlannedFile { origin, status, .. } in coverage.describe(unchecked) {
             match status {
                 Some(FileStatus::Skipped(SkipReason::NoSubject)) => {
-                    violations.push(file_skipped::has_no_subject(&origin))
+                    violations.push(file_skipped::has_no_subject(&origin));
                 }
                 Some(_) => {}
                 None => {
@@ -122,6 +123,7 @@ struct Candidate<'p> {
     /// The path in `diff` that a subject selects, unless the file is outside all of them.
     checked: Option<&'p Path>,
     location: PathBuf,
+    namespace: OnceCell<Option<String>>,
 }
 
 impl<'p> Candidate<'p> {
@@ -137,6 +139,7 @@ impl<'p> Candidate<'p> {
             change,
             checked,
             location: root.join(path),
+            namespace: OnceCell::new(),
         })
     }
 
@@ -158,13 +161,16 @@ impl<'p> Candidate<'p> {
             FileChange::Added => &self.diff.roots.new,
             FileChange::Edited | FileChange::Deleted => &self.diff.roots.old,
         };
-        if exclusions.has_namespaces()
-            && let Some(language) = Language::of(self.path)
-            && let Ok(text) = root.join(self.path).read(inputs.max_size)
-        {
-            return exclusions.has_namespace(&language.scan_namespace(self.path, &text));
-        }
-        false
+        let scan = || {
+            let text = root.join(self.path).read(inputs.max_size).ok()?;
+            Some(Language::of(self.path)?.scan_namespace(self.path, &text))
+        };
+        exclusions.has_namespaces()
+            && self
+                .namespace
+                .get_or_init(scan)
+                .as_ref()
+                .is_some_and(|namespace| exclusions.has_namespace(namespace))
     }
 }
 
@@ -213,12 +219,16 @@ impl<'p> Coverage<'p> {
                 _ if version.commit.is_some() => Some(FileChange::Deleted),
                 _ => continue,
             };
-            for location in version
+            let mut locations = version
                 .source
                 .place()
-                .into_iter()
-                .flat_map(TreePath::locations)
-            {
+                .map(TreePath::locations)
+                .unwrap_or_default();
+            if let (VersionSource::Directory(directory), None) = (&version.source, only) {
+                // After an error, the targets remain unclaimed.
+                locations.extend(directory.linked_files().unwrap_or_default());
+            }
+            for location in locations {
                 self.claims
                     .entry(location)
                     .or_default()

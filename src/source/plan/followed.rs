@@ -134,9 +134,6 @@ impl FollowedPath {
     /// Fails if git ignores the file, or all inputs in the directory. They can never have a
     /// baseline in git, so they would always pass as new.
     pub fn ensure_not_ignored(&self) -> Result<()> {
-        if self.new.place().origin().is_in_git() {
-            return Ok(());
-        }
         let path = self
             .new
             .real_path(&self.new.path)?
@@ -146,10 +143,8 @@ impl FollowedPath {
         if self.new.all_files()?.below(&path).any(is_source)
             || !self
                 .new
-                .repository
                 .ignored_files(&path)?
-                .paths()
-                .any(is_input)
+                .is_some_and(|ignored| ignored.paths().any(is_input))
         {
             return Ok(());
         }

@@ -264,7 +264,7 @@ impl Planner<'_> {
                 None => followed.ensure_not_ignored()?,
                 // The schemas may all be in submodules.
                 Some(ErrorKind::NoSchema) if links.any(ChangedPath::was_submodule) => {
-                    only.source = VersionSource::Emptied(followed.new.place())
+                    only.source = VersionSource::Emptied(followed.new.place());
                 }
                 // A hook must not block commits in a repository without schemas.
                 Some(ErrorKind::NoSchema)

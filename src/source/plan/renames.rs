@@ -16,6 +16,13 @@ pub fn old_paths(new: &TrackedPath, snapshots: &[Snapshot]) -> Result<Vec<PathBu
     let mut last_known = new.path.clone();
     for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
         if !snapshot.exists(&last_known)? {
+            // A new symlink gives an old schema another path.
+            if let Some(target) = new.real_path(&new.path)?
+                && snapshot.exists(&target)?
+            {
+                *path = target;
+                continue;
+            }
             let renames = new.renames_since(snapshot)?;
             let Some(old_path) = path_before_renames(&renames, &new.path) else {
                 break;

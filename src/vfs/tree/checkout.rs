@@ -76,6 +76,14 @@ impl TrackedPath {
         }
     }
 
+    /// Lists the ignored files at or below `path`, which only a working tree has.
+    pub fn ignored_files(&self, path: &Path) -> Result<Option<Listing>> {
+        match self.tree.snapshot() {
+            Some(_) => Ok(None),
+            None => self.repository.ignored_files(path).map(Some),
+        }
+    }
+
     /// Resolves symlinks. Both paths are relative to the repository root. Returns `None` if the
     /// target is missing or outside the repository.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
@@ -84,8 +92,8 @@ impl TrackedPath {
         Ok(real.and_then(|real| self.tree.path_below(&top, &real)))
     }
 
-    /// Returns the schemas renamed since `old`, and the renamed files of the same types as the
-    /// inputs at this path.
+    /// Returns the schemas renamed since `old`. Other inputs only count if this path is a single file,
+    /// or has no schemas.
     pub fn renames_since(&self, old: &Snapshot) -> Result<Vec<RenamedFile>> {
         let file_types = self.tree.repositories().file_types;
         let mut suffixes: BTreeSet<_> = file_types
@@ -96,8 +104,12 @@ impl TrackedPath {
 
         let files = self.all_files()?;
         let files = || files.below(&self.path).map(Path::new);
-        if !files().any(|file| file_types.is_schema(file)) && !self.path.as_os_str().is_empty() {
-            let inputs = files().filter(|file| (file_types.is_input)(file) || *file == self.path);
+        if !files().any(|file| file_types.is_schema(file) && file != self.path)
+            && !self.path.as_os_str().is_empty()
+        {
+            let changes = self.tree.workspace().changes(old, &self.tree)?;
+            let changed = changes.all().map(|(file, _)| file);
+            let inputs = changed.filter(|file| (file_types.is_input)(file) || *file == self.path);
             suffixes.extend(inputs.map(|file| {
                 file.extension()
                     .unwrap_or_default()

@@ -92,6 +92,25 @@ impl FileTree {
     }
 }
 
+impl TreePath {
+    /// Returns the locations of the files elsewhere in the repository that symlinks bring into this directory.
+    pub fn linked_files(&self) -> Result<Vec<PathBuf>> {
+        let TreeIndex {
+            top,
+            files,
+            path_in_git: Some(directory),
+        } = self.tree.index(&self.path)?
+        else {
+            return Ok(Vec::new());
+        };
+        let found = files.below(&with_slashes(&directory)).unwrap_or_default();
+        let outside = found
+            .iter()
+            .filter(|file| !Path::new(file.path).starts_with(&directory));
+        Ok(outside.map(|file| top.join(file.path).location()).collect())
+    }
+}
+
 fn cached_index(
     top: &TreePath,
     build: impl FnOnce() -> Result<FileIndex>,

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use crate::lang::loader::{FileOptions, highest_importable_directory};
 use crate::model::Result;
-use crate::vfs::{FileTree, TreePath, is_in_git_directory};
+use crate::vfs::{FileTree, TreePath, is_in_git_directory, without_dots};
 
 /// The import search path for the IDL files in one directory.
 pub(super) struct IdlSearchPath {
@@ -58,7 +58,12 @@ impl IdlSearchPath {
     }
 
     fn real_file(&self, tree: &FileTree, path: &Path) -> Result<Option<PathBuf>> {
-        let Some(real) = tree.real_file(path)? else {
+        // Git does not track empty directories, so `..` may follow one that is missing.
+        let real = match (tree.real_file(path)?, without_dots(path)) {
+            (None, Some(plain)) => tree.real_file(&plain)?,
+            (real, _) => real,
+        };
+        let Some(real) = real else {
             return Ok(None);
         };
         let allowed = self.allowed.iter().filter(|top| top.tree == *tree);

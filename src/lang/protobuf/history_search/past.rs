@@ -88,11 +88,11 @@ impl Past {
 
         let pool = Arc::clone(link_texts(vec![text]).pool());
         // A link error outside of the excerpt can leave the types incomplete.
-        if !pool.files.first()?.is_broken {
+        if pool.files.first()?.is_broken {
+            self.searched.clear();
+        } else {
             self.searched
                 .extend(types().map(|tracked| (tracked.start.clone(), Arc::clone(&excerpt))));
-        } else {
-            self.searched.clear();
         }
         Some(pool)
     }

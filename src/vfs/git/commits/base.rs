@@ -264,7 +264,7 @@ impl CheckedBranch<'_> {
         let tip = self.target_tip(target_branch.as_deref())?;
         let fork_point = self.fork_point(&tip)?;
         if let Some(base) = self.base_in_hook(fork_point.as_deref())? {
-            return Ok(vec![base]);
+            return self.with_latest_release(base, fork_point.as_deref(), has_changes);
         }
         let Some(id) = fork_point else {
             let message = format!("cannot find where this branch forked from `{}`", tip.name);
@@ -310,20 +310,45 @@ impl CheckedBranch<'_> {
             }
         }
 
+        candidates.extend(self.latest_release(fork_point, has_changes)?);
+        Ok(candidates)
+    }
+
+    /// Returns the latest release that the branch has made since `fork_point`.
+    fn latest_release(
+        &self,
+        fork_point: &str,
+        has_changes: ChangeTest<'_>,
+    ) -> Result<Option<Candidate>> {
         for release in self.repository.releases_between(fork_point, &self.head)? {
             // Comparing a release with itself would always pass.
             let is_earlier = release.id != self.head
                 || (self.revision == CheckedRevision::WorkTree
                     && has_changes(&self.repository.snapshot("HEAD")?)?);
             if is_earlier {
-                candidates.push(Candidate {
+                return Ok(Some(Candidate {
                     id: release.id,
                     kind: CandidateKind::Release(release.tag),
-                });
-                break;
+                }));
             }
         }
-        Ok(candidates)
+        Ok(None)
+    }
+
+    /// Adds the branch's own release to the `base` of a merge, which need not contain it.
+    fn with_latest_release(
+        &self,
+        base: BaseCommit,
+        fork_point: Option<&str>,
+        has_changes: ChangeTest<'_>,
+    ) -> Result<Vec<BaseCommit>> {
+        let mut bases = vec![base];
+        if let Some(fork_point) = fork_point
+            && let Some(release) = self.latest_release(fork_point, has_changes)?
+        {
+            bases.push(self.base_for(release, None)?);
+        }
+        Ok(bases)
     }
 
     /// Adds `candidate`, and drops each candidate that another one contains.

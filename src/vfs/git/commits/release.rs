@@ -61,6 +61,11 @@ impl<'t> Release<'t> {
             .any(|part| !part.is_final)
     }
 
+    /// Whether the number is clearly a version, unlike those in `backup-1` and `20260211`.
+    pub(super) fn is_conventional(&self) -> bool {
+        self.prefix.ends_with('v') || self.parts.len() > 1
+    }
+
     /// Whether this is `other` or a later release of the same product.
     pub(super) fn is_at_least(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.parts >= other.parts

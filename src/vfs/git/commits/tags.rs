@@ -451,6 +451,7 @@ impl Repository {
         let mut releases = Vec::new();
         for tag in refs.below("refs/tags/") {
             if let Some(release) = Release::parse(tag.name)
+                && release.is_conventional()
                 && !release.is_prerelease()
             {
                 releases.push((release, tag.id));
