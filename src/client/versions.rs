@@ -394,7 +394,7 @@ impl VersionFiles<'_> {
             place: None,
             texts,
         };
-        let files = load_text(sources, resolver, &version.origin)?;
+        let files = load_text(sources, Vec::new(), resolver, &version.origin)?;
         Ok(Content::from(files))
     }
 

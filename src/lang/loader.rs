@@ -32,6 +32,8 @@ pub struct FileInput<'a> {
     /// The file's path, or `None` for standard input.
     pub path: Option<&'a Path>,
     pub bytes: Vec<u8>,
+    /// See [`LoadSelection::beside`].
+    pub beside: &'a [PathBuf],
 }
 
 /// A directory's files in one language.
@@ -48,8 +50,9 @@ pub struct DirectoryInput<'a> {
 }
 
 /// Where to search for other versions of a directory's types.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SearchScope {
+    #[default]
     Directory,
     /// The versions come from the same repository, so a type may have moved anywhere within it.
     Repository,

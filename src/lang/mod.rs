@@ -7,6 +7,7 @@
 mod node;
 mod pair;
 mod job;
+mod copies;
 mod engine;
 mod loader;
 mod schemas;
@@ -64,12 +65,6 @@ impl Language {
             Self::Protobuf => protobuf::rules::RULES,
             Self::Avro => avro::rules::RULES,
         }
-    }
-
-    /// Whether types keep their identity when they move into or out of the checked path. If so,
-    /// versions in git are loaded with [`SearchScope::Repository`].
-    pub fn follows_moves(self) -> bool {
-        self == Self::Avro
     }
 
     /// Returns the package or namespace of a file, without loading its imports.
@@ -186,8 +181,9 @@ impl Schemas {
 /// Controls which files are loaded for one side of a check.
 #[derive(Default)]
 pub struct LoadSelection {
-    /// The languages to load with [`SearchScope::Repository`].
-    pub repository_wide: Vec<Language>,
+    pub scope: SearchScope,
+    /// The changed files outside the checked path that take part in matching, relative to the repository.
+    pub beside: Vec<PathBuf>,
     /// Files that are checked separately, relative to the directory. They can still be imported.
     pub omitted: BTreeSet<PathBuf>,
     /// The files not covered by `affected`, if the directory has already been listed.
@@ -216,11 +212,10 @@ impl LoadSelection {
         };
 
         let selections = affected.chosen.zip(listings).map(|(chosen, listing)| Self {
-            repository_wide: Vec::new(),
-            omitted: BTreeSet::new(),
             listing: Some(listing),
             affected: Some(chosen),
             incomplete: affected.incomplete.clone(),
+            ..Self::default()
         });
         Ok(Some(selections))
     }
@@ -231,7 +226,8 @@ impl LoadSelection {
             .affected
             .as_ref()
             .is_some_and(|affected| affected.directory == path);
-        self.repository_wide.contains(&language) || (language == Language::Protobuf && has_affected)
+        self.beside.iter().any(|file| language.owns(file))
+            || (language == Language::Protobuf && has_affected)
     }
 }
 

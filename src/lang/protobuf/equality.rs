@@ -3,13 +3,16 @@
 //! `==` is unsuitable because the same declaration can have different ids in different pools, so
 //! this module compares type references by name.
 
+use std::hash::{BuildHasher, RandomState};
+use std::sync::LazyLock;
+
 use foldhash::{HashMap, HashSet};
 
 use super::descriptor::Visibility;
 use super::options;
 use super::schema::{
-    ElementId, Enum, EnumValue, File, FileId, Import, Message, MessageId, Method, Pool, Schema,
-    Target, WrittenOptions,
+    ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method, Pool,
+    Schema, Target, WrittenOptions,
 };
 use crate::model::OldNew;
 
@@ -36,6 +39,74 @@ impl Schema {
 
     fn has_unknown_types(&self) -> bool {
         self.pool().unknown_types().next().is_some()
+    }
+}
+
+/// The number of used types that a digest covers.
+const MAX_DIGESTED_TYPES: usize = 32;
+
+/// Hashes a message, enum or service and the nearest types that it uses, or the base name and options of a
+/// file. Only meaningful within the current process, so that no input can be made to collide.
+pub(super) fn digest(pool: &Pool, id: ElementId) -> u64 {
+    static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+
+    let starts = match id {
+        ElementId::Message(message) => vec![message],
+        ElementId::Service(service) => pool[service]
+            .methods
+            .iter()
+            .flat_map(|method| [method.request, method.response])
+            .collect(),
+        _ => Vec::new(),
+    };
+    let used = pool
+        .nearest_types(starts, MAX_DIGESTED_TYPES)
+        .into_iter()
+        .take(MAX_DIGESTED_TYPES)
+        .filter_map(ElementId::from_target)
+        .filter(|used| *used != id);
+    let texts: Vec<_> = used.chain([id]).map(|id| without_ids(pool, id)).collect();
+    HASHER.hash_one(texts)
+}
+
+/// Spells out a declaration independently of its pool. `Debug` cannot forget a new attribute.
+fn without_ids(pool: &Pool, id: ElementId) -> String {
+    match id {
+        ElementId::Message(id) => {
+            let message = &pool[pool.with_extensions(id)];
+            let fields = message.fields.iter().map(Field::options);
+            let options: Vec<_> = fields
+                .chain(message.oneofs.iter().map(|oneof| &oneof.options))
+                .chain([&message.options])
+                .collect();
+            format!("{:?}{options:?}", MessageWithoutIds::new(pool, id))
+        }
+        ElementId::Enum(id) => format!(
+            "{:?}",
+            Enum {
+                file: FileId::default(),
+                parent: None,
+                ..pool[id].clone()
+            }
+        ),
+        ElementId::Service(id) => {
+            let methods = pool[id].methods.iter().map(|method| {
+                let types = [method.request, method.response].map(|message| &pool[message].name);
+                (
+                    types,
+                    Method {
+                        request: MessageId(0),
+                        response: MessageId(0),
+                        ..method.clone()
+                    },
+                )
+            });
+            format!("{:?}{:?}", methods.collect::<Vec<_>>(), pool[id].options)
+        }
+        _ => {
+            let file = &pool[pool.file(id)];
+            format!("{:?}{:?}", file.name.rsplit('/').next(), file.options)
+        }
     }
 }
 
@@ -141,7 +212,7 @@ impl PoolComparison<'_> {
 }
 
 /// A copy of a message and its extension fields that can be compared across pools with `==`.
-#[derive(PartialEq)]
+#[derive(Debug, PartialEq)]
 struct MessageWithoutIds<'p> {
     /// The full name of the message or enum that each field uses.
     target_names: Vec<Option<&'p str>>,

@@ -4,6 +4,7 @@
 pub mod added;
 pub mod always_incompatible;
 pub mod comparison_limit_exceeded;
+pub mod copy_conflict;
 pub mod edited;
 pub mod enum_value_removed;
 pub mod field_removed;
@@ -23,4 +24,8 @@ use super::options::rule::Rule;
 
 /// The file-level rules. The other rules in this module are listed by the languages and registries
 /// that use them.
-pub static FILE_RULES: &[&Rule] = &[&file_skipped::RULE, &settings_changed::RULE];
+pub static FILE_RULES: &[&Rule] = &[
+    &copy_conflict::RULE,
+    &file_skipped::RULE,
+    &settings_changed::RULE,
+];

@@ -8,7 +8,7 @@ use crate::history::{Content, History, LoadedVersion};
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
 use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
-    SearchScope, is_schema,
+    is_schema,
 };
 use crate::model::{InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
@@ -92,6 +92,7 @@ impl Reader<'_> {
                 tree: &self.tree,
                 path,
                 bytes,
+                beside: self.chosen.map_or(&[], |chosen| &chosen.beside),
             };
             Content::Schemas(language.load_file(loader, file)?.into())
         } else if input_type == InputType::Native {
@@ -110,7 +111,7 @@ impl Reader<'_> {
 
 /// Methods for reading a directory that holds a single version.
 impl Reader<'_> {
-    /// Reads the sources in a directory. If a language searches the whole repository, the path can
+    /// Reads the sources in a directory. If there are files beside it, the path can
     /// also be a file or missing.
     pub fn directory(&self, path: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref()) {
@@ -136,9 +137,6 @@ impl Reader<'_> {
         let DirectoryListing { path, files, .. } = listing;
         let mut sets = Vec::new();
         for language in Language::all() {
-            let is_repository_wide = self
-                .chosen
-                .is_some_and(|chosen| chosen.repository_wide.contains(&language));
             let directory = DirectoryInput {
                 version,
                 tree: &self.tree,
@@ -146,12 +144,12 @@ impl Reader<'_> {
                 files: files
                     .iter()
                     .filter(|file| language.owns(&file.name))
+                    .filter(|file| {
+                        self.chosen
+                            .is_none_or(|chosen| !chosen.omitted.contains(Path::new(&file.name)))
+                    })
                     .collect(),
-                scope: if is_repository_wide {
-                    SearchScope::Repository
-                } else {
-                    SearchScope::Directory
-                },
+                scope: self.chosen.map(|chosen| chosen.scope).unwrap_or_default(),
                 selection: self.chosen,
             };
             if self

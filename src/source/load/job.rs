@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::{json_files, links};
 use crate::history::{Baseline, History, LoadedVersion, NewSchema, ProposedSchema};
-use crate::lang::LoadSelection;
+use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::parallel::lock;
@@ -79,14 +79,10 @@ impl<'a> JobLoader<'a> {
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
         // On error, fall back to reading every file, which attributes the error to the right version.
         let mut selection = self.affected_files(job).ok().flatten().unwrap_or_default();
-        selection
-            .old
-            .repository_wide
-            .clone_from(&job.repository_wide);
-        selection
-            .new
-            .repository_wide
-            .clone_from(&job.repository_wide);
+        for side in [&mut selection.old, &mut selection.new] {
+            side.scope = job.scope;
+            side.beside.clone_from(&job.beside);
+        }
         selection.new.omitted.clone_from(&job.omitted);
         selection
     }
@@ -328,7 +324,7 @@ fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {
     match (&selection.affected, &proposed.source) {
         (Some(affected), _) => affected.size > LARGE_BYTES,
         // In a repository-wide search, the second version reuses the files of the first.
-        (None, VersionSource::Directory(_)) => selection.repository_wide.is_empty(),
+        (None, VersionSource::Directory(_)) => selection.scope == SearchScope::Directory,
         (None, VersionSource::File(file)) => file.tree.size_hint(&file.path) > Some(LARGE_BYTES),
         (None, _) => false,
     }

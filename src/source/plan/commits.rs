@@ -42,9 +42,8 @@ impl CommitPlanner<'_> {
         let earlier_versions = self.job.versions.len();
         let mut without_path = Vec::new();
         for (snapshot, path) in snapshots.iter().zip(&paths) {
-            // A repository-wide search needs the commit even if the path is missing, because its
-            // types may have been declared elsewhere.
-            if snapshot.contains(path) == Ok(false) && self.job.repository_wide.is_empty() {
+            // Even if the path is missing, its types may have been declared elsewhere.
+            if snapshot.contains(path) == Ok(false) && self.job.beside.is_empty() {
                 self.job
                     .skip(snapshot.origin(path).argument(), "does not exist there");
                 without_path.push(snapshot);
@@ -110,11 +109,7 @@ impl CommitPlanner<'_> {
             ));
         }
 
-        let mut version = if self.job.repository_wide.is_empty() {
-            PlannedVersion::named_by(self.source, &place)
-        } else {
-            PlannedVersion::new(origin.clone(), VersionSource::Directory(place.clone()))
-        };
+        let mut version = self.job.version_at(self.source, &place);
         if version
             .absence(self.context)
             .is_some_and(|error| error.kind == ErrorKind::NoSchema)

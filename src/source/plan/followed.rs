@@ -5,17 +5,14 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use foldhash::HashMap;
-
 use super::defaults::Against;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use super::moves::crossing_files;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{
-    EntryKind, FileChange, NamedCommits, RenamedFile, Snapshot, TrackedPath, is_in_git_directory,
-};
+use crate::vfs::{EntryKind, NamedCommits, Snapshot, TrackedPath, is_in_git_directory};
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -69,31 +66,20 @@ impl FollowedPath {
         }))
     }
 
-    /// Returns the languages whose types may have moved to or from this path.
-    pub fn languages_to_search(&self) -> Result<Vec<Language>> {
-        // A single file may be a topic's schema. If the path already existed, the old file is the
+    /// Returns the changed files outside this path that its types may have moved to or from.
+    pub fn files_beside(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
+        // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.
-        if let Some(language) = Language::of(&self.new.path) {
-            let has_moved = language.follows_moves()
-                && self.was_missing()?
-                && self.new.all_files()?.below(&self.new.path).next().is_some();
-            return Ok(Vec::from_iter(has_moved.then_some(language)));
+        let path = &self.new.path;
+        if path.as_os_str().is_empty() || (Language::Avro.owns(path) && !self.was_missing()?) {
+            return Ok(Vec::new());
         }
 
-        let mut languages = BTreeSet::new();
+        let mut files = BTreeSet::new();
         for old in &self.snapshots {
-            for (file, _) in self.new.diff_since(old)?.files.below(&self.new.path) {
-                languages.extend(Language::of(file));
-            }
+            files.extend(crossing_files(context, &self.new.diff_since(old)?, path)?);
         }
-        for file in self.new.all_files()?.below(&self.new.path) {
-            languages.extend(Language::of(file.as_ref()));
-        }
-
-        Ok(languages
-            .into_iter()
-            .filter(|language| language.follows_moves())
-            .collect())
+        Ok(Vec::from_iter(files))
     }
 
     /// Whether the path is missing from any baseline commit.
@@ -155,10 +141,8 @@ impl FollowedPath {
         Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
     }
 
-    /// Plans the proposed version, given the existing versions in `job`.
-    ///
-    /// If all files of a language have disappeared, they were usually deleted. A move is an error,
-    /// because changes to the moved files would be missed.
+    /// Plans the proposed version, given the existing versions in `job`. If its schemas are gone, their
+    /// types were removed.
     pub fn proposed(
         &self,
         context: &LoadContext<'_>,
@@ -167,86 +151,23 @@ impl FollowedPath {
         extent: Extent,
     ) -> Result<PlannedVersion> {
         let place = context.locate(source)?.unwrap_or_else(|| self.new.place());
-        let origin = place.origin();
-        let mut proposed = PlannedVersion::named_by(source, &place);
-        if !job.repository_wide.is_empty() {
-            proposed = PlannedVersion::new(origin.clone(), VersionSource::Directory(place.clone()));
-        }
-        let (Some(old), Some(base)) = (job.versions.last(), self.snapshots.last()) else {
-            return Ok(proposed);
+        let proposed = job.version_at(source, &place);
+        let is_deletable = match job.versions.last().map(|old| &old.source) {
+            Some(VersionSource::Directory(_) | VersionSource::Emptied(_)) => true,
+            // Any other file is the schema of a topic, which cannot be empty.
+            Some(VersionSource::File(file)) => matches!(
+                InputType::of_name(&file.path),
+                Some(InputType::Proto | InputType::DescriptorSet)
+            ),
+            _ => false,
         };
-
-        let absence = proposed.absence(context);
-        if absence.is_none() && !matches!(proposed.source, VersionSource::Directory(_)) {
-            return Ok(proposed);
-        }
-        let gone = &languages_of(old)? - &languages_of(&proposed)?;
-        for &language in gone
-            .iter()
-            .filter(|language| !job.repository_wide.contains(language))
-        {
-            if let Some(help) = self.help_if_moved_away(base, language)? {
-                let error = absence.unwrap_or_else(|| {
-                    InputError::new(
-                        ErrorKind::NoSchema,
-                        &origin,
-                        format!("contains no {language} files"),
-                    )
-                });
-                return Ok(PlannedVersion::unavailable(origin, error.help(help)));
-            }
-        }
-
-        let was_deletable = !gone.is_empty() || matches!(old.source, VersionSource::Emptied(_));
-        if absence.is_some() && was_deletable && extent == Extent::Files {
-            return Ok(PlannedVersion::new(origin, VersionSource::Emptied(place)));
+        if is_deletable && extent == Extent::Files && proposed.absence(context).is_some() {
+            return Ok(PlannedVersion::new(
+                place.origin(),
+                VersionSource::Emptied(place),
+            ));
         }
         Ok(proposed)
-    }
-
-    /// If a schema file moved out of this path since `base`, returns help that points to it.
-    fn help_if_moved_away(&self, base: &Snapshot, language: Language) -> Result<Option<String>> {
-        for RenamedFile { from, to } in &self.new.renames_since(base)? {
-            if language.owns(from) && language.owns(to) && from.starts_with(&self.new.path) {
-                return Ok(Some(format!(
-                    "check `{}`, where `{}` was moved",
-                    with_slashes(to),
-                    with_slashes(from)
-                )));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns a note if a new file in this directory has the same name as a file deleted elsewhere.
-    pub fn note_if_moved_into(&self) -> Result<Option<String>> {
-        let Some(ChangeScope { diff, checked }) = &self.changes else {
-            return Ok(None);
-        };
-        if !diff.roots.old.join(checked).is_dir()? {
-            return Ok(None);
-        }
-
-        let mut deleted_by_name = HashMap::default();
-        for (file, change) in diff.files.all() {
-            let is_lost = Language::of(file).is_some_and(|language| !language.follows_moves());
-            if is_lost && change == FileChange::Deleted && !file.starts_with(checked) {
-                deleted_by_name.insert(file.file_name(), file);
-            }
-        }
-        for (file, change) in diff.files.below(checked) {
-            if change == FileChange::Added
-                && let Some(deleted) = deleted_by_name.get(&file.file_name())
-            {
-                return Ok(Some(format!(
-                    "`{}` is new, and `{}` was deleted: to compare moved files, check a directory that \
-                     contains both, with `--no-config` if they are in different subjects",
-                    with_slashes(file),
-                    with_slashes(deleted)
-                )));
-            }
-        }
-        Ok(None)
     }
 
     /// Returns the schemas below this directory that are or were symlinks, and now have another target.
@@ -298,27 +219,4 @@ impl FollowedPath {
         }
         Ok(retargeted)
     }
-}
-
-/// Returns the languages of a version whose types can be removed. A single Avro file has none,
-/// because it is the schema of a topic.
-fn languages_of(version: &PlannedVersion) -> Result<BTreeSet<Language>> {
-    Ok(match &version.source {
-        VersionSource::Directory(place) if place.is_dir()? => {
-            let files = place.tree.files_below(&place.path)?;
-            files
-                .iter()
-                .filter_map(|file| Language::of(file.name.as_ref()))
-                .collect()
-        }
-        VersionSource::File(file)
-            if matches!(
-                InputType::of_name(&file.path),
-                Some(InputType::Proto | InputType::DescriptorSet)
-            ) =>
-        {
-            [Language::Protobuf].into()
-        }
-        _ => BTreeSet::new(),
-    })
 }

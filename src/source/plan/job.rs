@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::history::{NewSchema, no_sources};
-use crate::lang::{Language, is_schema};
+use crate::lang::{Language, SearchScope, is_schema};
 use crate::model::{
     Diagnostics, ErrorKind, GitBaseline, InputError, OldNew, Origin, Result, Version,
 };
@@ -23,8 +23,9 @@ pub struct Job {
     pub versions: Vec<PlannedVersion>,
     /// Files of the last version that other jobs check, relative to its directory.
     pub omitted: BTreeSet<PathBuf>,
-    /// The languages whose types may have moved to or from the rest of the repository.
-    pub repository_wide: Vec<Language>,
+    pub scope: SearchScope,
+    /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
+    pub beside: Vec<PathBuf>,
     /// The history directory whose names must agree with the version numbers inside its files.
     pub ordered_by: Option<Origin>,
 
@@ -119,6 +120,19 @@ impl Job {
         self.versions
             .last()
             .filter(|last| last.role == VersionRole::Proposed)
+    }
+
+    /// Plans a version of the checked path. With files [beside](Self::beside) it, even a path without
+    /// schemas has types to match.
+    pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
+        let version = PlannedVersion::named_by(source, place);
+        // A single Avro file is one schema, in which types cannot be matched separately.
+        let is_proto_file = matches!(version.source, VersionSource::File(_))
+            && Language::Protobuf.owns(&place.path);
+        if self.beside.is_empty() || is_proto_file {
+            return version;
+        }
+        PlannedVersion::new(place.origin(), VersionSource::Directory(place.clone()))
     }
 
     /// Returns the latest existing and the proposed version, if both are directories.

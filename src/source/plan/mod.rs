@@ -5,7 +5,7 @@
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
 //! | `defaults` | fills in the proposed sources and the baseline |
-//! | `renames`, `followed` | follow a proposed path through git |
+//! | `renames`, `moves`, `followed` | follow a proposed path through git |
 //! | `commits`, `existing` | expand a baseline to versions |
 //! | `added_versions`, `histories` | compare the entries of history directories |
 //! | `planner` | turns a subject's arguments into jobs |
@@ -14,6 +14,7 @@
 mod job;
 mod defaults;
 mod renames;
+mod moves;
 mod followed;
 mod commits;
 mod existing;

@@ -19,7 +19,8 @@ use super::existing::BaselinePlanner;
 use super::followed::FollowedPath;
 use super::histories::{HistoryJobs, HistoryPlanner};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, Result};
+use crate::lang::SearchScope;
+use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
@@ -202,7 +203,8 @@ impl Planner<'_> {
         if let Some(followed) = followed
             && options.extent == Extent::Files
         {
-            job.repository_wide = followed.languages_to_search()?;
+            job.scope = SearchScope::Repository;
+            job.beside = followed.files_beside(context)?;
         }
         BaselinePlanner {
             context,
@@ -212,11 +214,7 @@ impl Planner<'_> {
         .add(against)?;
 
         let proposed = match followed {
-            Some(followed) => {
-                job.diagnostics
-                    .extend(followed.note_if_moved_into()?.map(Diagnostic::Note));
-                followed.proposed(context, source, &job, options.extent)?
-            }
+            Some(followed) => followed.proposed(context, source, &job, options.extent)?,
             None => PlannedVersion::of_source(context, source),
         };
         let changes = followed.and_then(|followed| followed.changes.clone());

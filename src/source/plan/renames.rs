@@ -27,6 +27,7 @@ pub fn old_paths(new: &TrackedPath, snapshots: &[Snapshot]) -> Result<Vec<PathBu
             let Some(old_path) = path_before_renames(&renames, &new.path) else {
                 break;
             };
+
             last_known = old_path;
         }
         path.clone_from(&last_known);

@@ -117,7 +117,13 @@ impl Repository {
     /// Lists `HEAD` and all refs. One listing serves the whole run, so all subjects see the same commits.
     pub(super) fn refs(&self) -> Result<Refs> {
         let args = ["show-ref", "--head", "--dereference"];
-        if self.query(&args)?.is_none() {
+        // Skipping a broken ref could select another default branch or release.
+        let help = "repair or delete the broken ref; `git fsck` lists them all";
+        if self
+            .query(&args)
+            .map_err(|error| error.help(help))?
+            .is_none()
+        {
             return Ok(Refs::default());
         }
         self.output(&args).map(Refs)

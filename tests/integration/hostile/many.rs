@@ -219,7 +219,7 @@ fn chains_of_public_imports_are_limited() {
 }
 
 #[test]
-fn many_moved_copies_are_paired_by_their_paths() {
+fn a_change_among_many_moved_copies_is_a_conflict() {
     let scratch = Scratch::new();
     for at in 0..150 {
         let with = |last| {
@@ -235,7 +235,23 @@ fn many_moved_copies_are_paired_by_their_paths() {
     }
     scratch
         .run_safely(&["check", "new", "--against", "tree:old"])
-        .exits_with(1, &["y/s051/api/a.proto"]);
+        .exits_with(0, &["COPY_CONFLICT"]);
+}
+
+#[test]
+fn too_many_differing_copies_are_undecided() {
+    let scratch = Scratch::new();
+    for at in 1..=1000 {
+        for (directory, kind) in [("old/x", "int32"), ("new/y", "string")] {
+            scratch.write(
+                &format!("{directory}/s{at}/a.proto"),
+                &format!("message X {{ optional {kind} a{at} = {at}; }}"),
+            );
+        }
+    }
+    scratch
+        .run_safely(&["check", "new", "--against", "tree:old"])
+        .exits_with(3, &["too many differing copies"]);
 }
 
 #[test]

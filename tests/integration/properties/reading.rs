@@ -304,8 +304,13 @@ fn compare_ways_of_reading(scratch: &Scratch, random: &mut Random) -> bool {
     let in_git = check(&["git:HEAD"]);
     let on_disk = check(&[&format!("tree:../before/{directory}")]);
 
+    let has_moves = complete["findings"].to_string().contains("../");
     assert_eq!(complete["unread"], 0);
     for (name, partial) in [("git", &in_git), ("directories", &on_disk)] {
+        // Only git knows the files that moved across the boundary of a directory.
+        if name != "git" && directory != "." && has_moves {
+            continue;
+        }
         let (found, expected) = (result(partial), result(&complete));
         assert!(
             found == expected,

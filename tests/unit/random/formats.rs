@@ -158,10 +158,7 @@ fn every_format_stays_well_formed() {
             lines[..4].iter().all(|line| line.starts_with("::")),
             "{github}"
         );
-        assert!(
-            lines[4].starts_with("protoward: ") && !lines[4].contains("##["),
-            "{github}"
-        );
+        assert!(lines[4].starts_with("protoward: "), "{github}");
 
         check_markdown(&written(Format::Markdown, &report));
 

@@ -13,13 +13,17 @@ use super::compare::{AvroRequest, compare};
 use super::load::AvroSet;
 use super::pairing::paired_files;
 use super::violation::AvroNode;
+use crate::lang::copies::CopyComparer;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
 use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
-use crate::lang::pair::Pair;
+use crate::lang::pair::{Pair, Rollout};
 use crate::lang::schemas::Schemas;
+use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
-use crate::model::{BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, Violation};
+use crate::model::{
+    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, SourceFile, Violation,
+};
 use crate::parallel::lock;
 
 mod users;
@@ -109,17 +113,8 @@ impl AvroEngine {
     pub fn compare_with(&self, job: &PairRequest<'_>, checker: RejectionChecker) -> Pair {
         let plan = self.plan(Some(job.indices.old), job.indices.new);
 
+        let comparer = Comparer { job, checker };
         let mut violations = Vec::new();
-        let mut adds_symbols = false;
-        let mut has_removals = plan.violations.iter().any(Violation::is_removal);
-        for schemas in &plan.pairs {
-            let found = compare_schemas(job, schemas);
-            adds_symbols |= found
-                .iter()
-                .any(|violation| violation.node.is_added_symbol());
-            has_removals |= found.iter().any(Violation::is_removal);
-            violations.extend(attach_wanted(job, schemas, found, checker));
-        }
         for violation in &plan.violations {
             if violation.levels.is_about_reading() || job.is_wanted(violation.rule) {
                 violations.push(violation.clone().into());
@@ -131,16 +126,20 @@ impl AvroEngine {
 
         let mut pair = job.pair(violations);
         pair.diagnostics.extend(reused.diagnostics);
-        pair.rollout.has_removals = has_removals;
-        pair.rollout.adds_defaulted_values = adds_symbols;
+        pair.rollout.has_removals = plan.violations.iter().any(Violation::is_removal);
         pair.is_incomplete = !plan.is_complete();
         pair.is_identical =
             plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
-        pair.skips_changes |= plan
+
+        let compared = plan
             .pairs
             .iter()
-            .any(|schemas| schemas.describes_other_format());
-        pair
+            .map(|schemas| comparer.compare_pair(schemas));
+        let certain = compared
+            .chain([pair])
+            .reduce(Pair::join)
+            .unwrap_or_default();
+        comparer.settle(&plan.ambiguities, job, certain)
     }
 
     /// Collects the errors from planning the comparisons with all `existing` versions.
@@ -260,6 +259,66 @@ impl Engine for AvroEngine {
             size.changed = Some(self.plan(Some(0), 1).changed_files);
         }
         (size != SchemaSize::default()).then_some(size)
+    }
+}
+
+struct Comparer<'a> {
+    job: &'a PairRequest<'a>,
+    checker: RejectionChecker,
+}
+
+impl Comparer<'_> {
+    fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> Pair {
+        let found = compare_schemas(self.job, schemas);
+        let rollout = Rollout {
+            has_removals: found.iter().any(Violation::is_removal),
+            adds_defaulted_values: found
+                .iter()
+                .any(|violation| violation.node.is_added_symbol()),
+            ..Rollout::default()
+        };
+        let mut pair = self
+            .job
+            .pair(attach_wanted(self.job, schemas, found, self.checker));
+        pair.rollout = rollout;
+        pair.skips_changes |= schemas.describes_other_format();
+        pair
+    }
+}
+
+impl CopyComparer for Comparer<'_> {
+    type Definition = TopLevelSchema;
+
+    fn compare(&self, copies: OldNew<&TopLevelSchema>) -> Pair {
+        let old = copies.old.clone().unresolved_like(Some(copies.new));
+        let new = copies.new.clone().unresolved_like(Some(&old));
+        self.compare_pair(&Arc::new(SchemaPair {
+            old: Some(old),
+            new,
+            users: None,
+        }))
+    }
+
+    fn cost(&self, copies: OldNew<&TopLevelSchema>) -> usize {
+        copies.old.schema.size() + copies.new.schema.size()
+    }
+
+    fn site(&self, copy: &TopLevelSchema) -> CopySite {
+        let root = &copy.schema.types[copy.schema.root];
+        let location = copy.locate(root.offset);
+        let own_file = || {
+            SourceFile::new(
+                location
+                    .as_ref()
+                    .map_or("", |location| location.file.path()),
+                "",
+            )
+        };
+        CopySite {
+            name: root.label().to_owned(),
+            file: copy.file.clone().unwrap_or_else(own_file),
+            location,
+        }
     }
 }
 

@@ -14,13 +14,15 @@ use crate::lang::avro::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
 use crate::lang::avro::matching::AvroMatching;
 use crate::lang::avro::pairing::{
-    CollectionPair, PairedFile, TypeChanges, UnionFiles, VersionedType, VersionedTypePair,
-    exclusive_names, has_other_statements, header_violations, list_types, moved_to_excluded_paths,
+    CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles, VersionedType,
+    VersionedTypePair, exclusive_names, has_other_statements, header_violations, list_types,
     pair_collections, paired_files,
 };
 use crate::lang::avro::schema::{AvroSchema, AvroType};
+use crate::lang::copies::{Ambiguity, Definition};
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;
+use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::rules::{added, message_removed, not_compared, schema_reconstruction_failed};
 use crate::model::{
     Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile,
@@ -32,6 +34,8 @@ use crate::model::{
 pub struct AvroPlan {
     /// The valid schemas that are new or may have changed.
     pub pairs: Vec<Arc<SchemaPair>>,
+    /// The copies that can be paired in several ways.
+    pub(super) ambiguities: Vec<Ambiguity<TopLevelSchema>>,
     /// Added and removed types, and changes to protocols.
     pub(super) violations: Vec<FileViolation>,
     pub(super) invalid_files: Vec<InvalidFile>,
@@ -116,24 +120,24 @@ impl Planner<'_> {
 
         let files = self.scan_files(file_sets);
         let unions = self.union_files(&files);
-        let types = list_types(sets, &files, unions);
+        let types = list_types(sets, &files, unions, &options.exclusions);
         if let Some(pair) = only_schemas(sets, &files, &types) {
-            let is_excluded = pair.map(|only| options.exclusions.has_namespace(only.namespace()));
-            if !(is_excluded.old && is_excluded.new) {
+            if pair.old.is_selected() || pair.new.is_selected() {
                 self.add_changed(pair);
             }
             return Ok(());
         }
 
         let origin = &options.versions[self.versions.new.index].origin;
-        self.add_types(
-            TypeChanges::new(&types, &options.exclusions, origin)?,
-            &types,
-        );
+        self.add_types(TypeChanges::new(&types, origin)?, &types);
         if !self.proposes_one_schema() {
-            for pair in pair_collections(&files, &options.exclusions) {
-                self.add_collection(&pair)?;
+            let collections = pair_collections(&files, &options.exclusions);
+            for pair in &collections.pairs {
+                self.add_collection(pair)?;
             }
+            self.plan
+                .violations
+                .extend(collections.deleted_copies.into_iter().map(deleted_protocol));
         }
         Ok(())
     }
@@ -143,17 +147,12 @@ impl Planner<'_> {
         &mut self,
         file_sets: OldNew<Option<&'f AvroFiles>>,
     ) -> OldNew<Vec<PairedFile<'f>>> {
-        let mut files = file_sets.map(|set| {
+        let files = file_sets.map(|set| {
             set.map(|set| paired_files(set, &self.options.exclusions))
                 .unwrap_or_default()
         });
         self.scan(&files);
-        if self.options.exclusions.has_paths()
-            && let Some(both) = file_sets.both()
-        {
-            let moved = moved_to_excluded_paths(both, &files);
-            files.new.extend(moved);
-        }
+
         files
     }
 
@@ -207,6 +206,14 @@ impl Planner<'_> {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
         for pair in changes.changed {
             self.add_changed(pair);
+        }
+        for ambiguity in changes.ambiguities {
+            let parsed =
+                ambiguity.filter_map(self.versions, |version, copy| self.parse(*version, copy));
+            self.plan.ambiguities.push(parsed);
+        }
+        for used in &changes.redirected {
+            self.add_redirected(used);
         }
         if changes.added.is_empty() && changes.removed.is_empty() {
             return;
@@ -278,6 +285,21 @@ impl Planner<'_> {
             let old = old.map(|old| old.unresolved_like(Some(&new)));
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
+        }
+    }
+
+    /// Compares a type in place, on behalf of its user.
+    fn add_redirected(&mut self, used: &RedirectedUse<'_>) {
+        let schemas = self.versions.map(|version| {
+            let document = version
+                .set?
+                .files()?
+                .parse(used.file, Some(used.name))
+                .ok()?;
+            TopLevelSchema::new(&document, Some(used.user.to_source_file()))
+        });
+        if let Some(OldNew { old, new }) = schemas.both() {
+            self.add_pair(Some(old), new);
         }
     }
 
@@ -456,6 +478,19 @@ fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
     let message = format!("`{name}` uses a type that no longer resolves to a single definition");
     not_compared::change(&name, message, "select the imported file with `-I DIR`")
         .affecting([user.to_source_file()])
+}
+
+fn deleted_protocol(files: OldNew<PairedFile<'_>>) -> FileViolation {
+    let sites = files.map(|file| CopySite {
+        name: file
+            .outline()
+            .protocol()
+            .map(|protocol| protocol.name.clone())
+            .unwrap_or_default(),
+        file: file.to_source_file(),
+        location: None,
+    });
+    copy_conflict::deleted_service(sites).in_file(&files.new.index.files[files.new.file].origin)
 }
 
 /// If each version has exactly one schema, pairs them regardless of name. This does not apply to a

@@ -57,6 +57,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
         tree,
         path,
         bytes,
+        ..
     } = file;
     let form = AvroForm::detect(path.unwrap_or(Path::new("")), &bytes);
 

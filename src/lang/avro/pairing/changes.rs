@@ -9,8 +9,9 @@ use std::ptr;
 use foldhash::HashSet;
 
 use super::pairs::VersionedTypePair;
-use super::types::AvroDefinition;
+use super::types::{AvroDefinition, VersionedType};
 use crate::lang::avro::AvroShape;
+use crate::lang::avro::load::AvroIndex;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 
 /// The maximum number of definitions to visit. Many types can share one long dependency chain.
@@ -31,7 +32,17 @@ pub struct AvroChanges<'a> {
     irrelevant_to_users: HashSet<DefinitionIds>,
     /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
+    pub redirected: Vec<RedirectedUse<'a>>,
     steps: usize,
+}
+
+/// A used name that now resolves to a new copy, although its old file still defines it. The build
+/// may well resolve it as before.
+pub struct RedirectedUse<'a> {
+    pub name: &'a str,
+    /// The old file, as a path in the index.
+    pub file: &'a Path,
+    pub user: &'a VersionedType<'a>,
 }
 
 /// The result of comparing two versions of a definition, including its dependencies.
@@ -52,12 +63,14 @@ impl<'a> AvroChanges<'a> {
             origin,
             irrelevant_to_users: independent.filter_map(definitions).map(ids).collect(),
             compared_within_others: HashSet::default(),
+            redirected: Vec::new(),
             steps: 0,
         }
     }
 
     /// Whether a type has a change that no other comparison will report.
-    pub fn find_change(&mut self, pair: VersionedTypePair<'_>) -> Result<bool> {
+    pub fn find_change(&mut self, pair: VersionedTypePair<'a>) -> Result<bool> {
+        let user = pair.new;
         let Some(pair) = definitions(pair) else {
             return Ok(true);
         };
@@ -65,7 +78,7 @@ impl<'a> AvroChanges<'a> {
             return Ok(false);
         }
 
-        let OutlineComparison { differs, reached } = self.compare_outlines(pair)?;
+        let OutlineComparison { differs, reached } = self.compare_outlines(pair, user)?;
         if differs {
             self.compared_within_others.extend(reached);
         } else {
@@ -77,7 +90,11 @@ impl<'a> AvroChanges<'a> {
     /// Compares two versions of a definition and their common transitive dependencies.
     ///
     /// Does not stop at the first difference, because the caller needs every reachable pair.
-    fn compare_outlines(&mut self, start: OldNew<AvroDefinition<'_>>) -> Result<OutlineComparison> {
+    fn compare_outlines(
+        &mut self,
+        start: OldNew<AvroDefinition<'a>>,
+        user: &'a VersionedType<'a>,
+    ) -> Result<OutlineComparison> {
         let mut differs = false;
         let mut reached = HashSet::from_iter([ids(start)]);
         let mut pending = vec![start];
@@ -97,6 +114,13 @@ impl<'a> AvroChanges<'a> {
                             && reached.insert(ids(used))
                         {
                             pending.push(used);
+                            self.redirected.extend(is_redirected(name, used).then_some(
+                                RedirectedUse {
+                                    name,
+                                    file: old.file,
+                                    user,
+                                },
+                            ));
                         }
                     }
                     (Some(_), None) | (None, Some(_)) => differs = true,
@@ -158,4 +182,11 @@ fn definitions(pair: VersionedTypePair<'_>) -> Option<OldNew<AvroDefinition<'_>>
 
 fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {
     pair.map(|definition| ptr::from_ref(definition.shape))
+}
+
+fn is_redirected(name: &str, OldNew { old, new }: OldNew<AvroDefinition<'_>>) -> bool {
+    let defines = |index: &AvroIndex, file| {
+        index.files.contains_key(file) && index.outline(file).types.contains_key(name)
+    };
+    !defines(old.index, new.file) && defines(new.index, old.file)
 }

@@ -3,100 +3,116 @@
 //! Types are paired individually, wherever they are defined. This module covers the rest: protocol
 //! messages, and statements that can invalidate a file without changing any type.
 
-use std::collections::VecDeque;
-use std::hash::Hash;
+use std::collections::BTreeMap;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::types::PairedFile;
+use crate::lang::copies::Definition;
 use crate::model::{Exclusions, OldNew};
 
 /// The old and new versions of a collection. Either can be missing.
 pub type CollectionPair<'a> = OldNew<Option<PairedFile<'a>>>;
 
-/// Pairs the collections of two versions and returns the pairs that are being checked.
+/// The checked collections of two versions.
+pub struct CollectionPairs<'a> {
+    pub pairs: Vec<CollectionPair<'a>>,
+    /// Deleted protocols, each with a copy that remains.
+    pub deleted_copies: Vec<OldNew<PairedFile<'a>>>,
+}
+
+/// Pairs collections by path, and then protocols by name.
 pub fn pair_collections<'a>(
     files: &OldNew<Vec<PairedFile<'a>>>,
     exclusions: &Exclusions,
-) -> Vec<CollectionPair<'a>> {
-    let mut left = files.as_ref().map(|files| {
+) -> CollectionPairs<'a> {
+    let by_path = files.as_ref().map(|files| {
         files
             .iter()
-            .copied()
             .filter(|file| file.text.form.is_collection())
-            .collect()
+            .map(|file| (file.path, *file))
+            .collect::<BTreeMap<_, _>>()
     });
+    let name = |file: &PairedFile<'a>| Some(&file.outline().protocol()?.name);
+    let by_name = by_path.new.values().copied().into_group_map_by(name);
+    let is_live = |file: &&PairedFile<'a>| {
+        file.is_checked(exclusions) && !file.to_source_file().is_test_or_third_party()
+    };
 
-    let mut pairs = pair_by(&mut left, |file| Some(file.path));
-    pairs.extend(pair_by(&mut left, |file| {
-        Some(&file.outline().protocol()?.name)
-    }));
-    drop_copies(&mut left.old, &files.new);
-    pairs.extend(left.old.into_iter().map(OldNew::only_old));
-    pairs.extend(left.new.into_iter().map(OldNew::only_new));
+    let gone = by_path
+        .old
+        .values()
+        .filter(|old| !by_path.new.contains_key(old.path));
+    let gone: HashSet<_> = gone.map(|old| (name(old), signatures(old))).collect();
 
+    let mut pairs = Vec::new();
+    let mut deleted_copies = Vec::new();
+    for &old in by_path.old.values() {
+        if let Some(&new) = by_path.new.get(old.path) {
+            pairs.push(OldNew { old, new }.map(Some));
+            continue;
+        }
+
+        let copies = name(&old)
+            .and_then(|name| by_name.get(&Some(name)))
+            .into_iter()
+            .flatten();
+        let appeared = copies
+            .clone()
+            .filter(|new| !by_path.old.contains_key(new.path));
+        // A copy that is identical to another deleted protocol has only moved.
+        let is_other = |new: &&PairedFile<'a>| {
+            signatures(new) != signatures(&old) && gone.contains(&(name(new), signatures(new)))
+        };
+        let distinct = appeared
+            .filter(|new| !is_other(new))
+            .unique_by(|new| (signatures(new), is_live(new)))
+            .collect_vec();
+        match copies.clone().find(is_live) {
+            _ if !distinct.is_empty() => pairs.extend(
+                distinct
+                    .into_iter()
+                    .map(|&new| OldNew { old, new }.map(Some)),
+            ),
+            Some(&new) if is_live(&&old) && !signatures(&old).is_empty() => {
+                deleted_copies.push(OldNew { old, new })
+            }
+            Some(_) => {}
+            None => pairs.push(OldNew::only_old(old)),
+        }
+    }
+
+    let paired: HashSet<_> = pairs
+        .iter()
+        .filter_map(|pair| Some(pair.new?.path))
+        .collect();
+    let added = by_path
+        .new
+        .into_values()
+        .filter(|new| !paired.contains(new.path));
+    pairs.extend(added.map(OldNew::only_new));
     pairs.retain(|pair| {
         pair.old
             .iter()
             .chain(&pair.new)
             .any(|file| file.is_checked(exclusions))
     });
-    pairs
-}
-
-/// Drops the `deleted` protocols whose messages all remain in checked production files.
-fn drop_copies<'a>(deleted: &mut Vec<PairedFile<'a>>, new_files: &[PairedFile<'a>]) {
-    if deleted.is_empty() {
-        return;
+    CollectionPairs {
+        pairs,
+        deleted_copies,
     }
-
-    let production = new_files.iter().filter(|file| {
-        file.checked_path.is_some() && !file.to_source_file().is_test_or_third_party()
-    });
-    let remaining: HashSet<String> = production.flat_map(message_names).collect();
-    deleted.retain(|file| {
-        message_names(file)
-            .iter()
-            .any(|name| !remaining.contains(name))
-    });
 }
 
-fn message_names(file: &PairedFile<'_>) -> Vec<String> {
-    let Some(protocol) = file.outline().protocol() else {
-        return Vec::new();
-    };
-    protocol
-        .messages
-        .keys()
-        .map(|name| format!("{}.{name}", protocol.name))
+fn signatures<'a>(file: &PairedFile<'a>) -> Vec<(&'a String, &'a str)> {
+    let messages = file
+        .outline()
+        .protocol()
+        .into_iter()
+        .flat_map(|protocol| &protocol.messages);
+    messages
+        .map(|(name, message)| (name, &*message.signature))
         .collect()
-}
-
-/// Pairs old and new files with the same key, in order, and removes them from `left`.
-fn pair_by<'a, K: Eq + Hash>(
-    left: &mut OldNew<Vec<PairedFile<'a>>>,
-    key: impl Fn(&PairedFile<'a>) -> Option<K>,
-) -> Vec<CollectionPair<'a>> {
-    let mut old_by_key: HashMap<K, VecDeque<usize>> = HashMap::default();
-    for (position, file) in left.old.iter().enumerate() {
-        if let Some(key) = key(file) {
-            old_by_key.entry(key).or_default().push_back(position);
-        }
-    }
-
-    let mut old_files: Vec<_> = left.old.drain(..).map(Some).collect();
-    let mut pairs = Vec::new();
-    for new in std::mem::take(&mut left.new) {
-        match key(&new).and_then(|key| old_by_key.get_mut(&key)?.pop_front()) {
-            Some(position) => pairs.push(OldNew {
-                old: old_files[position].take(),
-                new: Some(new),
-            }),
-            None => left.new.push(new),
-        }
-    }
-    left.old.extend(old_files.into_iter().flatten());
-    pairs
 }
 
 /// Whether a collection is new, changed its imports or list of types, or lost an imported file.

@@ -13,86 +13,48 @@ mod collections;
 mod protocol;
 
 use changes::AvroChanges;
+pub use changes::RedirectedUse;
 pub use collections::{CollectionPair, has_other_statements, pair_collections};
-use foldhash::HashSet;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
 pub use renames::{exclusive_names, keeps_most_fields};
-pub use types::{
-    PairedFile, UnionFiles, VersionedType, list_types, moved_to_excluded_paths, paired_files,
-};
+pub use types::{PairedFile, UnionFiles, VersionedType, list_types, paired_files};
 
-use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result};
+use crate::lang::copies::{Ambiguity, Definition};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 
 /// The checked types that differ between two versions.
 #[derive(Default)]
 pub struct TypeChanges<'a> {
     pub changed: Vec<VersionedTypePair<'a>>,
+    pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
+    pub redirected: Vec<RedirectedUse<'a>>,
     pub added: Vec<&'a VersionedType<'a>>,
     pub removed: Vec<&'a VersionedType<'a>>,
 }
 
 impl<'a> TypeChanges<'a> {
     /// Fails if the dependency graph is too complex. The error is attributed to `origin`.
-    pub fn new(
-        types: &'a OldNew<Vec<VersionedType<'a>>>,
-        exclusions: &Exclusions,
-        origin: &Origin,
-    ) -> Result<Self> {
-        let is_checked = |avro_type: &VersionedType<'_>| {
-            avro_type.checked_path.is_some() && !exclusions.has_namespace(avro_type.namespace())
-        };
-
+    pub fn new(types: &'a OldNew<Vec<VersionedType<'a>>>, origin: &'a Origin) -> Result<Self> {
         let AvroPairing {
             mut pairs,
             mut left,
+            ambiguities,
             ..
         } = AvroPairing::new(types).ok_or_else(|| too_many_renames(origin))?;
-        pairs.retain(|pair| is_checked(pair.old) || is_checked(pair.new));
+        pairs.retain(|pair| pair.old.is_selected() || pair.new.is_selected());
         for unpaired in [&mut left.old, &mut left.new] {
-            unpaired.retain(|avro_type| is_checked(avro_type) && !avro_type.is_nested);
+            unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested);
         }
 
-        drop_surviving(&mut left.old, &types.new);
-
         Ok(Self {
-            changed: changed_pairs(pairs, origin)?,
+            ambiguities,
             added: left.new,
             removed: left.old,
+            ..changed_pairs(pairs, origin)?
         })
     }
-}
-
-/// Drops the `removed` types that still exist: nested in another type or, if their file was
-/// deleted, in another checked file. A test or third-party copy does not replace a production type.
-fn drop_surviving(removed: &mut Vec<&VersionedType<'_>>, new_types: &[VersionedType<'_>]) {
-    if removed.is_empty() {
-        return;
-    }
-
-    let is_production =
-        |avro_type: &VersionedType<'_>| !avro_type.to_source_file().is_test_or_third_party();
-    let key = |new| (VersionedType::element(new), is_production(new));
-    let paths: HashSet<_> = new_types.iter().map(|new| new.path).collect();
-    let nested: HashSet<_> = new_types
-        .iter()
-        .filter(|new| new.is_nested)
-        .map(key)
-        .collect();
-    let checked: HashSet<_> = new_types
-        .iter()
-        .filter(|new| new.checked_path.is_some())
-        .map(key)
-        .collect();
-
-    removed.retain(|old| {
-        let is_file_deleted = !paths.contains(old.path);
-        let copies = [(old.element(), true), (old.element(), is_production(old))];
-        !copies
-            .iter()
-            .any(|copy| nested.contains(copy) || (is_file_deleted && checked.contains(copy)))
-    });
 }
 
 fn too_many_renames(origin: &Origin) -> InputError {
@@ -107,8 +69,8 @@ fn too_many_renames(origin: &Origin) -> InputError {
 /// Selects the pairs whose outlines differ.
 fn changed_pairs<'a>(
     mut pairs: Vec<VersionedTypePair<'a>>,
-    origin: &Origin,
-) -> Result<Vec<VersionedTypePair<'a>>> {
+    origin: &'a Origin,
+) -> Result<TypeChanges<'a>> {
     let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested && pair.new.is_nested;
 
     // Types in test directories are not independent: the types that use them are also compared, to
@@ -127,5 +89,9 @@ fn changed_pairs<'a>(
             changed.push(pair);
         }
     }
-    Ok(changed)
+    Ok(TypeChanges {
+        changed,
+        redirected: outlines.redirected,
+        ..TypeChanges::default()
+    })
 }

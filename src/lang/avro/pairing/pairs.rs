@@ -11,7 +11,8 @@ use itertools::Itertools;
 
 use super::renames;
 use super::types::VersionedType;
-use crate::model::{OldNew, is_for_tests, shared_parts};
+use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing};
+use crate::model::{OldNew, shared_parts};
 
 /// The maximum number of candidate pairs to rank by path. Larger groups are paired in order.
 const MAX_RANKED_PAIRS: usize = 10_000;
@@ -20,6 +21,7 @@ pub type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
 
 pub(super) struct AvroPairing<'a> {
     pub(super) pairs: Vec<VersionedTypePair<'a>>,
+    pub(super) ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
     /// The remaining unpaired types.
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
@@ -31,6 +33,7 @@ impl<'a> AvroPairing<'a> {
     pub(super) fn new(types: &'a OldNew<Vec<VersionedType<'a>>>) -> Option<Self> {
         let mut pairing = Self {
             pairs: Vec::new(),
+            ambiguities: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
         };
@@ -40,6 +43,7 @@ impl<'a> AvroPairing<'a> {
             pairing.add(pair);
         }
         pairing.pair_in_renamed_namespaces();
+        pairing.pair_leftovers(types);
         Some(pairing)
     }
 
@@ -47,7 +51,9 @@ impl<'a> AvroPairing<'a> {
     fn pair_by_full_name(&mut self) {
         self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
 
-        self.pair_anywhere(|avro_type| top_level(avro_type)?.name);
+        for copies in self.groups(|avro_type| top_level(avro_type)?.name) {
+            self.pair_copies(&copies);
+        }
 
         // Pair an unnamed schema with the only other schema at its path. Going from `Order` to
         // `["null", Order]` changes the schema, even though the type still exists.
@@ -60,15 +66,62 @@ impl<'a> AvroPairing<'a> {
         // Any remaining types with the same name are nested in at least one version. Schemas often
         // contain their own unrelated copies of nested types, so avoid pairing those across files.
         self.pair_in_file(|avro_type| avro_type.name);
-        for group in self.groups(|avro_type| avro_type.name) {
-            for pair in ranked_pairs(&group) {
-                let is_nested = pair.old.is_nested && pair.new.is_nested;
-                let has_copies = pair.old.has_copies || pair.new.has_copies;
-                if !(is_nested && has_copies) {
-                    self.add(pair);
-                }
+        for copies in self.groups(|avro_type| avro_type.name) {
+            let mut all = copies.old.iter().chain(&copies.new);
+            if all.clone().any(|copy| !copy.is_nested) || !all.any(|copy| copy.has_copies) {
+                self.pair_copies(&copies);
             }
         }
+    }
+
+    fn pair_copies(&mut self, copies: &OldNew<Vec<&'a VersionedType<'a>>>) {
+        let mut pairing = Pairing::default();
+        pairing.add_name(copies);
+        self.add_pairing(copies, pairing);
+    }
+
+    /// Relates the top-level types that were not renamed to the other copies of their names.
+    fn pair_leftovers(&mut self, types: &'a OldNew<Vec<VersionedType<'a>>>) {
+        let left = self.groups(|avro_type| top_level(avro_type)?.name);
+        if left.is_empty() {
+            return;
+        }
+        // A nested definition keeps a type from being removed, but is no rival of a new one.
+        let mut old_copies = types
+            .old
+            .iter()
+            .filter_map(top_level)
+            .into_group_map_by(|old| old.name);
+        let mut new_copies = types.new.iter().into_group_map_by(|new| new.name);
+        let new_paths: HashSet<_> = types.new.iter().map(|new| new.path).collect();
+
+        for left in left {
+            let name = left.old.iter().chain(&left.new).find_map(|copy| copy.name);
+            let copies = OldNew {
+                old: old_copies.remove(&name),
+                new: new_copies.remove(&name),
+            }
+            .map(Option::unwrap_or_default);
+            let mut pairing = Pairing::default();
+            pairing.add_leftovers(left.clone(), &copies, |old| !new_paths.contains(old.path));
+            self.add_pairing(&left, pairing);
+        }
+        self.drop_paired();
+    }
+
+    /// Records the outcome for the types in `group`.
+    fn add_pairing(
+        &mut self,
+        group: &OldNew<Vec<&'a VersionedType<'a>>>,
+        pairing: Pairing<&'a VersionedType<'a>>,
+    ) {
+        self.paired
+            .extend(group.old.iter().chain(&group.new).map(|copy| copy.id));
+        for copy in pairing.unpaired.old.iter().chain(&pairing.unpaired.new) {
+            self.paired.remove(&copy.id);
+        }
+        self.pairs.extend(pairing.pairs);
+        self.ambiguities.extend(pairing.ambiguities);
     }
 
     /// Pairs the remaining types by weaker evidence, such as their simple name or an alias.
@@ -116,7 +169,14 @@ impl<'a> AvroPairing<'a> {
     /// Pairs each new type with an old type named by one of its aliases.
     fn pair_by_alias(&mut self) {
         self.drop_paired();
-        let old_types = self.left.old.iter().copied().filter_map(top_level);
+        // A production type comes last, and so takes precedence over its copies.
+        let old_types = self
+            .left
+            .old
+            .iter()
+            .sorted_by_key(|old| old.role() == FileRole::Production)
+            .copied()
+            .filter_map(top_level);
         let old_by_name: HashMap<_, _> = old_types
             .map(|avro_type| (avro_type.name, avro_type))
             .collect();
@@ -164,7 +224,7 @@ impl<'a> AvroPairing<'a> {
         pairs
     }
 
-    /// Groups the unpaired types by key. Every group contains at least one new type.
+    /// Groups the unpaired types by key, in order of first appearance.
     fn groups<K: Eq + Hash>(
         &mut self,
         key: impl Fn(&'a VersionedType<'a>) -> Option<K>,
@@ -178,11 +238,20 @@ impl<'a> AvroPairing<'a> {
             }
         }
         for &avro_type in &self.left.old {
-            if let Some(group) = key(avro_type).and_then(|key| groups.get_mut(&key)) {
-                group.old.push(avro_type);
+            if let Some(key) = key(avro_type) {
+                groups.entry(key).or_default().old.push(avro_type);
             }
         }
-        groups.into_values().collect()
+        groups
+            .into_values()
+            .sorted_unstable_by_key(|group| {
+                group
+                    .old
+                    .first()
+                    .or(group.new.first())
+                    .map(|first| first.id)
+            })
+            .collect()
     }
 
     /// Pairs two types, unless either is already paired.
@@ -213,8 +282,7 @@ fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'
     }
 }
 
-/// Returns the candidate pairs in a group, most similar paths first. Pairs of a test copy and a
-/// production schema rank last.
+/// Returns the possible renames in a group, most similar paths first.
 fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
     let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };
@@ -223,10 +291,7 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<Versioned
     }
 
     let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
-    pairs.sort_by_cached_key(|pair| {
-        let OldNew { old, new } = pair.map(|avro_type| avro_type.path);
-        let has_one_fixture = is_for_tests(old) != is_for_tests(new);
-        (has_one_fixture, Reverse(shared_parts(old, new)))
-    });
+    pairs.retain(|pair| pair.old.path == pair.new.path || pair.old.role() == pair.new.role());
+    pairs.sort_by_cached_key(|pair| Reverse(shared_parts(pair.old.path, pair.new.path)));
     pairs
 }

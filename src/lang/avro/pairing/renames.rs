@@ -8,6 +8,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
 use crate::lang::avro::parse::FieldKey;
+use crate::lang::copies::{Definition, FileRole};
 use crate::model::{OldNew, shared_parts};
 
 /// The maximum number of field comparisons.
@@ -32,18 +33,23 @@ const GENERIC_FIELDS: [&str; 10] = [
 
 type TypeRef<'a> = &'a VersionedType<'a>;
 
-/// Returns the full names that are unique to each version.
-pub fn exclusive_names<'a>(types: &OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
+/// Returns the full names that are unique to each version. An auxiliary copy does not preserve the
+/// name of a production type.
+pub fn exclusive_names<'a>(types: &'a OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
     let names: OldNew<HashSet<_>> = types.as_ref().map(|types| {
         types
             .iter()
-            .filter_map(|avro_type| avro_type.name)
+            .filter_map(|avro_type| Some((avro_type.name?, avro_type.role())))
             .collect()
     });
-    OldNew {
-        old: &names.old - &names.new,
-        new: &names.new - &names.old,
-    }
+    names
+        .as_ref()
+        .zip(names.as_ref().swapped())
+        .map(|(side, other)| {
+            let lost = side.difference(other).map(|(name, _)| *name);
+            lost.filter(|name| !other.contains(&(*name, FileRole::Production)))
+                .collect()
+        })
 }
 
 /// Whether two records share enough fields to be considered the same record. Both lists must be
@@ -158,9 +164,10 @@ impl<'a> RenameSearch<'a> {
         if !keeps_most_fields(fields) {
             return false;
         }
-        let is_test = pair.map(|avro_type| avro_type.to_source_file().is_test_or_third_party());
+
         let shared: Vec<_> = shared_fields(fields).collect();
-        is_test.old == is_test.new && (shared == fields.old || !self.is_boilerplate(&shared))
+        pair.old.role() == pair.new.role()
+            && (shared == fields.old || !self.is_boilerplate(&shared))
     }
 
     /// Whether some other record also contains all of these fields, as with a common event header.

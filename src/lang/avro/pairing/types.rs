@@ -1,5 +1,6 @@
 //! Lists the named types and unnamed schemas in a version.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 
 use foldhash::{HashMap, HashSet};
@@ -8,6 +9,7 @@ use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_out
 use crate::lang::avro::parse::FieldKey;
 use crate::lang::avro::schema::namespace_of;
 use crate::lang::avro::{AvroOutline, AvroShape};
+use crate::lang::copies::{Definition, FileRole};
 use crate::lang::loader::SearchScope;
 use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
 use crate::wording::simple_name;
@@ -28,7 +30,8 @@ pub struct VersionedType<'a> {
     /// Whether the name is defined more than once in this version.
     pub(super) has_copies: bool,
     /// See [`PairedFile::checked_path`].
-    pub(super) checked_path: Option<&'a Path>,
+    checked_path: Option<&'a Path>,
+    is_excluded: bool,
 }
 
 /// The definition of a type, or the top level of a file.
@@ -91,6 +94,66 @@ impl<'a> VersionedType<'a> {
     }
 }
 
+impl<'a> Definition for &'a VersionedType<'a> {
+    type Path = &'a Path;
+
+    fn path(self) -> &'a Path {
+        self.path
+    }
+
+    fn role(self) -> FileRole {
+        if self.is_excluded || self.to_source_file().is_test_or_third_party() {
+            FileRole::Auxiliary
+        } else {
+            FileRole::Production
+        }
+    }
+
+    fn is_selected(self) -> bool {
+        self.checked_path.is_some() && !self.is_excluded
+    }
+
+    fn is_service(self) -> bool {
+        false
+    }
+
+    /// Covers the types in the same file. Those in other files are paired on their own.
+    fn digest(self) -> u64 {
+        let Some(AvroDefinition { index, file, shape }) = self.definition else {
+            return self.id as u64;
+        };
+        let types = &index.outline(file).types;
+        let mut hasher = DefaultHasher::new();
+        let mut seen = HashSet::default();
+        let mut pending = vec![shape];
+        while let Some(shape) = pending.pop() {
+            shape.digest.hash(&mut hasher);
+            pending.extend(
+                shape
+                    .uses
+                    .iter()
+                    .filter(|name| seen.insert(*name))
+                    .filter_map(|name| types.get(name)),
+            );
+        }
+        hasher.finish()
+    }
+
+    /// Covers the types in other files, which depend on where the file is.
+    fn file_digest(self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        if let Some(AvroDefinition { index, file, .. }) = self.definition {
+            for name in &index.outline(file).names.missing {
+                let shape = index
+                    .nearest(name, file)
+                    .and_then(|file| index.outline(file).types.get(name));
+                shape.map(|shape| shape.digest).hash(&mut hasher);
+            }
+        }
+        hasher.finish()
+    }
+}
+
 /// A file whose types are paired.
 #[derive(Clone, Copy)]
 pub struct PairedFile<'a> {
@@ -103,6 +166,7 @@ pub struct PairedFile<'a> {
     /// The path relative to the checked directory, or `None` if the file is outside it.
     pub checked_path: Option<&'a Path>,
     is_named_by_user: bool,
+    has_excluded_path: bool,
 }
 
 impl<'a> PairedFile<'a> {
@@ -110,9 +174,10 @@ impl<'a> PairedFile<'a> {
         self.text.outline()
     }
 
-    /// Whether the file is under the checked path and its namespace is not excluded.
+    /// Whether the file is under the checked path and not excluded.
     pub fn is_checked(&self, exclusions: &Exclusions) -> bool {
         self.checked_path.is_some()
+            && !self.has_excluded_path
             && !(exclusions.has_namespaces()
                 && exclusions.has_namespace(self.outline().namespace()))
     }
@@ -134,7 +199,7 @@ impl<'a> PairedFile<'a> {
     }
 }
 
-/// Returns the files that take part in pairing: every file in scope that is not excluded.
+/// Returns the files that take part in pairing: every file in scope .
 pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
     let index = set.index();
     let is_excluded =
@@ -151,56 +216,18 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
         };
 
         let is_named_by_user = *file == set.checked;
-        if is_named_by_user || !(is_excluded(file) || checked_path.is_some_and(is_excluded)) {
-            files.push(PairedFile {
-                index,
-                file,
-                path,
-                text: &entry.text,
-                checked_path,
-                is_named_by_user,
-            });
-        }
+        files.push(PairedFile {
+            index,
+            file,
+            path,
+            text: &entry.text,
+            checked_path,
+            is_named_by_user,
+            has_excluded_path: !is_named_by_user
+                && (is_excluded(file) || checked_path.is_some_and(is_excluded)),
+        });
     }
     files
-}
-
-/// Returns new files at excluded paths that define a type removed from `files`. These are also
-/// paired, so that moving a type to an excluded path cannot hide a change.
-pub fn moved_to_excluded_paths<'a>(
-    sets: OldNew<&'a AvroFiles>,
-    files: &OldNew<Vec<PairedFile<'a>>>,
-) -> Vec<PairedFile<'a>> {
-    let names = files.as_ref().map(|files| {
-        files
-            .iter()
-            .flat_map(|file| &file.outline().names.defined)
-            .collect::<HashSet<_>>()
-    });
-    let lost = &names.old - &names.new;
-    if lost.is_empty() {
-        return Vec::new();
-    }
-
-    let all = sets.map(|set| paired_files(set, &Exclusions::default()));
-    let old_paths: HashSet<_> = all.old.iter().map(|file| file.path).collect();
-    let mut moved = Vec::new();
-    for file in all.new {
-        if !old_paths.contains(file.path)
-            && file
-                .outline()
-                .names
-                .defined
-                .iter()
-                .any(|name| lost.contains(name))
-        {
-            moved.push(PairedFile {
-                checked_path: None,
-                ..file
-            });
-        }
-    }
-    moved
 }
 
 /// Returns the path by which a file is paired, or `None` if it is not part of the version.
@@ -226,6 +253,7 @@ pub fn list_types<'a>(
     sets: OldNew<Option<&'a AvroSet>>,
     files: &OldNew<Vec<PairedFile<'a>>>,
     unions: UnionFiles,
+    exclusions: &Exclusions,
 ) -> OldNew<Vec<VersionedType<'a>>> {
     let whole_paths = whole_paths(files, unions);
     let mut ids = 0..;
@@ -245,6 +273,7 @@ pub fn list_types<'a>(
         }
         for (avro_type, id) in types.iter_mut().zip(&mut ids) {
             avro_type.id = id;
+            avro_type.is_excluded |= exclusions.has_namespace(avro_type.namespace());
             avro_type.has_copies = counts[&avro_type.name] > 1;
         }
         types
@@ -290,6 +319,7 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         is_nested: false,
         has_copies: false,
         checked_path: Some(Path::new("")),
+        is_excluded: false,
     }
 }
 
@@ -314,6 +344,7 @@ fn add_file<'a>(
         is_nested: false,
         has_copies: false,
         checked_path: file.checked_path,
+        is_excluded: file.has_excluded_path,
     };
 
     let is_list = outline.form.is_collection() || outline.is_union;

@@ -41,7 +41,9 @@ impl ProtobufEngine {
         let mut pair = if files.old.pool() == files.new.pool() {
             identical
         } else {
-            self.compare_matched(job, &Matching::of_files(files, &self.packages), checker)
+            let matching = Matching::of_files(files, &self.packages);
+            let certain = self.compare_matched(job, &matching, checker);
+            self.compare_copies(job, matching.ambiguities, checker, certain)
         };
         pair.is_incomplete |= has_changed_broken_file(files);
         pair

@@ -5,10 +5,12 @@ mod missing_types;
 mod node;
 mod validate;
 mod compare;
+mod copies;
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
+use foldhash::{HashMap, HashSet};
 use lineage::Lineage;
 
 use super::comparison::RuleResults;
@@ -60,6 +62,8 @@ pub struct ProtobufEngine {
     earlier_in_git: OnceLock<Vec<Earlier>>,
     /// The cached usage index for the most recently described version.
     users: Mutex<Option<(usize, Users)>>,
+    /// The files that imports no longer resolve to, for each pair of versions.
+    redirected: Mutex<HashMap<OldNew<usize>, HashSet<String>>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }
@@ -78,6 +82,7 @@ impl ProtobufEngine {
             lineage: Lineage::default(),
             earlier_in_git: OnceLock::new(),
             users: Mutex::default(),
+            redirected: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),
         })
@@ -193,6 +198,29 @@ impl ProtobufEngine {
                 .map(|id| pool[id].to_source_file())
                 .collect(),
         )
+    }
+
+    /// Whether production used the `old` declaration through an import that now resolves to another
+    /// copy. The build may well resolve it as before.
+    fn may_still_be_used(&self, indices: OldNew<usize>, old: ElementId) -> bool {
+        let Some(files) = self.files_of_both(indices) else {
+            return false;
+        };
+        let pool = files.old.pool();
+        let find = || {
+            FileSet::redirected_imports(files)
+                .into_iter()
+                .map(str::to_owned)
+                .collect()
+        };
+        let is_redirected = lock(&self.redirected)
+            .entry(indices)
+            .or_insert_with(find)
+            .contains(&*pool[pool.file(old)].name);
+        is_redirected
+            && self
+                .affected_files(indices.old, old)
+                .is_none_or(|users| !users.iter().all(SourceFile::is_test_or_third_party))
     }
 }
 

@@ -171,6 +171,9 @@ impl Node for EngineNode {
                         .importers_of_missing(&file.name)
                         .map(File::to_source_file),
                 );
+                if self.engine.may_still_be_used(self.indices, old) {
+                    return Vec::new();
+                }
             }
         }
         if let Some(new) = new {

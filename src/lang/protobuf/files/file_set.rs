@@ -16,11 +16,13 @@ use itertools::Itertools;
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::lang::protobuf::schema::{
-    DescriptorPath, ElementId, File, FileId, LinkError, MessageId, Pool,
+    DescriptorPath, ElementId, File, FileId, Import, LinkError, MessageId, Pool,
 };
 use crate::model::{
-    ErrorKind, Exclusions, InputError, Location, Origin, Result, SourceFile, is_test_or_third_party,
+    ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
+    is_test_or_third_party, with_slashes,
 };
+use crate::vfs::without_dots;
 use crate::wording;
 
 /// The maximum number of errors reported per input.
@@ -120,6 +122,44 @@ impl FileSet {
             .is_ok()
     }
 
+    /// Whether a file is outside the input, and was read because declarations may have moved between
+    /// the two. Its name is its path from the input, which no import can spell.
+    pub fn is_beside_input(&self, file: FileId) -> bool {
+        self.pool[file].name.starts_with("../") && !self.is_own(file)
+    }
+
+    /// Returns the old targets of the import statements that now resolve to another file.
+    pub fn redirected_imports(OldNew { old, new }: OldNew<&Self>) -> HashSet<&str> {
+        let mut redirected = HashSet::default();
+        // In most projects, every import is the name of its target.
+        let is_literal = |files: &Self| files.imports().all(|import| import.path == import.written);
+        if is_literal(old) && is_literal(new) {
+            return redirected;
+        }
+
+        let mut lost: HashMap<_, usize> = HashMap::default();
+        for import in old.imports() {
+            *lost.entry((&*import.written, &*import.path)).or_default() += 1;
+        }
+        let mut gained = HashSet::default();
+        for import in new.imports() {
+            match lost.get_mut(&(&*import.written, &*import.path)) {
+                Some(count @ 1..) => *count -= 1,
+                _ => _ = gained.insert(&*import.written),
+            }
+        }
+        for ((written, target), count) in lost {
+            if count > 0 && gained.contains(written) {
+                redirected.insert(target);
+            }
+        }
+        redirected
+    }
+
+    fn imports(&self) -> impl Iterator<Item = &Import> {
+        self.pool.files.iter().flat_map(|file| &file.imports)
+    }
+
     /// Whether any input files were skipped. Skipped files are identical in both versions.
     pub fn is_partial(&self) -> bool {
         let selection = self.selection.unwrap_or_default();
@@ -198,7 +238,9 @@ impl FileSet {
     pub fn excluding(mut self, exclusions: &Exclusions) -> Self {
         let prefix = &self.prefix;
         let has_excluded_path = |name: &str| {
-            exclusions.has_path(name) || exclusions.has_path(&format!("{prefix}{name}"))
+            let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
+            exclusions.has_paths()
+                && (exclusions.has_path(name) || exclusions.has_path(&with_slashes(&from_top())))
         };
         self.broken.retain(|file| !has_excluded_path(&file.name));
 

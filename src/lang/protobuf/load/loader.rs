@@ -51,8 +51,11 @@ pub enum InputSources {
 ///
 /// Missing imports are not errors. Their types are compared by name only. Errors in individual
 /// files are stored in the result.
+///
+/// The files `beside` the input are loaded like imports.
 pub fn load(
     sources: InputSources,
+    beside: Vec<NamedFile>,
     resolver: &ImportResolver<'_>,
     input: &Origin,
 ) -> Result<FileSet> {
@@ -66,8 +69,18 @@ pub fn load(
         loaded: LoadedFiles::default(),
     };
 
-    let queue = loader.queue_sources(sources)?;
+    let mut queue = loader.queue_sources(sources)?;
     let own_names: Vec<Arc<str>> = queue.iter().map(|file| Arc::clone(&file.name)).collect();
+    for NamedFile { name, place } in beside {
+        if !loader.loaded.names_by_place.contains_key(&place) {
+            let text = resolver.source_text(&place)?;
+            queue.push(
+                loader
+                    .loaded
+                    .record_file(name.into(), Some(text), Some(place)),
+            );
+        }
+    }
     loader.read_with_imports(queue.into())?;
     resolver.forget_lookups();
 

@@ -14,6 +14,7 @@ use std::sync::Arc;
 pub use affected::{ChosenFiles, affected_files};
 use foldhash::HashMap;
 pub use loader::InputSources;
+use resolver::NamedFile;
 pub use resolver::{ImportResolver, is_import_path};
 
 use super::files::{FileSet, SourceText};
@@ -34,6 +35,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
         tree,
         path,
         bytes,
+        beside,
     } = file;
     let resolver = ImportResolver::for_file(loader, tree, path)?;
 
@@ -51,8 +53,13 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
     };
 
     let texts = HashMap::from_iter([(name.clone(), text)]);
+    let beside = match path {
+        Some(path) => resolver.files_beside(path, beside)?,
+        None => Vec::new(),
+    };
     load_text(
         InputSources::Text { name, place, texts },
+        beside,
         &resolver,
         &version.origin,
     )
@@ -61,10 +68,11 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
 /// Loads source text that is already in memory. Fails if errors prevent comparing it.
 pub fn load_text(
     text: InputSources,
+    beside: Vec<NamedFile>,
     resolver: &ImportResolver<'_>,
     origin: &Origin,
 ) -> Result<Arc<FileSet>, Vec<InputError>> {
-    let files = loader::load(text, resolver, origin)?;
+    let files = loader::load(text, beside, resolver, origin)?;
     match files.fatal_errors() {
         Some(errors) => Err(errors),
         None => Ok(Arc::new(
@@ -89,6 +97,12 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     let selection = chosen.map(|chosen| chosen.selection);
     let files = loader::load(
         InputSources::Files { files, selection },
+        resolver.files_beside(
+            directory.path,
+            directory
+                .selection
+                .map_or(&[], |selection| &selection.beside),
+        )?,
         &resolver,
         &directory.version.origin,
     )?;

@@ -10,8 +10,9 @@
 //! and anything in `.git`.
 
 use std::cell::OnceCell;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::lang::loader::{Loader, highest_importable_directory};
 use crate::lang::protobuf::{SourceText, syntax};
@@ -76,6 +77,9 @@ impl<'a> ImportResolver<'a> {
 
     /// Creates a resolver for the files in a directory.
     pub fn for_directory(loader: &'a Loader, tree: &FileTree, directory: &Path) -> Result<Self> {
+        if !tree.is_dir(directory)? {
+            return Self::new(loader, tree, directory);
+        }
         Ok(Self {
             file_index: Some(tree.index(directory)?).into(),
             ..Self::new(loader, tree, directory)?
@@ -200,6 +204,29 @@ impl<'a> ImportResolver<'a> {
             },
         });
         Ok(files.collect())
+    }
+
+    /// Locates the Protobuf `files` of the repository that exist in this version and are outside of
+    /// `input`. They are named by their paths from there.
+    pub fn files_beside(&self, input: &Path, files: &[PathBuf]) -> Result<Vec<NamedFile>> {
+        let input = self.place_of(input)?;
+        let input = Path::new(&*input.path);
+        let mut found = Vec::new();
+        for file in files
+            .iter()
+            .filter(|file| is_proto(file) && !file.starts_with(input))
+        {
+            let shared = input
+                .iter()
+                .zip(file.iter())
+                .take_while(|(one, other)| one == other)
+                .count();
+            let up = input.iter().skip(shared).map(|_| "..".as_ref());
+            let name = with_slashes(&up.chain(file.iter().skip(shared)).collect::<PathBuf>());
+            let place = self.existing_file(&TreePlace::in_input_tree(with_slashes(file)))?;
+            found.extend(place.map(|place| NamedFile { name, place }));
+        }
+        Ok(found)
     }
 
     /// Announces that `files`, which are known to exist, are about to be read.

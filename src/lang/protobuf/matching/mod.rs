@@ -34,6 +34,7 @@ pub use roots::former_root;
 use scopes::omissible_scopes;
 
 use super::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for};
+use crate::lang::copies::Ambiguity;
 use crate::model::OldNew;
 
 /// The matched and unmatched declarations of an old and a new schema.
@@ -54,6 +55,8 @@ pub struct Matching<'p> {
     pub removed: Vec<Removal>,
     /// Declarations present only in the new version, with the same exclusions as `removed`.
     pub added: Vec<ElementId>,
+    /// The copies that can be matched in several ways, which are compared separately.
+    pub ambiguities: Vec<Ambiguity<ElementId>>,
     is_incomplete: bool,
     shared_pools: OldNew<&'p Arc<Pool>>,
     places: Places<'p>,
@@ -165,7 +168,9 @@ impl<'p> Matching<'p> {
             return Some(IncompleteMatching::TooManyNames);
         }
 
-        let has_pairs = self.compared_types().next().is_some() || !self.services.is_empty();
+        let has_pairs = self.compared_types().next().is_some()
+            || !self.services.is_empty()
+            || !self.ambiguities.is_empty();
         let is_substantial = |removal: &Removal| {
             matches!(
                 removal.declaration,

@@ -18,6 +18,8 @@ pub(super) struct TypePairs {
     new_message_count: usize,
     /// Additional pairs for new types that already have a predecessor.
     further: HashSet<OldNew<Target>>,
+    /// The pairs that were already known when they were declared.
+    promoted: HashSet<OldNew<Target>>,
 }
 
 impl TypePairs {
@@ -29,6 +31,7 @@ impl TypePairs {
             predecessors: vec![None; new_message_count + new_pool.enums.len()],
             new_message_count,
             further: HashSet::default(),
+            promoted: HashSet::default(),
         }
     }
 
@@ -45,7 +48,18 @@ impl TypePairs {
     pub(super) fn add_declared(&mut self, types: OldNew<Target>) {
         if self.insert(types) {
             self.declared.push(types);
+        } else {
+            self.promoted.insert(types);
         }
+    }
+
+    /// Turns used pairs into declared ones if they were also matched as such.
+    pub(super) fn finish(mut self) -> Self {
+        let promoted = self
+            .used
+            .extract_if(.., |types| self.promoted.contains(types));
+        self.declared.extend(promoted);
+        self
     }
 
     pub(super) fn add_used(&mut self, types: OldNew<Target>) {

@@ -104,7 +104,7 @@ impl<'p> Places<'p> {
         is_mixed && (ends_with_path(old, new) || ends_with_path(new, old))
     }
 
-    /// Whether two fields are extensions that share only a number. Unrelated files often pick the
+    /// Whether two fields are extensions that share only a number. Unrelated packages often pick the
     /// same extension number.
     pub(super) fn are_unrelated_extensions(&self, ids: OldNew<ElementId>) -> bool {
         let Some(OldNew { old, new }) = self.pools.fields(ids) else {
@@ -116,7 +116,9 @@ impl<'p> Places<'p> {
 
         let has_same_name = simple_name(old.name.trim_start_matches('['))
             == simple_name(new.name.trim_start_matches('['));
-        !has_same_name && !self.is_same(self.pools.file_ids(ids))
+        let files = self.pools.file_ids(ids);
+        let packages = self.pools.get(files).map(|file| &file.package);
+        !has_same_name && packages.old != packages.new && !self.is_same(files)
     }
 }
 

@@ -46,6 +46,7 @@ impl<'p> Matching<'p> {
             methods: Vec::new(),
             removed: Vec::new(),
             added: Vec::new(),
+            ambiguities: Vec::new(),
             is_incomplete: false,
             shared_pools: schemas.map(Schema::pool),
             places,

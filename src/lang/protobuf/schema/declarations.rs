@@ -392,7 +392,7 @@ pub struct Oneof {
     pub options: WrittenOptions,
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Enum {
     /// The full name.
     pub name: Arc<str>,
@@ -433,7 +433,7 @@ impl Enum {
     }
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct EnumValue {
     /// The simple name.
     pub name: EcoString,
@@ -459,7 +459,7 @@ pub struct Service {
     pub options: WrittenOptions,
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Method {
     /// The simple name.
     pub name: EcoString,

@@ -1,6 +1,8 @@
 //! A minimal view of messages, enums and services for matching by name.
 
+use crate::lang::copies::{Definition, FileRole};
 use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::equality;
 use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, ServiceId};
 use crate::model::to_u32;
 
@@ -13,6 +15,7 @@ pub(super) struct Candidate<'p> {
     pub(super) id: ElementId,
     /// The full name.
     pub(super) name: &'p str,
+    pub(super) files: &'p FileSet,
     pub(super) file: &'p File,
     pub(super) file_id: FileId,
     /// Whether the file is part of the input, as opposed to only imported.
@@ -64,6 +67,7 @@ impl<'p> Candidate<'p> {
         Some(Self {
             id,
             name,
+            files,
             file,
             file_id,
             is_own: files.is_own(file_id),
@@ -82,6 +86,38 @@ impl<'p> Candidate<'p> {
     pub(super) fn name_in_package(&self) -> &'p str {
         let rest = self.name.strip_prefix(self.package()).unwrap_or(self.name);
         rest.trim_start_matches('.')
+    }
+}
+
+impl<'p> Definition for Candidate<'p> {
+    type Path = &'p str;
+
+    fn path(self) -> &'p str {
+        &self.file.name
+    }
+
+    fn role(self) -> FileRole {
+        if self.file.is_test_or_third_party() || self.files.is_excluded(self.file_id) {
+            FileRole::Auxiliary
+        } else {
+            FileRole::Production
+        }
+    }
+
+    fn is_selected(self) -> bool {
+        self.is_own
+    }
+
+    fn is_service(self) -> bool {
+        matches!(self.id, ElementId::Service(_))
+    }
+
+    fn digest(self) -> u64 {
+        equality::digest(self.files.pool(), self.id)
+    }
+
+    fn file_digest(self) -> u64 {
+        equality::digest(self.files.pool(), ElementId::File(self.file_id))
     }
 }
 

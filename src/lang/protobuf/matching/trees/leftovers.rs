@@ -2,7 +2,6 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::copies::without_surviving;
 use super::files::FileMatches;
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::matching::Removal;
@@ -25,8 +24,7 @@ impl Leftovers {
         file_matches: &FileMatches,
         unmatched: OldNew<Vec<ElementId>>,
     ) -> Self {
-        let gone = without_surviving(files, file_matches, unmatched.old);
-        let mut removed = only_in(files.old, files.new, gone);
+        let mut removed = only_in(files.old, files.new, unmatched.old);
         let mut added = only_in(files.new, files.old, unmatched.new);
 
         // Added and removed files can only be detected when both inputs are trees.

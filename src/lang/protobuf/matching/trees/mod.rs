@@ -10,25 +10,26 @@ mod moves;
 mod services;
 mod files;
 mod moved_files;
-mod copies;
+
 mod leftovers;
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use self::candidate::{Candidate, SearchBudget};
 use self::files::match_files;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
-use self::names::NameMatches;
+use self::names::{group_by_name, pair_in_place};
 use self::services::MethodMatches;
 use super::Matching;
 use super::pairs::TypePairs;
 use super::places::Places;
 use super::uses::UseSearch;
+use crate::lang::copies::{Ambiguity, Pairing};
 use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
@@ -40,6 +41,7 @@ impl<'p> Matching<'p> {
     pub fn of_files(files: OldNew<&'p FileSet>, history: &PackageHistory) -> Self {
         let places = Places::of_files(files);
         let DeclarationMatches {
+            ambiguities,
             types,
             services,
             methods,
@@ -69,7 +71,38 @@ impl<'p> Matching<'p> {
             methods: methods.pairs,
             removed,
             added,
+            ambiguities,
             is_incomplete,
+            shared_pools: files.map(FileSet::pool),
+            places,
+            types,
+            omissible_scopes: OnceLock::new(),
+        }
+    }
+
+    /// Matches one declaration with a copy, along with the types that they use.
+    pub fn of_copies(files: OldNew<&'p FileSet>, copies: OldNew<ElementId>) -> Self {
+        let places = Places::of_files(files);
+        let mut search = TreeSearch::new(files, &places);
+        search.add(copies);
+        search.follow_uses();
+        let DeclarationMatches {
+            types,
+            services,
+            methods,
+            ..
+        } = search.finish();
+
+        Self {
+            pools: files.map(|files| &**files.pool()),
+            roots: None,
+            files: Vec::new(),
+            services,
+            methods: methods.pairs,
+            removed: methods.removed,
+            added: methods.added,
+            ambiguities: Vec::new(),
+            is_incomplete: false,
             shared_pools: files.map(FileSet::pool),
             places,
             types,
@@ -80,6 +113,7 @@ impl<'p> Matching<'p> {
 
 /// The matched messages, enums, services and methods of two versions.
 struct DeclarationMatches {
+    ambiguities: Vec<Ambiguity<ElementId>>,
     types: TypePairs,
     services: Vec<OldNew<ServiceId>>,
     methods: MethodMatches,
@@ -106,10 +140,12 @@ fn match_declarations<'p>(
         history,
     });
     search.match_renamed_services();
+    search.match_leftovers();
     // Following the fields and methods of the newly matched declarations can reveal more matching
     // types.
     search.follow_uses();
 
+    search.match_redirected_imports();
     search.match_only_messages();
     search.finish()
 }
@@ -135,6 +171,7 @@ struct TreeSearch<'s, 'p> {
     /// Types and services in input files that did not match by full name. Later steps may still
     /// match them.
     renamed_or_gone: OldNew<Vec<Candidate<'p>>>,
+    ambiguities: Vec<Ambiguity<ElementId>>,
     budget: SearchBudget,
 }
 
@@ -149,6 +186,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             paired_services: OldNew::default(),
             methods: MethodMatches::default(),
             renamed_or_gone: OldNew::default(),
+            ambiguities: Vec::new(),
             budget: SearchBudget::new(),
         }
     }
@@ -156,7 +194,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     fn match_full_names(&mut self) {
         self.match_full_names_of(&self.files.map(Candidate::messages));
         self.match_full_names_of(&self.files.map(Candidate::enums));
-        self.match_full_names_of(&services::candidates(self.files));
+        self.match_full_names_of(&self.files.map(Candidate::services));
 
         let sides = self.pools.zip(self.renamed_or_gone.as_ref());
         self.uses.unmatched = sides.map(|(pool, candidates)| {
@@ -167,12 +205,96 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     fn match_full_names_of(&mut self, candidates: &OldNew<Vec<Candidate<'p>>>) {
         let candidates = candidates.as_ref().map(Vec::as_slice);
-        let matches = NameMatches::new(candidates, &mut self.budget);
-        for pair in matches.pairs {
-            self.add(pair);
+        let displaced = pair_in_place(candidates, |pair| self.add_if_selected(pair));
+
+        let mut pairing = Pairing::default();
+        for copies in group_by_name(displaced).values() {
+            pairing.add_name(copies);
         }
-        self.renamed_or_gone.old.extend(matches.unmatched.old);
-        self.renamed_or_gone.new.extend(matches.unmatched.new);
+        self.add_pairing(pairing);
+    }
+
+    /// Relates the declarations that were not renamed to the other copies of their names.
+    fn match_leftovers(&mut self) {
+        let left = group_by_name(self.unmatched());
+        if left.is_empty() {
+            return;
+        }
+        let copies = group_by_name(self.files.map(|files| {
+            let all = [Candidate::messages, Candidate::enums, Candidate::services]
+                .into_iter()
+                .flat_map(|list| list(files));
+            all.filter(|copy| left.contains_key(&(copy.id.noun(), copy.name)))
+                .collect()
+        }));
+
+        let new_paths: HashSet<&str> = self
+            .pools
+            .new
+            .files
+            .iter()
+            .map(|file| &*file.name)
+            .collect();
+        let mut pairing = Pairing::default();
+        for (name, mut left) in left {
+            // A file with errors may still have its declarations.
+            left.old.retain(|old| !self.files.new.is_broken(old.path()));
+            left.new.retain(|new| !self.files.old.is_broken(new.path()));
+            pairing.add_leftovers(left, &copies[&name], |old| !new_paths.contains(old.path()));
+        }
+        self.renamed_or_gone = OldNew::default();
+        self.add_pairing(pairing);
+    }
+
+    fn add_pairing(&mut self, pairing: Pairing<Candidate<'p>>) {
+        for pair in pairing.pairs {
+            self.add_if_selected(pair);
+        }
+        for ambiguity in pairing.ambiguities {
+            self.ambiguities
+                .push(ambiguity.filter_map(self.pools, |_, copy| Some(copy.id)));
+        }
+
+        let unpaired = pairing.unpaired.map(|side| {
+            side.into_iter()
+                .filter(|left| left.is_own || left.files.is_beside_input(left.file_id))
+                .sorted_by_key(|left| left.id)
+        });
+        self.renamed_or_gone.old.extend(unpaired.old);
+        self.renamed_or_gone.new.extend(unpaired.new);
+    }
+
+    fn add_if_selected(&mut self, pair: OldNew<Candidate<'p>>) {
+        if pair.old.is_own || pair.new.is_own {
+            self.add(pair.map(|candidate| candidate.id));
+        }
+    }
+
+    /// Also compares used types with their versions in the file that their import resolved to
+    /// before. A new copy may only seem to take its place.
+    fn match_redirected_imports(&mut self) {
+        let redirected = FileSet::redirected_imports(self.files);
+        if redirected.is_empty() {
+            return;
+        }
+        let address = |pool: &'p Pool, target| {
+            let file = &*pool[pool.file(ElementId::from_target(target)?)].name;
+            redirected
+                .contains(file)
+                .then_some((file, pool.target_name(target)?))
+        };
+
+        let OldNew { old, new } = self.pools;
+        let in_place: HashMap<_, _> = new
+            .types()
+            .filter_map(|target| Some((address(new, target)?, target)))
+            .collect();
+        for used in self.uses.pairs.used.clone() {
+            if let Some(&new) = address(old, used.old).and_then(|address| in_place.get(&address)) {
+                self.uses.follow_names(OldNew { old: used.old, new });
+            }
+        }
+        self.uses.follow_fields();
     }
 
     /// Pairs imported messages that are extended by an input file.
@@ -212,20 +334,24 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_moved(&mut self, moves: &MoveSearch<'_, 'p>) {
-        let unmatched = self.unmatched();
+        // Only the input has whole packages.
+        let unmatched = self.unmatched_in_input();
         for pair in moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget) {
             self.add(pair);
         }
 
         let unmatched = self.unmatched();
         for pair in moved_files::find(moves, &self.renamed_or_gone, &unmatched, &mut self.budget) {
-            self.add(pair);
+            let files = self.pools.file_ids(pair);
+            if self.files.old.is_own(files.old) || self.files.new.is_own(files.new) {
+                self.add(pair);
+            }
         }
     }
 
     fn match_renamed_services(&mut self) {
         let unmatched = self
-            .unmatched()
+            .unmatched_in_input()
             .as_ref()
             .map(|candidates| service_ids(candidates));
         for pair in services::renamed(self.pools, &unmatched) {
@@ -260,7 +386,15 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Returns the types and services in input files that are still unmatched.
+    fn unmatched_in_input(&self) -> OldNew<Vec<Candidate<'p>>> {
+        self.unmatched().map(|side| {
+            side.into_iter()
+                .filter(|candidate| candidate.is_own)
+                .collect()
+        })
+    }
+
+    /// Returns the types and services in or beside the input that are still unmatched.
     fn unmatched(&self) -> OldNew<Vec<Candidate<'p>>> {
         let open_types = self.uses.unmatched.as_ref();
         let sides = self.renamed_or_gone.as_ref().zip(open_types);
@@ -278,17 +412,18 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     fn finish(self) -> DeclarationMatches {
         let unmatched = self
-            .unmatched()
+            .unmatched_in_input()
             .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
 
         // Sort the type pairs by their position in the new version, regardless of which matching
         // step found them.
-        let mut types = self.uses.pairs;
+        let mut types = self.uses.pairs.finish();
         types
             .declared
             .sort_by_key(|pair| ElementId::from_target(pair.new));
 
         DeclarationMatches {
+            ambiguities: self.ambiguities,
             types,
             services: self.services,
             methods: self.methods,

@@ -1,58 +1,10 @@
 //! Matches methods and detects renamed services.
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
-use super::candidate::Candidate;
-use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::matching::Removal;
 use crate::lang::protobuf::schema::{ElementId, Pool, ServiceId};
 use crate::model::{OldNew, to_u32};
-
-/// Returns the services eligible for matching.
-///
-/// A new copy in a test directory does not replace a service, since clients would still lose it.
-/// The exception is when the whole file was moved there.
-pub(super) fn candidates(files: OldNew<&FileSet>) -> OldNew<Vec<Candidate<'_>>> {
-    let OldNew { old, mut new } = files.map(Candidate::services);
-    if new
-        .iter()
-        .any(|service| service.file.is_test_or_third_party())
-    {
-        let copies = TestCopies::new(&old, files.new.pool());
-        new.retain(|service| !copies.contains(service));
-    }
-    OldNew { old, new }
-}
-
-/// Detects services copied from production code into tests.
-#[derive(Default)]
-struct TestCopies<'p> {
-    /// The names of old services whose production file still exists.
-    in_production: HashSet<&'p str>,
-    /// The path and name of each old service.
-    existing: HashSet<(&'p str, &'p str)>,
-}
-
-impl<'p> TestCopies<'p> {
-    fn new(old_services: &[Candidate<'p>], new_pool: &Pool) -> Self {
-        let new_paths: HashSet<&str> = new_pool.files.iter().map(|file| &*file.name).collect();
-
-        let mut copies = Self::default();
-        for service in old_services {
-            if !service.file.is_test_or_third_party() && new_paths.contains(service.path()) {
-                copies.in_production.insert(service.name);
-            }
-            copies.existing.insert((service.path(), service.name));
-        }
-        copies
-    }
-
-    fn contains(&self, service: &Candidate<'p>) -> bool {
-        service.file.is_test_or_third_party()
-            && self.in_production.contains(service.name)
-            && !self.existing.contains(&(service.path(), service.name))
-    }
-}
 
 /// The parts of a service that are unaffected by a rename.
 #[derive(PartialEq, Eq, Hash)]

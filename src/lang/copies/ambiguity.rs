@@ -1,0 +1,307 @@
+//! Compares copies under every reading. A break fails the check if it exists under all of them, and
+//! is a `COPY_CONFLICT` otherwise.
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use crate::lang::job::PairRequest;
+use crate::lang::node::AnyViolation;
+use crate::lang::pair::Pair;
+use crate::model::rules::copy_conflict::{self, CopySite};
+use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
+
+/// The limit on the [cost](CopyComparer::cost) of all comparisons of copies in two versions.
+const MAX_COST: usize = 50_000_000;
+
+/// The cost of a comparison of the smallest schemas.
+const MIN_COST: usize = 2_500;
+
+/// The differing copies of one name, of which only the user knows the live ones.
+#[derive(Debug)]
+pub struct Ambiguity<D> {
+    pub(super) kind: AmbiguityKind,
+    pub variants: OldNew<Vec<Variant<D>>>,
+    pub(super) is_service: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AmbiguityKind {
+    /// Each new variant replaces one of the old ones.
+    Replaced,
+    /// The users of the old variants may now use the new ones, which already existed.
+    Deleted,
+    /// The new variants may supersede the old ones, which still exist.
+    Added,
+}
+
+/// A definition that stands for all identical ones.
+#[derive(Debug)]
+pub struct Variant<D> {
+    pub definition: D,
+    pub(super) digest: u64,
+    pub(super) count: usize,
+}
+
+impl<D> Ambiguity<D> {
+    /// Converts the old and the new definitions. Drops those for which `convert` returns `None`.
+    pub fn filter_map<S, T>(
+        self,
+        sides: OldNew<S>,
+        mut convert: impl FnMut(&S, D) -> Option<T>,
+    ) -> Ambiguity<T> {
+        let variants = sides.zip(self.variants).map(|(side, variants)| {
+            let convert = |Variant {
+                               definition,
+                               digest,
+                               count,
+                           }| {
+                Some(Variant {
+                    definition: convert(&side, definition)?,
+                    digest,
+                    count,
+                })
+            };
+            variants.into_iter().filter_map(convert).collect()
+        });
+        Ambiguity {
+            kind: self.kind,
+            variants,
+            is_service: self.is_service,
+        }
+    }
+
+    /// Drops added and deleted types that equal another copy. Returns `None` if nothing is left.
+    pub(super) fn without_known_copies(mut self) -> Option<Self> {
+        let counts = self.counts();
+        let OldNew { old, new } = &mut self.variants;
+        match self.kind {
+            AmbiguityKind::Added => new.retain(|new| !counts.old.contains_key(&new.digest)),
+            AmbiguityKind::Deleted if !self.is_service => {
+                old.retain(|old| !counts.new.contains_key(&old.digest))
+            }
+            AmbiguityKind::Deleted | AmbiguityKind::Replaced => {}
+        }
+        (!old.is_empty() && !new.is_empty()).then_some(self)
+    }
+
+    fn counts(&self) -> OldNew<HashMap<u64, usize>> {
+        self.variants.as_ref().map(|side| {
+            side.iter()
+                .map(|variant| (variant.digest, variant.count))
+                .collect()
+        })
+    }
+}
+
+/// How a language compares two definitions on their own.
+pub trait CopyComparer: Sized {
+    type Definition;
+
+    /// Compares two definitions, which can also be from the same version.
+    fn compare(&self, definitions: OldNew<&Self::Definition>) -> Pair;
+
+    /// Estimates the work of [`Self::compare`], in declarations.
+    fn cost(&self, definitions: OldNew<&Self::Definition>) -> usize;
+
+    fn site(&self, definition: &Self::Definition) -> CopySite;
+
+    /// Adds the findings about `ambiguities` to the comparison of everything else.
+    fn settle(
+        &self,
+        ambiguities: &[Ambiguity<Self::Definition>],
+        request: &PairRequest<'_>,
+        certain: Pair,
+    ) -> Pair {
+        if ambiguities.is_empty() {
+            return certain;
+        }
+        let broken = certain
+            .violations
+            .iter()
+            .filter(|violation| is_break(request, violation));
+        let mut readings = Readings {
+            comparer: self,
+            request,
+            cost: 0,
+            broken_elements: broken.map(|violation| violation.element.clone()).collect(),
+            conflicting_files: HashSet::default(),
+            results: Vec::new(),
+        };
+        for ambiguity in ambiguities {
+            if readings.try_all(ambiguity).is_err()
+                && let Some(first) = ambiguity.variants.new.first()
+            {
+                readings.report(copy_conflict::too_many(self.site(&first.definition)));
+                break;
+            }
+        }
+        readings.results.into_iter().fold(certain, Pair::join)
+    }
+}
+
+struct LimitExceeded;
+
+struct Readings<'a, C> {
+    comparer: &'a C,
+    request: &'a PairRequest<'a>,
+    cost: usize,
+    /// The elements that already fail the check.
+    broken_elements: HashSet<String>,
+    conflicting_files: HashSet<OldNew<String>>,
+    results: Vec<Pair>,
+}
+
+impl<C: CopyComparer> Readings<'_, C> {
+    fn try_all(&mut self, ambiguity: &Ambiguity<C::Definition>) -> Result<(), LimitExceeded> {
+        let OldNew { old, new } = &ambiguity.variants;
+        match ambiguity.kind {
+            AmbiguityKind::Replaced => return self.try_predecessors(ambiguity),
+            _ if !self.request.is_wanted(&copy_conflict::RULE) => return Ok(()),
+            AmbiguityKind::Added if self.already_conflict(old)? => return Ok(()),
+            AmbiguityKind::Added | AmbiguityKind::Deleted => {}
+        }
+
+        for (old, new) in old.iter().cartesian_product(new) {
+            let variants = OldNew { old, new };
+            let reading = self.compare(variants)?;
+            self.report_conflict(variants, &reading);
+            if ambiguity.is_service
+                && ambiguity.kind == AmbiguityKind::Deleted
+                && let Some(sites) = self.unreported(variants)
+            {
+                self.report(copy_conflict::deleted_service(sites));
+            }
+        }
+        Ok(())
+    }
+
+    /// Compares each new variant with all old ones, and reports the most favorable reading.
+    fn try_predecessors(
+        &mut self,
+        ambiguity: &Ambiguity<C::Definition>,
+    ) -> Result<(), LimitExceeded> {
+        let counts = ambiguity.counts();
+        let has_only_moved = |variant: &Variant<_>| {
+            counts.old.get(&variant.digest) == counts.new.get(&variant.digest)
+        };
+
+        for new in &ambiguity.variants.new {
+            let mut readings = Vec::new();
+            for old in &ambiguity.variants.old {
+                // Two definitions that both moved unchanged conflicted just as much before.
+                if old.digest == new.digest || !has_only_moved(old) || !has_only_moved(new) {
+                    readings.push((old, self.compare(OldNew { old, new })?));
+                }
+            }
+
+            let severity = |reading: &Pair| {
+                let level = |violation| reading.level(self.request.levels, violation);
+                let breaks = reading
+                    .violations
+                    .iter()
+                    .filter(|violation| is_break(self.request, violation));
+                (
+                    breaks.count(),
+                    reading.violations.iter().map(level).max(),
+                    reading.violations.len(),
+                )
+            };
+            let Some(best) = readings
+                .iter()
+                .position_min_by_key(|(_, reading)| severity(reading))
+            else {
+                continue;
+            };
+            let (_, best) = readings.remove(best);
+            if self.first_break(&best).is_none() {
+                for (old, reading) in &readings {
+                    self.report_conflict(OldNew { old, new }, reading);
+                }
+            }
+            self.results.push(best);
+        }
+        Ok(())
+    }
+
+    /// Whether two copies are incompatible in either order, as where many programs have their own `Request`.
+    fn already_conflict(
+        &mut self,
+        copies: &[Variant<C::Definition>],
+    ) -> Result<bool, LimitExceeded> {
+        for (index, new) in copies.iter().enumerate() {
+            for old in &copies[..index] {
+                let variants = OldNew { old, new };
+                let readings = [self.compare(variants)?, self.compare(variants.swapped())?];
+                if readings
+                    .iter()
+                    .all(|reading| self.first_break(reading).is_some())
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    fn compare(
+        &mut self,
+        variants: OldNew<&Variant<C::Definition>>,
+    ) -> Result<Pair, LimitExceeded> {
+        let definitions = variants.map(|variant| &variant.definition);
+        self.cost += self.comparer.cost(definitions).max(MIN_COST);
+        if self.cost > MAX_COST {
+            return Err(LimitExceeded);
+        }
+        Ok(self.comparer.compare(definitions))
+    }
+
+    /// Returns the first break, apart from the fact that the copies are in different files.
+    fn first_break<'p>(&self, reading: &'p Pair) -> Option<&'p AnyViolation> {
+        reading.violations.iter().find(|violation| {
+            let is_about_file = violation
+                .changes
+                .first()
+                .is_some_and(|change| change.property == Property::File)
+                || violation.node.element().kind == Some(ElementKind::File);
+            !is_about_file
+                && is_break(self.request, violation)
+                && !self.broken_elements.contains(&violation.element)
+        })
+    }
+
+    fn report_conflict(&mut self, variants: OldNew<&Variant<C::Definition>>, reading: &Pair) {
+        if self.request.is_wanted(&copy_conflict::RULE)
+            && let Some(first) = self.first_break(reading)
+            && let Some(mut sites) = self.unreported(variants)
+        {
+            sites.new.location = first.node.new_location().or(sites.new.location);
+            self.report(copy_conflict::conflict(
+                sites,
+                &first.node.describe(first).message,
+            ));
+        }
+    }
+
+    /// Returns where two variants are, unless their files already have a conflict.
+    fn unreported(
+        &mut self,
+        variants: OldNew<&Variant<C::Definition>>,
+    ) -> Option<OldNew<CopySite>> {
+        let sites = variants.map(|variant| self.comparer.site(&variant.definition));
+        self.conflicting_files
+            .insert(sites.as_ref().map(|site| site.file.path.clone()))
+            .then_some(sites)
+    }
+
+    fn report(&mut self, violation: FileViolation) {
+        self.results.push(self.request.pair([violation.into()]));
+    }
+}
+
+/// Whether a violation is an error, regardless of `--deny warnings`.
+fn is_break(request: &PairRequest<'_>, violation: &AnyViolation) -> bool {
+    match request.levels.level_of(violation.rule) {
+        Some(level) => level == Level::Error || violation.is_undecided,
+        None => request.levels.is_break(violation, request.directions()),
+    }
+}

@@ -1,0 +1,269 @@
+//! Pairs definitions by path and contents, without comparing them.
+
+use std::hash::Hash;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::ambiguity::{Ambiguity, AmbiguityKind, Variant};
+use crate::model::OldNew;
+
+/// One definition of a name, in one version.
+pub trait Definition: Copy {
+    type Path: Eq + Hash;
+
+    /// Identifies the file across versions.
+    fn path(self) -> Self::Path;
+
+    fn role(self) -> FileRole;
+
+    /// Whether the file is among the checked ones. A pair matters if either side is.
+    fn is_selected(self) -> bool;
+
+    /// Whether programs call it, so that an unused copy cannot stand in for it.
+    fn is_service(self) -> bool;
+
+    /// Hashes the definition and the types that it uses. Only called if there are several copies.
+    fn digest(self) -> u64;
+
+    /// Hashes the properties of the file that a move preserves. This tells identical copies apart.
+    fn file_digest(self) -> u64;
+}
+
+/// Whether a file can hold the live copy of a production type.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum FileRole {
+    Production,
+    /// A test, vendored or excluded file.
+    Auxiliary,
+}
+
+/// The outcome for the definitions of one or more names.
+pub struct Pairing<D> {
+    /// Versions of the same definition, under every reading.
+    pub pairs: Vec<OldNew<D>>,
+    pub ambiguities: Vec<Ambiguity<D>>,
+    /// The definitions without a counterpart.
+    pub unpaired: OldNew<Vec<D>>,
+}
+
+impl<D> Default for Pairing<D> {
+    fn default() -> Self {
+        Self {
+            pairs: Vec::new(),
+            ambiguities: Vec::new(),
+            unpaired: OldNew::default(),
+        }
+    }
+}
+
+impl<D: Definition> Pairing<D> {
+    /// Runs steps 1 and 2 for the `copies` of one name.
+    pub fn add_name(&mut self, copies: &OldNew<Vec<D>>) {
+        let old_by_path: HashMap<_, _> = copies.old.iter().map(|old| (old.path(), *old)).collect();
+        for &new in &copies.new {
+            if let Some(&old) = old_by_path.get(&new.path()) {
+                self.pairs.push(OldNew { old, new });
+            }
+        }
+
+        let displaced = displaced(copies);
+        for role in [FileRole::Production, FileRole::Auxiliary] {
+            let OldNew { old, new } = displaced.as_ref().map(|side| with_role(side, role));
+            if old.is_empty() || new.is_empty() {
+                self.unpaired.old.extend(old);
+                self.unpaired.new.extend(new);
+            } else {
+                self.add_successors(&old, &new);
+            }
+        }
+    }
+
+    /// Runs steps 3 and 4 for the definitions of one name that are `left` after the search for renames.
+    ///
+    /// `copies` has all definitions of that name. `is_deleted` tells whether the whole file of an old one is gone.
+    pub fn add_leftovers(
+        &mut self,
+        mut left: OldNew<Vec<D>>,
+        copies: &OldNew<Vec<D>>,
+        is_deleted: impl Fn(D) -> bool,
+    ) {
+        let selected = copies.as_ref().map(|side| {
+            side.iter()
+                .copied()
+                .filter(|copy| copy.is_selected())
+                .collect_vec()
+        });
+        let live = selected
+            .as_ref()
+            .map(|side| with_role(side, FileRole::Production));
+        let auxiliary = displaced(copies).map(|side| with_role(&side, FileRole::Auxiliary));
+        let OldNew {
+            old: mut gone,
+            new: appeared,
+        } = left
+            .as_ref()
+            .map(|side| with_role(side, FileRole::Production));
+
+        // A service that is taken out of its file is lost to its clients, whatever other files say.
+        gone.retain(|old| !old.is_service() || is_deleted(*old));
+        if !gone.is_empty() && !live.new.is_empty() {
+            gone.retain(|old| old.is_selected());
+            self.add_ambiguity(AmbiguityKind::Deleted, &gone, &live.new);
+            left.old.retain(|old| !is_deleted(*old));
+        } else if !gone.is_empty() && !auxiliary.new.is_empty() {
+            self.add_successors(&gone, &auxiliary.new);
+            left.old.retain(|old| old.is_service() && !is_deleted(*old));
+            left.new.clear();
+        }
+
+        if !appeared.is_empty() && !live.old.is_empty() {
+            let appeared = appeared
+                .into_iter()
+                .filter(|new| new.is_selected())
+                .collect_vec();
+            self.add_ambiguity(AmbiguityKind::Added, &live.old, &appeared);
+        } else if !appeared.is_empty() && !auxiliary.old.is_empty() {
+            self.add_successors(&auxiliary.old, &appeared);
+            left.new.retain(|new| new.role() == FileRole::Auxiliary);
+            left.old.clear();
+        }
+
+        // Any copy can stand in for a deleted auxiliary file.
+        left.old.retain(|old| {
+            old.role() == FileRole::Production || selected.new.is_empty() || !is_deleted(*old)
+        });
+        self.unpaired.old.extend(left.old);
+        self.unpaired.new.extend(left.new);
+    }
+
+    /// Step 2. Neither list is empty.
+    fn add_successors(&mut self, gone: &[D], appeared: &[D]) {
+        if !gone.iter().chain(appeared).any(|copy| copy.is_selected()) {
+            return;
+        }
+        if let [old] = *gone {
+            self.pairs
+                .extend(appeared.iter().map(|&new| OldNew { old, new }));
+            return;
+        }
+
+        let old = group_by(gone, D::digest);
+        let new: HashMap<_, _> = group_by(appeared, D::digest).into_iter().collect();
+        let has_only_moved = gone.len() == appeared.len()
+            && old.iter().all(|(digest, copies)| {
+                new.get(digest).is_some_and(|new| new.len() == copies.len())
+            });
+        if has_only_moved {
+            for (digest, copies) in &old {
+                self.add_interchangeable(copies, &new[digest]);
+            }
+        } else if old.len() == 1 {
+            self.add_interchangeable(gone, appeared);
+        } else {
+            self.add_ambiguity(AmbiguityKind::Replaced, gone, appeared);
+        }
+    }
+
+    /// Puts each definition into at least one pair. The `gone` ones are identical, so any will do.
+    fn add_interchangeable(&mut self, gone: &[D], appeared: &[D]) {
+        let mut by_file: HashMap<_, _> = group_by(gone, D::file_digest).into_iter().collect();
+        let mut paired = HashSet::default();
+        let mut other_new = Vec::new();
+        for &new in appeared.iter().rev() {
+            match by_file.get_mut(&new.file_digest()).and_then(Vec::pop) {
+                Some(old) => {
+                    paired.insert(old.path());
+                    self.pairs.push(OldNew { old, new });
+                }
+                None => other_new.push(new),
+            }
+        }
+
+        let other_old = gone
+            .iter()
+            .rev()
+            .copied()
+            .filter(|old| !paired.contains(&old.path()));
+        for pair in other_old.zip_longest(other_new) {
+            let (old, new) = pair.or(gone[0], appeared[0]);
+            self.pairs.push(OldNew { old, new });
+        }
+
+        // A selected definition can have become any of the new ones, even if another is paired with them.
+        if let Some(&old) = gone.iter().find(|old| old.is_selected())
+            && gone.iter().any(|old| !old.is_selected())
+        {
+            let unselected = appeared.iter().filter(|new| !new.is_selected());
+            self.pairs
+                .extend(unselected.map(|&new| OldNew { old, new }));
+        }
+    }
+
+    fn add_ambiguity(&mut self, kind: AmbiguityKind, old: &[D], new: &[D]) {
+        if old.is_empty() || new.is_empty() {
+            return;
+        }
+        let is_service = old[0].is_service();
+        let variants = OldNew { old, new }.map(|side| {
+            let groups = group_by(side, D::digest).into_iter();
+            groups
+                .map(|(digest, copies)| Variant {
+                    definition: copies
+                        .iter()
+                        .copied()
+                        .find(|copy| copy.is_selected())
+                        .unwrap_or(copies[0]),
+                    digest,
+                    count: copies.len(),
+                })
+                .collect()
+        });
+        self.ambiguities.extend(
+            Ambiguity {
+                kind,
+                variants,
+                is_service,
+            }
+            .without_known_copies(),
+        );
+    }
+}
+
+/// Returns the definitions that are gone, and those that appeared.
+fn displaced<D: Definition>(copies: &OldNew<Vec<D>>) -> OldNew<Vec<D>> {
+    copies
+        .as_ref()
+        .zip(copies.as_ref().swapped())
+        .map(|(side, other)| {
+            let paths: HashSet<_> = other.iter().map(|copy| copy.path()).collect();
+            side.iter()
+                .copied()
+                .filter(|copy| !paths.contains(&copy.path()))
+                .collect()
+        })
+}
+
+fn with_role<D: Definition>(definitions: &[D], role: FileRole) -> Vec<D> {
+    definitions
+        .iter()
+        .copied()
+        .filter(|definition| definition.role() == role)
+        .collect()
+}
+
+/// Groups definitions in order of first appearance, because digests can differ between runs.
+fn group_by<D: Copy>(definitions: &[D], digest: fn(D) -> u64) -> Vec<(u64, Vec<D>)> {
+    let mut positions = HashMap::default();
+    let mut groups = Vec::new();
+    for &definition in definitions {
+        let position = *positions
+            .entry(digest(definition))
+            .or_insert_with_key(|digest| {
+                groups.push((*digest, Vec::new()));
+                groups.len() - 1
+            });
+        groups[position].1.push(definition);
+    }
+    groups
+}

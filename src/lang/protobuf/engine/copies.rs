@@ -1,0 +1,93 @@
+//! Compares single declarations with their copies.
+
+use std::sync::Arc;
+
+use super::ProtobufEngine;
+use super::compare::DiffChecker;
+use crate::lang::copies::{Ambiguity, CopyComparer};
+use crate::lang::job::PairRequest;
+use crate::lang::pair::Pair;
+use crate::lang::protobuf::schema::ElementId;
+use crate::lang::protobuf::violation::RuleOptions;
+use crate::lang::protobuf::{Diff, FileSet, Matching};
+use crate::model::OldNew;
+use crate::model::rules::copy_conflict::CopySite;
+
+impl ProtobufEngine {
+    /// Adds the findings about `ambiguities` to the comparison of everything else.
+    pub(super) fn compare_copies(
+        self: &Arc<Self>,
+        request: &PairRequest<'_>,
+        ambiguities: Vec<Ambiguity<ElementId>>,
+        checker: DiffChecker,
+        certain: Pair,
+    ) -> Pair {
+        let in_version = |&version: &usize, id| {
+            Some(Declaration {
+                version,
+                files: self.files(version)?,
+                id,
+            })
+        };
+        let ambiguities: Vec<_> = ambiguities
+            .into_iter()
+            .map(|ambiguity| ambiguity.filter_map(request.indices, in_version))
+            .collect();
+        Comparer {
+            engine: self,
+            request,
+            checker,
+        }
+        .settle(&ambiguities, request, certain)
+    }
+}
+
+struct Declaration<'a> {
+    version: usize,
+    files: &'a FileSet,
+    id: ElementId,
+}
+
+struct Comparer<'a> {
+    engine: &'a Arc<ProtobufEngine>,
+    request: &'a PairRequest<'a>,
+    checker: DiffChecker,
+}
+
+impl<'a> CopyComparer for Comparer<'a> {
+    type Definition = Declaration<'a>;
+
+    fn compare(&self, copies: OldNew<&Declaration<'a>>) -> Pair {
+        let matching =
+            Matching::of_copies(copies.map(|copy| copy.files), copies.map(|copy| copy.id));
+        let options = RuleOptions {
+            directions: self.request.directions(),
+            is_wanted: &|rule| self.request.is_wanted(rule),
+            earlier: &|_| Vec::new(),
+        };
+        let results = (self.checker)(&Diff::new(&matching), options);
+
+        let versions = copies.map(|copy| copy.version);
+        let violations = results
+            .violations
+            .into_iter()
+            .map(|violation| self.engine.attach(versions, violation));
+        Pair {
+            rollout: results.rollout,
+            ..self.request.pair(violations)
+        }
+    }
+
+    fn cost(&self, copies: OldNew<&Declaration<'a>>) -> usize {
+        copies.old.files.pool().declaration_count() + copies.new.files.pool().declaration_count()
+    }
+
+    fn site(&self, &Declaration { files, id, .. }: &Declaration<'a>) -> CopySite {
+        let pool = files.pool();
+        CopySite {
+            name: pool.full_name(id),
+            file: pool[pool.file(id)].to_source_file(),
+            location: files.locate(id),
+        }
+    }
+}
