@@ -15,7 +15,7 @@ import histories
 import measure
 
 HEAD = ["what grows", "how many", "time, ms", "for each, µs", "peak memory, MiB"]
-COMPATIBLE, UNDECIDED = 0, 3  # exit codes
+COMPATIBLE, ERROR, UNDECIDED = 0, 2, 3  # exit codes
 MARK = "†"  # marks sizes that exceed the broker's work limit
 
 
@@ -51,6 +51,22 @@ CURVES = {
         (250, 500, 1000),
         histories.history,
         lambda history, _: ["audit", history, "--no-config", *FULL],
+        pairs,
+    ),
+    "moved": Curve("histories that move", (100, 200, 400), histories.moved_histories, backward()),
+    "copies": Curve("identical copies that move", (500, 1000, 2000), histories.moved_copies, backward()),
+    "imports": Curve(
+        "versions that import 5,000 messages; `audit` stops at the size limit",
+        (50, 100, 1000),
+        histories.shared_import,
+        lambda history: ["audit", history, "--no-config"],
+        exits=(COMPATIBLE, ERROR),
+    ),
+    "avro": Curve(
+        "pairs of commits that each move 50 Avro files, `audit`",
+        (25, 50, 100),
+        histories.moving_avro_files,
+        lambda commits: ["audit", commits, "--no-config"],
         pairs,
     ),
     "fields": Curve(

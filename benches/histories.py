@@ -1,6 +1,8 @@
 """Generates inputs of any size for growth.py. All versions are compatible: newer ones only have more fields."""
 
+import os
 import shutil
+import subprocess
 
 import measure
 
@@ -49,6 +51,53 @@ def history(versions, fields=200):
     proposed = measure.OUT / "growth" / "proposed.binpb"
     proposed.write_bytes(version(versions + 1, fields))
     return str(directory), str(proposed)
+
+
+def moved_histories(count):
+    """Two trees with the same small histories in different places."""
+    directory = fresh("moved")
+    for place in ("old/before", "new/after"):
+        for at in range(count):
+            history = directory / place / f"topic{at}x"
+            history.mkdir(parents=True)
+            for name in ("v1", "v2"):
+                (history / f"{name}.proto").write_text(f"message Event{at} {{ optional int32 id = 1; }}")
+    return f"tree:{directory / 'old'}", str(directory / "new")
+
+
+def shared_import(versions):
+    """A history whose versions all import one file of 5,000 messages."""
+    directory = fresh("imports")
+    (directory / "common.proto").write_text("".join(f"message M{at} {{ optional int32 id = 1; }}\n" for at in range(5000)))
+    for at in range(versions):
+        (directory / f"v{at}.proto").write_text('import "common.proto"; message Event { optional M0 first = 1; }')
+    return (str(directory),)
+
+
+def moving_avro_files(commits):
+    """A repository in which each commit moves 50 Avro files."""
+    directory = fresh("avro-moves")
+    git = ["git", "-C", directory, "-c", "user.name=a", "-c", "user.email=a@example.com"]
+    subprocess.run([*git, "init", "-q"], check=True)
+    place = directory / "start"
+    place.mkdir()
+    for at in range(50):
+        (place / f"r{at}x.avsc").write_text(f'{{"type": "record", "name": "R{at}", "fields": [{{"name": "id", "type": "int"}}]}}')
+    for at in range(commits):
+        place = place.rename(directory / f"place{at}x")
+        subprocess.run([*git, "add", "-A"], check=True)
+        subprocess.run([*git, "commit", "-qm", "move"], check=True)
+    return (f"git:HEAD~{commits - 1}..HEAD:./{os.path.relpath(directory)}",)
+
+
+def moved_copies(count):
+    """Identical copies of one file, which all move."""
+    directory = fresh("copies")
+    for place in ("old/before", "new/after"):
+        for at in range(count):
+            (directory / place / f"app{at}x").mkdir(parents=True)
+            (directory / place / f"app{at}x" / "a.proto").write_text("message Request { optional int32 id = 1; }")
+    return f"tree:{directory / 'old'}", str(directory / "new")
 
 
 def one_message(fields):

@@ -321,7 +321,7 @@ _protoward() {
                     return 0
                     ;;
                 --format)
-                    COMPREPLY=($(compgen -W "text markdown json html" -- "${cur}"))
+                    COMPREPLY=($(compgen -W "text short markdown json html" -- "${cur}"))
                     return 0
                     ;;
                 --report)

@@ -187,6 +187,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cer
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l timeout -d 'Timeout for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l format -d 'Output format' -r -f -a "text\t''
+short\t''
 markdown\t''
 json\t''
 html\t''"

@@ -17,6 +17,7 @@ pub struct CheckContext<'a> {
     pub subject: &'a Subject,
     pub history: &'a History,
     pub accept_files: &'a AcceptFiles,
+    loaded: &'a Loaded,
     pub options: Arc<EngineOptions>,
     pub roots: RootOptions<'a>,
     pub resolved: ResolvedHistory,
@@ -72,11 +73,23 @@ impl<'a> CheckContext<'a> {
             subject,
             history,
             accept_files: &loaded.accept_files,
+            loaded,
             roots,
             resolved: roots.resolve(history, &options),
             registry: select_registry(profile, subject.broker.unwrap_or_default(), live),
             options,
         }
+    }
+
+    /// Returns the context for another history with the same settings.
+    pub fn with_history<'h>(&'h self, history: &'h History) -> CheckContext<'h> {
+        CheckContext::new(
+            self.subject,
+            self.loaded,
+            history,
+            self.roots.name,
+            self.options.mode,
+        )
     }
 
     pub fn levels(&self) -> &LevelPolicy {

@@ -14,6 +14,7 @@ use crate::model::{
     LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
+use crate::vfs::shell_quote;
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
@@ -110,7 +111,16 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 
     if context.version_count() < 2 && !context.history.has_no_schema() && !diagnostics.has_errors()
     {
-        diagnostics.note("nothing to compare: there is only one version");
+        let advice = match &context.version(0).origin {
+            Origin::Registry(_) | Origin::Stdin => String::new(),
+            origin => format!(
+                "; for its releases, run `protoward audit {}`",
+                shell_quote(&origin.at_releases())
+            ),
+        };
+        diagnostics.note(format!(
+            "nothing to compare: there is only one version{advice}"
+        ));
     }
     diagnostics
 }

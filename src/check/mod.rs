@@ -17,6 +17,7 @@ mod allowed_paths;
 mod context;
 mod compare;
 mod merge;
+mod signature;
 
 mod describe;
 mod audit;

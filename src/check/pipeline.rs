@@ -7,15 +7,18 @@ use std::mem;
 use std::slice;
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
 use super::context::CheckContext;
 use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
+use super::signature::Signature;
 use super::subject::Subject;
 use super::{coverage, summary};
-use crate::lang::{Mode, Pair};
+use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics, ErrorKind,
     Finding, InputLog, Level, Matrix, RejectedClients, SubjectResult, Verdict,
@@ -90,7 +93,10 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 /// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
     let plan = Plan {
-        subjects: vec![SubjectPlan::for_audit(subject.inputs.clone())],
+        subjects: vec![SubjectPlan::for_audit(
+            subject.inputs.clone(),
+            &subject.roots,
+        )],
         branch: BranchChanges::default(),
     };
     let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
@@ -170,6 +176,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let SelectedPairs { mut pairs, reused } = compared;
     pairs.append(&mut registry.rejections);
     pairs.append(&mut registry.warnings);
+    drop_known_violations(context, &mut pairs);
     pairs.extend(coverage::validate(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
 
@@ -199,7 +206,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         registry.verdict,
     );
     let summary = match Verdict::of(&result.findings, &result.diagnostics) {
-        Verdict::Compatible => summary::for_check(
+        Verdict::Compatible if context.history.before_edit.is_none() => summary::for_check(
             context,
             &pairs,
             &result.findings,
@@ -220,6 +227,39 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         rejected_consumer: registry.rejected_consumer,
         declared,
         reused_version: reused.and_then(|version| version.number),
+    }
+}
+
+/// If the last version is an edit, drops the violations that it had before.
+fn drop_known_violations(context: &CheckContext<'_>, pairs: &mut [Pair]) {
+    let Some(before) = &context.history.before_edit else {
+        return;
+    };
+    let mut history = context.history.clone();
+    history.versions[context.last()] = before.clone();
+    let before = context.with_history(&history);
+    let request = before.request(before.last());
+    let compared = compare(&before, &request);
+    let registry = before
+        .registry
+        .evaluate(before.scope(), &request, &compared);
+
+    let key = |pair: &Pair, violation: &AnyViolation| {
+        (
+            pair.existing,
+            violation.direction,
+            Signature::new(context, pair, violation),
+        )
+    };
+    let mut known = HashSet::default();
+    for pair in compared.pairs.iter().chain(&registry.rejections) {
+        known.extend(pair.violations.iter().map(|violation| key(pair, violation)));
+    }
+    for pair in pairs {
+        let violations = mem::take(&mut pair.violations).into_iter();
+        pair.violations = violations
+            .filter(|violation| !known.contains(&key(pair, violation)))
+            .collect();
     }
 }
 
@@ -356,7 +396,11 @@ fn subject_result(
         coverage::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin);
 
     SubjectResult {
-        name: context.subject.name.clone(),
+        name: context
+            .history
+            .title
+            .clone()
+            .or_else(|| context.subject.name.clone()),
         proposed,
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,

@@ -94,6 +94,7 @@ impl Subject {
     /// excluded files.
     pub(super) fn checked_inputs(&self) -> Inputs {
         let mut inputs = self.inputs.clone();
+        inputs.is_deployment = self.is_deployment();
         let names_root_of_topic = self.broker.is_some() && !self.roots.is_empty();
         if self.is_deployment() && !names_root_of_topic {
             inputs.exclude.clear();

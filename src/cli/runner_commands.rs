@@ -47,7 +47,7 @@ impl From<Format> for Syntax {
 impl From<AuditFormat> for Syntax {
     fn from(format: AuditFormat) -> Self {
         match format {
-            AuditFormat::Text | AuditFormat::Markdown => Self::Text,
+            AuditFormat::Text | AuditFormat::Short | AuditFormat::Markdown => Self::Text,
             AuditFormat::Json => Self::Json,
             AuditFormat::Html => Self::Markup,
         }

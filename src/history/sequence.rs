@@ -14,6 +14,10 @@ use crate::vfs::Snapshot;
 pub struct History {
     /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<LoadedVersion>,
+    /// The name of the history, if the arguments stand for several.
+    pub title: Option<String>,
+    /// The last version before the branch edited it. The problems that it already had are not reported.
+    pub before_edit: Option<LoadedVersion>,
     /// The reason why there are no existing versions, if known.
     pub evidence_of_new: Option<NewSchema>,
     /// Diagnostics not tied to a specific version.

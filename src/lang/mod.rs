@@ -83,6 +83,25 @@ impl Language {
         }
     }
 
+    /// Like [`Self::scan_type_names`], but includes nested types that can move to another file on their own.
+    pub fn scan_movable_names(self, path: &Path, text: &[u8]) -> Vec<String> {
+        match self {
+            Self::Protobuf => self.scan_type_names(path, text),
+            Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
+                .types
+                .into_keys()
+                .collect(),
+        }
+    }
+
+    /// Returns bytes that are equal for two files which differ only in comments and formatting.
+    pub fn scan_essence(self, path: &Path, text: &[u8]) -> Vec<u8> {
+        match self {
+            Self::Protobuf => protobuf::syntax::scan_tokens(text),
+            Self::Avro => avro::scan_digests(path, text),
+        }
+    }
+
     /// Returns the error that applying fixes would introduce, if any.
     #[cfg(feature = "cli")]
     pub fn error_after_fixes(self, path: &Path, original: &[u8], edited: &[u8]) -> Option<String> {

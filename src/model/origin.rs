@@ -36,6 +36,15 @@ impl Origin {
         }
     }
 
+    /// Returns the argument that selects this path in all releases.
+    pub(crate) fn at_releases(&self) -> String {
+        match self {
+            Self::Path(path) if !path.starts_with(['.', '/']) => format!("git:v*:./{path}"),
+            _ if self.path().is_empty() => "git:v*".to_owned(),
+            _ => format!("git:v*:{}", self.path()),
+        }
+    }
+
     /// Returns the path without the revision. It is empty for standard input and registries.
     pub fn path(&self) -> &str {
         match self {

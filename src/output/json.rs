@@ -219,7 +219,7 @@ fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
 
     object! {
         strategy: strategy.to_string(),
-        satisfied: is_compatible(verdict),
+        satisfied: is_compatible(verdict).filter(|_| matrix.versions.len() > 1),
         writer: worst_pair.map(|pair| pair.writer),
         reader: worst_pair.map(|pair| pair.reader),
         rule: rule.map(|rule| rule.id),

@@ -70,6 +70,7 @@ parse_by_name!(Format);
 #[strum(serialize_all = "kebab-case")]
 pub enum AuditFormat {
     Text,
+    Short,
     Markdown,
     Json,
     Html,
@@ -159,6 +160,7 @@ pub fn render_audit(
     let report = ReportView::Audit(audit, layout);
     match format {
         AuditFormat::Text => render_text(report, style),
+        AuditFormat::Short => style.render(|out| short::print(out, report)),
         AuditFormat::Markdown => markdown::render(report, style, paths),
         AuditFormat::Json => json::render(report),
         AuditFormat::Html => html::render(audit, layout, paths),

@@ -54,6 +54,17 @@ impl<'a> LoadContext<'a> {
         })
     }
 
+    /// Locates a source if it is a directory that may hold versions.
+    pub fn locate_versions(&self, source: &Source) -> Result<Option<TreePath>> {
+        if source.may_list_versions()
+            && let Some(place) = self.locate(source)?
+            && place.is_dir()?
+        {
+            return Ok(Some(place));
+        }
+        Ok(None)
+    }
+
     /// Locates a source in git. Fails unless it has a path, and names exactly one version.
     pub fn track(&self, source: &Source) -> Result<TrackedPath> {
         if let Some(path) = source.path() {

@@ -24,7 +24,7 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
 };
 pub use formats::accept_file::text as accept_file_text;
-pub use layout::are_versions_of_one_schema;
+pub use layout::{are_versions_of_one_schema, holds_histories, in_version_order};
 pub use load::{Loaded, load, load_all};
 pub use plan::{BranchChanges, Plan, SubjectPlan};
 pub use project::{

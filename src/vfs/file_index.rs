@@ -1,8 +1,10 @@
 //! Indexes the schema files of a repository or directory for import resolution.
 
 use std::cmp::Ordering;
+use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::cache::Cache;
 use crate::model::is_for_tests;
@@ -13,6 +15,8 @@ use crate::parallel::lock;
 pub struct FileIndex {
     /// The regular files, sorted by reversed path so that files with the same name are adjacent.
     files: Vec<String>,
+    /// Indices into `files`, sorted by path.
+    alphabetical: OnceLock<Vec<usize>>,
     /// The symlinks, sorted by path.
     symlinks: Vec<IndexedSymlink>,
 
@@ -62,6 +66,7 @@ impl FileIndex {
         Self {
             files,
             symlinks,
+            alphabetical: OnceLock::new(),
             nearest: Cache::default(),
         }
     }
@@ -83,10 +88,22 @@ impl FileIndex {
     /// Whether there is a file or symlink under `directory`.
     pub fn has_any_below(&self, directory: &str) -> bool {
         let mut paths = self
-            .files
-            .iter()
+            .files_starting_with(directory)
             .chain(self.symlinks.iter().map(|symlink| &symlink.path));
         paths.any(|path| path_from(directory, path).is_some())
+    }
+
+    fn files_starting_with<'a>(&'a self, prefix: &str) -> impl Iterator<Item = &'a String> {
+        let order = self.alphabetical.get_or_init(|| {
+            (0..self.files.len())
+                .sorted_unstable_by_key(|&index| &self.files[index])
+                .collect()
+        });
+        let start = order.partition_point(|&index| *self.files[index] < *prefix);
+        order[start..]
+            .iter()
+            .map(|&index| &self.files[index])
+            .take_while(move |path| path.starts_with(prefix))
     }
 
     pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
@@ -100,7 +117,7 @@ impl FileIndex {
     /// listed. Returns `None` if there are no files or symlinks.
     pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
         let mut found = Vec::new();
-        for path in &self.files {
+        for path in self.files_starting_with(directory) {
             if let Some(name) = path_from(directory, path) {
                 found.push(IndexedFile { name, path });
             }

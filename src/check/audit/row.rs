@@ -7,11 +7,11 @@ use foldhash::HashSet;
 
 use super::super::compare::compare;
 use super::super::context::CheckContext;
-use super::super::merge::GroupKey;
 use super::matrix::MatrixRow;
 use crate::check::compare::summarize;
-use crate::lang::{AnyViolation, Language, Pair};
-use crate::model::{Change, Comparison, Component, DedupKey, Direction, Level, OldNew, Strategy};
+use crate::check::signature::Signature;
+use crate::lang::Pair;
+use crate::model::{Comparison, Direction, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
 pub struct AuditRow {
@@ -75,31 +75,6 @@ impl AuditRow {
         // There can be hundreds of thousands of pairs, and most contain nothing new.
         if !violations.is_empty() || pair.is_incomplete || pair.is_latest() {
             self.pairs.push(Pair { violations, ..pair });
-        }
-    }
-}
-
-/// Key for deduplicating violations across versions.
-#[derive(PartialEq, Eq, Hash)]
-struct Signature {
-    language: Option<Language>,
-    component: Option<Component>,
-    dedup_key: DedupKey,
-    element: Option<String>,
-    first_change: Option<Change>,
-    level: Level,
-}
-
-impl Signature {
-    fn new(context: &CheckContext<'_>, pair: &Pair, violation: &AnyViolation) -> Self {
-        let key = GroupKey::new(pair, violation);
-        Self {
-            language: key.language,
-            component: key.component,
-            dedup_key: key.dedup_key.clone(),
-            element: key.element.map(str::to_owned),
-            first_change: violation.changes.first().cloned(),
-            level: pair.level(context.levels(), violation),
         }
     }
 }

@@ -219,8 +219,8 @@ pub struct AuditArgs {
     /// Versions from oldest to newest, or a directory.
     ///
     /// A history directory contains one file or subdirectory per version, ordered by number or
-    /// date: `1.proto`, `v2/`, `order-2024-03-01.proto`. Any other directory, or `tree:DIR`, is a
-    /// single version.
+    /// date: `1.proto`, `v2/`, `order-2024-03-01.proto`. Each history below a directory is audited
+    /// separately. A tracked file stands for the commits that changed it.
     ///
     /// In git, a branch or tag is one version. `A..B` is A and every later commit up to B that
     /// changed a schema, and `v*` is all matching tags in version order. `git:v*:PATH` selects one

@@ -10,7 +10,7 @@ use crate::cli::files;
 use crate::cli::runner_commands::Syntax;
 use crate::cli::terminal::{Stream, print_details};
 use crate::model::{AuditReport, CheckReport, ErrorKind, Verdict};
-use crate::output::{self, AuditLayout, Destination, Format, ReportView, Style};
+use crate::output::{self, AuditFormat, AuditLayout, Destination, Format, ReportView, Style};
 use crate::vfs::{Environment, RepoPaths};
 
 /// Writes the check reports and returns the verdict for the exit code.
@@ -36,8 +36,12 @@ pub fn write_audit(
     ensure_no_usage_error(view)?;
     ensure_nothing_overwritten(view, &args.output, &args.report)?;
 
-    // For `audit`, standard error does not depend on the format.
-    print_report_details(view, Format::Text, &args.output);
+    let details = if args.format == AuditFormat::Short {
+        Format::Short
+    } else {
+        Format::Text
+    };
+    print_report_details(view, details, &args.output);
     let render = |format, style, paths: &RepoPaths| {
         output::render_audit(report, layout, format, style, paths)
     };

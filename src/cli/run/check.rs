@@ -14,7 +14,9 @@ use crate::cli::args::CheckArgs;
 use crate::model::{Broker, CheckReport};
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
-use crate::source::{BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema};
+use crate::source::{
+    BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
+};
 use crate::vfs::{Revision, repository_top, shell_quote};
 
 /// The result of checking all projects.
@@ -182,7 +184,9 @@ fn ensure_separate_schemas(inputs: &Inputs, arguments: &[Source]) -> anyhow::Res
     {
         return Ok(());
     }
-    let names: Vec<_> = arguments
+    let names: Vec<_> = in_version_order(arguments)
+        .as_deref()
+        .unwrap_or(arguments)
         .iter()
         .map(|source| shell_quote(&source.to_string()))
         .collect();

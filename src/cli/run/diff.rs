@@ -12,7 +12,7 @@ use crate::cli::args::DiffArgs;
 use crate::lang::is_schema;
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
-use crate::source::{BranchChanges, Inputs, NameResolver, Source, place_of};
+use crate::source::{BranchChanges, Inputs, NameResolver, Source, holds_histories, place_of};
 use crate::vfs::{Revision, absolute_path, name_or_head, path_below};
 
 /// Compares the two given versions.
@@ -60,6 +60,13 @@ fn command_line(args: &DiffArgs, inputs: &Inputs) -> Result<Settings> {
     };
 
     let old = resolve(old, &NameResolver::new(inputs, args.new.as_slice()))?;
+    // A history directory has both versions.
+    if args.new.is_none() && old.path().is_some() && holds_histories(inputs, &old)? {
+        return Ok(Settings {
+            proposed: vec![old],
+            ..args.comparison.settings()
+        });
+    }
     let new = match &args.new {
         Some(new) if !projects::is_subject(new, &args.comparison, inputs)? => {
             Some(resolve(new, &NameResolver::new(inputs, &[]))?)

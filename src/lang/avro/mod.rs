@@ -49,7 +49,8 @@ pub use error::ParseError;
 #[cfg(feature = "cli")]
 pub use fix::objection;
 pub use load::{
-    AvroCache, AvroSet, is_avro, load_directory, load_file, scan_namespace, scan_type_names,
+    AvroCache, AvroSet, is_avro, load_directory, load_file, scan_digests, scan_namespace,
+    scan_type_names,
 };
 pub use parse::{
     AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,

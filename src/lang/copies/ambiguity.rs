@@ -19,13 +19,13 @@ const MIN_COST: usize = 2_500;
 /// The differing copies of one name, of which only the user knows the live ones.
 #[derive(Debug)]
 pub struct Ambiguity<D> {
-    pub(super) kind: AmbiguityKind,
+    pub kind: AmbiguityKind,
     pub variants: OldNew<Vec<Variant<D>>>,
     pub(super) is_service: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AmbiguityKind {
+pub enum AmbiguityKind {
     /// Each new variant replaces one of the old ones.
     Replaced,
     /// The users of the old variants may now use the new ones, which already existed.
@@ -39,6 +39,7 @@ pub(super) enum AmbiguityKind {
 pub struct Variant<D> {
     pub definition: D,
     pub(super) digest: u64,
+    /// The number of identical copies outside of archives.
     pub(super) count: usize,
 }
 
@@ -77,7 +78,7 @@ impl<D> Ambiguity<D> {
         match self.kind {
             AmbiguityKind::Added => new.retain(|new| !counts.old.contains_key(&new.digest)),
             AmbiguityKind::Deleted if !self.is_service => {
-                old.retain(|old| !counts.new.contains_key(&old.digest))
+                old.retain(|old| !counts.new.contains_key(&old.digest));
             }
             AmbiguityKind::Deleted | AmbiguityKind::Replaced => {}
         }
@@ -165,6 +166,12 @@ impl<C: CopyComparer> Readings<'_, C> {
             let variants = OldNew { old, new };
             let reading = self.compare(variants)?;
             self.report_conflict(variants, &reading);
+            // Whoever switches to the other copy sees its differences.
+            self.results.push(Pair {
+                rollout: reading.rollout,
+                skips_changes: true,
+                ..self.request.empty_pair()
+            });
             if ambiguity.is_service
                 && ambiguity.kind == AmbiguityKind::Deleted
                 && let Some(sites) = self.unreported(variants)

@@ -17,5 +17,5 @@
 mod ambiguity;
 mod pairing;
 
-pub use ambiguity::{Ambiguity, CopyComparer};
+pub use ambiguity::{Ambiguity, AmbiguityKind, CopyComparer};
 pub use pairing::{Definition, FileRole, Pairing};

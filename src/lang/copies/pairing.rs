@@ -1,6 +1,7 @@
 //! Pairs definitions by path and contents, without comparing them.
 
 use std::hash::Hash;
+use std::path::Path;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -8,9 +9,12 @@ use itertools::Itertools;
 use super::ambiguity::{Ambiguity, AmbiguityKind, Variant};
 use crate::model::OldNew;
 
+/// Conventional names for directories of retired files.
+const ARCHIVES: [&str; 4] = ["archive", "attic", "deprecated", "legacy"];
+
 /// One definition of a name, in one version.
 pub trait Definition: Copy {
-    type Path: Eq + Hash;
+    type Path: Eq + Hash + AsRef<Path>;
 
     /// Identifies the file across versions.
     fn path(self) -> Self::Path;
@@ -152,7 +156,9 @@ impl<D: Definition> Pairing<D> {
         let new: HashMap<_, _> = group_by(appeared, D::digest).into_iter().collect();
         let has_only_moved = gone.len() == appeared.len()
             && old.iter().all(|(digest, copies)| {
-                new.get(digest).is_some_and(|new| new.len() == copies.len())
+                new.get(digest).is_some_and(|new| {
+                    new.len() == copies.len() && live_count(new) >= live_count(copies)
+                })
             });
         if has_only_moved {
             for (digest, copies) in &old {
@@ -215,7 +221,7 @@ impl<D: Definition> Pairing<D> {
                         .find(|copy| copy.is_selected())
                         .unwrap_or(copies[0]),
                     digest,
-                    count: copies.len(),
+                    count: live_count(&copies),
                 })
                 .collect()
         });
@@ -250,6 +256,18 @@ fn with_role<D: Definition>(definitions: &[D], role: FileRole) -> Vec<D> {
         .copied()
         .filter(|definition| definition.role() == role)
         .collect()
+}
+
+/// Counts the copies outside of archives. Archiving a copy is more than a move, because its users
+/// switch to another. This guess can only add a warning.
+fn live_count<D: Definition>(copies: &[D]) -> usize {
+    let is_archived = |copy: &&D| {
+        copy.path()
+            .as_ref()
+            .iter()
+            .any(|name| ARCHIVES.iter().any(|archive| name == *archive))
+    };
+    copies.len() - copies.iter().filter(is_archived).count()
 }
 
 /// Groups definitions in order of first appearance, because digests can differ between runs.

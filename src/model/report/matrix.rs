@@ -88,12 +88,12 @@ impl Matrix {
         })
     }
 
-    /// Returns the strictest strategies that the history satisfies.
+    /// Returns the strictest strategies that the history satisfies. A single version satisfies none.
     ///
     /// There can be two if neither implies the other, as with `BACKWARD_TRANSITIVE` and `FULL`.
     pub fn strictest(&self) -> Vec<Strategy> {
         let satisfied: Vec<Strategy> = Self::strategies()
-            .filter(|strategy| self.worst_pair(*strategy).is_none())
+            .filter(|strategy| self.versions.len() > 1 && self.worst_pair(*strategy).is_none())
             .collect();
 
         let mut strictest = Vec::new();

@@ -10,6 +10,7 @@ pub mod enum_value_removed;
 pub mod field_removed;
 pub mod file_skipped;
 pub mod generated_code_changed;
+pub mod history_rewritten;
 pub mod message_removed;
 pub mod name_reused;
 pub mod not_compared;
@@ -26,6 +27,7 @@ use super::options::rule::Rule;
 /// that use them.
 pub static FILE_RULES: &[&Rule] = &[
     &copy_conflict::RULE,
+    &history_rewritten::RULE,
     &file_skipped::RULE,
     &settings_changed::RULE,
 ];

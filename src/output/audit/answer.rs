@@ -58,6 +58,29 @@ impl<'a> AuditAnswer<'a> {
         sentences
     }
 
+    /// Like [`Self::sentences`], but a failing audit never starts with good news.
+    #[cfg(feature = "html")]
+    pub fn sentences_with_verdict(&self) -> Vec<VerdictSentence> {
+        let mut sentences = self.sentences();
+        let verdict = self.report.verdict();
+        if verdict != Verdict::Compatible && sentences[0].verdict == Verdict::Compatible {
+            let start = if verdict == Verdict::Incompatible {
+                "the history has breaking changes"
+            } else {
+                "the history could not be fully checked"
+            };
+            sentences.insert(
+                0,
+                VerdictSentence {
+                    verdict,
+                    start: start.to_owned(),
+                    rest: String::new(),
+                },
+            );
+        }
+        sentences
+    }
+
     /// Describes how far back the history is compatible, or the problem with the latest version.
     fn describe_compatibility(&self) -> VerdictSentence {
         let latest_position = self.versions.len() - 1;

@@ -57,12 +57,19 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
         .map(AuditedHistory::new)
         .collect();
     for history in histories.iter().flatten() {
+        print_title(out, report, history.result);
         print_timeline(out, history, room);
     }
 
     print_findings_in_full(out, report, &findings);
 
     for (result, history) in excerpt.shown.iter().zip(&histories) {
+        if history
+            .as_ref()
+            .is_some_and(|history| history.needs_grid() || history.describe_strategies().is_some())
+        {
+            print_title(out, report, result);
+        }
         if let Some(history) = history
             && history.needs_grid()
         {
@@ -78,6 +85,15 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     text::print_notes(out, view);
     text::print_help(out, view, Vec::new());
     print_summary(out, report);
+}
+
+/// Names a history, if the report has others.
+fn print_title(out: &mut Printer, report: &AuditReport, result: &AuditResult) {
+    if let Some(name) = &result.subject.name
+        && report.shared_versions().is_none()
+    {
+        out.paint(Color::Bold, name).end_line();
+    }
 }
 
 /// Summarizes the omitted results and lists their first few warnings.
@@ -135,7 +151,7 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
 /// names the roots with breaks.
 fn print_summary(out: &mut Printer, report: &AuditReport) {
     let view = ReportView::Audit(report, AuditLayout::Detailed);
-    if report.histories.len() <= 1 || out.style.is_verbose() {
+    if report.histories.len() <= 1 || report.shared_versions().is_none() || out.style.is_verbose() {
         summary::print(out, view);
         return;
     }

@@ -194,7 +194,20 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 }
 
 fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
+    let conflict = describe_distant_conflict(result);
+    let start = if conflict.is_some() {
+        "each version is compatible"
+    } else {
+        "compatible"
+    };
     let (baseline, separator) = match ComparedScope::new(result) {
+        _ if conflict.is_some() => (conflict.unwrap_or_default(), ':'),
+        _ if result
+            .matrix()
+            .is_some_and(|matrix| matrix.versions.len() < 2) =>
+        {
+            (": nothing was compared".to_owned(), ',')
+        }
         ComparedScope::One(name) | ComparedScope::Several(name) => (format!(" with {name}"), ':'),
         ComparedScope::History(versions) => (format!(" across {versions}"), ':'),
         ComparedScope::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
@@ -206,12 +219,25 @@ fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
     let passing = PassingCounts::from_result(result);
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: "compatible".to_owned(),
+        start: start.to_owned(),
         rest: match words::list_counts(&[passing.serious(), passing.minor()].concat()) {
             Some(counts) => format!("{baseline}{separator} {counts}"),
             None => baseline,
         },
     }
+}
+
+/// Continues the summary of an audit whose strategy holds, although two versions conflict.
+fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
+    let strategy = result.subject().strategy;
+    let matrix = result
+        .matrix()
+        .filter(|matrix| matrix.worst_pair(strategy).is_none())?;
+    let pair = matrix.latest_conflict(strategy)?;
+    let [reader, writer] = [pair.reader, pair.writer].map(|index| matrix.versions[index].name());
+    Some(format!(
+        " with the previous one, but {reader} cannot read {writer}"
+    ))
 }
 
 fn describe_failure(result: ResultView<'_>) -> VerdictSentence {
@@ -258,7 +284,15 @@ pub fn headline(report: ReportView<'_>) -> String {
     let errors = entry::errors(report).count();
 
     let problems = words::list_counts(&count_problems(findings.clone(), rejections, errors));
-    let result = problems.as_deref().unwrap_or("compatible");
+    let conflict = || {
+        Some(format!(
+            "each version is compatible{}",
+            report.results().find_map(describe_distant_conflict)?
+        ))
+    };
+    let result = problems
+        .or_else(conflict)
+        .unwrap_or_else(|| "compatible".to_owned());
 
     // Omit compatible changes from the headline.
     let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);

@@ -31,6 +31,8 @@ pub struct Inputs {
     pub staged: bool,
     /// Whether the run covers every subject rather than an explicit selection.
     pub(crate) covers_branch: bool,
+    /// Whether `against` stands for a registry, which can already have the proposed version and later ones.
+    pub(crate) is_deployment: bool,
     /// Patterns for packages and paths to treat as import-only.
     pub exclude: Vec<String>,
     /// The `-I` directories, in order.

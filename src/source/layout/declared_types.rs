@@ -7,7 +7,6 @@ use itertools::Itertools;
 
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
-use crate::source::arguments::{Inputs, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::vfs::{Child, FileTree, TreePath};
@@ -32,16 +31,17 @@ impl TypeName {
 /// The types that identify the schema in a file or directory.
 #[derive(Default)]
 pub struct DeclaredTypes {
-    pub(super) names: BTreeSet<TypeName>,
-    /// Types whose package is named after the directory, such as `shop.v1.Order` in `v1/`.
-    in_own_package: BTreeSet<TypeName>,
+    pub names: BTreeSet<TypeName>,
+
     /// Whether several files declare the same type, as versions of one schema would.
     pub has_copies: bool,
+    /// Whether there is a source file, even an invalid one.
+    pub has_sources: bool,
 }
 
 impl DeclaredTypes {
     /// Scans a file or directory. Unreadable files are skipped here and reported when loaded.
-    pub fn scan(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Self> {
+    pub fn scan(context: &LoadContext<'_>, TreePath { tree, path }: &TreePath) -> Result<Self> {
         let mut types = Self::default();
         if tree
             .contains(path)
@@ -50,6 +50,7 @@ impl DeclaredTypes {
             return Ok(types);
         }
         if !tree.is_dir(path)? {
+            types.has_sources = is_schema(path);
             types.names.extend(scan_file(context, tree, path)?);
             return Ok(types);
         }
@@ -57,6 +58,7 @@ impl DeclaredTypes {
         let directory = Child::name_of(path);
         let files = tree.files_below(path)?;
         for file in &files {
+            types.has_sources |= is_schema(file.name.as_ref());
             if is_schema(file.name.as_ref()) || files.len() == 1 {
                 for name in scan_file(context, tree, &path.join(&file.name))? {
                     types.insert(name, &directory);
@@ -72,44 +74,19 @@ impl DeclaredTypes {
         if directory.parse::<u64>().is_ok() {
             declared.name = without_release(&declared.name, directory);
         }
-        if declared.name.split('.').rev().skip(1).contains(&directory) {
-            self.in_own_package.insert(declared.clone());
-        }
+
         self.has_copies |= !self.names.insert(declared);
     }
 
-    /// Whether `later` is a version of the same schema. If the packages match, one shared type is
-    /// enough. Otherwise, at least half of the smaller version's types must be shared.
-    pub fn is_continued_by(&self, later: &Self) -> bool {
-        // Compare only the types in the directory's own package, because `v1/` and `v2/` may
-        // contain copies of the same dependencies.
-        let earlier = if self.in_own_package.is_empty() {
-            &self.names
-        } else {
-            &self.in_own_package
-        };
-        let shared = earlier.intersection(&later.names).count();
-        let [old, new] = [self, later].map(|types| types.namespaces().collect::<BTreeSet<_>>());
-        let has_same_packages = old == new && !old.contains("");
-        shared > 0 && (has_same_packages || 2 * shared >= earlier.len().min(later.names.len()))
+    /// Whether both declare some full name.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        !self.names.is_disjoint(&other.names)
     }
 
     /// Whether a type has this full or simple name.
     pub fn contains(&self, wanted: &str) -> bool {
         let mut names = self.names.iter().map(|declared| declared.name.as_str());
         names.any(|name| name == wanted || wording::simple_name(name) == wanted)
-    }
-
-    /// Whether all types are in Protobuf packages that end with `name`.
-    pub fn is_package(&self, name: &str) -> bool {
-        !self.names.is_empty()
-            && self
-                .names
-                .iter()
-                .all(|declared| declared.language == Language::Protobuf)
-            && self
-                .namespaces()
-                .all(|package| wording::simple_name(package) == name)
     }
 
     /// Returns the package or namespace of each type.
@@ -167,28 +144,4 @@ fn roots_of_descriptor(
         Some(latest) => TypeName::all(Language::Protobuf, latest.roots()),
         None => Vec::new(),
     })
-}
-
-/// Whether there are several proposed paths, each a later version of the one before.
-pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
-    let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
-    let scan = |source: &Source| {
-        let TreePath { tree, path } = context.locate(source).ok()??;
-        DeclaredTypes::scan(&context, &tree, &path).ok()
-    };
-    let continues = |(old, new): (&Source, &Source)| {
-        !overlap(old, new)
-            && scan(old)
-                .zip(scan(new))
-                .is_some_and(|(old, new)| old.is_continued_by(&new))
-    };
-    inputs.proposed.len() > 1 && inputs.proposed.iter().tuple_windows().all(continues)
-}
-
-/// Whether one source contains the other on disk.
-fn overlap(one: &Source, other: &Source) -> bool {
-    let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
-    real(one)
-        .zip(real(other))
-        .is_some_and(|(one, other)| one.starts_with(&other) || other.starts_with(&one))
 }

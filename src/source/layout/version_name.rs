@@ -3,8 +3,82 @@
 //! A version is a leading number, a number after `v`, a date or a trailing number: `1.proto`,
 //! `0003-add-note.binpb`, `order-v10.json`, `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
 
-/// Returns the version components in a file stem, most significant first.
-pub fn of(stem: &str) -> Option<Vec<u64>> {
+use std::path::Path;
+
+use crate::source::arguments::is_input_name;
+
+/// A file stem or directory name with a version.
+#[derive(Clone, Debug)]
+pub struct VersionName {
+    /// The text before the version, without separators or a `v`: `order` for `order-v2`.
+    pub prefix: String,
+    /// The components, most significant first.
+    pub version: Vec<u64>,
+    /// The text after the version: `add-note` for `0003-add-note`.
+    pub suffix: String,
+    /// Whether the version is a plain integer after a word other than `v` or `version`, as in `ch07`.
+    pub is_ordinal: bool,
+}
+
+impl VersionName {
+    pub fn parse(stem: &str) -> Option<Self> {
+        let (before, rest) = stem.split_at(version_start(stem)?);
+        let version = of(stem)?;
+        let is_separator = |c: char| !c.is_alphanumeric();
+        let words = before.trim_end_matches(is_separator);
+        let marker = ["version", "Version", "V"]
+            .iter()
+            .find_map(|marker| words.strip_suffix(marker));
+        let unmarked = marker.or_else(|| follows_v(words).then(|| &words[..words.len() - 1]));
+        Some(Self {
+            prefix: unmarked
+                .unwrap_or(words)
+                .trim_end_matches(is_separator)
+                .to_owned(),
+            suffix: rest
+                .trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
+                .to_owned(),
+            is_ordinal: unmarked.is_none() && !words.is_empty() && version.len() == 1,
+            version,
+        })
+    }
+
+    /// Parses the last component of a path, which is a file if it has the extension of an input.
+    pub fn of_path(path: &Path) -> Option<Self> {
+        Self::parse(stem(path)?)
+    }
+
+    /// Whether the name is nothing but a version, like `v1` or `2`.
+    pub fn is_bare(&self) -> bool {
+        self.prefix.is_empty() && self.suffix.is_empty()
+    }
+
+    /// Returns the sort key, which puts `1.0-rc2` before `1.0-rc10`, and both before `1.0`.
+    pub fn order(&self) -> impl Ord + use<> {
+        let stages = ["alpha", "beta", "rc"];
+        let stage = stages.iter().position(|stage| {
+            self.suffix
+                .split(|c: char| !c.is_ascii_alphabetic())
+                .any(|word| word == *stage)
+        });
+        (
+            self.version.clone(),
+            stage.unwrap_or(stages.len()),
+            stage.and_then(|_| of(&self.suffix)),
+        )
+    }
+}
+
+/// Returns the last component of a path, without the extension of an input.
+pub fn stem(path: &Path) -> Option<&str> {
+    if is_input_name(path) {
+        path.file_stem()?.to_str()
+    } else {
+        path.file_name()?.to_str()
+    }
+}
+
+fn version_start(stem: &str) -> Option<usize> {
     let starts = number_starts(stem);
     let certain = starts
         .iter()
@@ -13,7 +87,12 @@ pub fn of(stem: &str) -> Option<Vec<u64>> {
         .iter()
         .find(|start| is_only_numbers(&stem[**start..]));
     // A number that is not clearly a version is only used if it ends the name, as in `order-7`.
-    let start = *certain.or(trailing)?;
+    certain.or(trailing).copied()
+}
+
+/// Returns the version components in a file stem.
+fn of(stem: &str) -> Option<Vec<u64>> {
+    let start = version_start(stem)?;
 
     let mut parts = Vec::new();
     for digits in leading_numbers(&stem[start..]) {
@@ -48,14 +127,6 @@ fn is_certainly_version(stem: &str, start: usize) -> bool {
 fn is_only_numbers(text: &str) -> bool {
     text.chars()
         .all(|letter| is_digit(letter) || SEPARATORS.contains(&letter))
-}
-
-/// Returns `order` for a name such as `order2`, whose only digits directly follow a word. The
-/// digits are a version if `order1` also exists, but not in a lone `oauth2`.
-pub fn numbered_word(stem: &str) -> Option<&str> {
-    let word = stem.trim_end_matches(is_digit);
-    let is_word = word.ends_with(char::is_alphabetic) && !word.contains(is_digit);
-    (is_word && !follows_v(word)).then_some(word)
 }
 
 /// How the version in a name is written.
@@ -144,7 +215,12 @@ fn ends_with_short_date(stem: &str, numbers: &[&str]) -> bool {
     let Some(last) = numbers.last_chunk::<3>() else {
         return false;
     };
-    !has_v(stem) && last.iter().all(|digits| may_be_day_or_month(stem, digits))
+    // A year has two digits, so `1-0-2` is a version.
+    let has_year = last[0].len() == 2 || last[2].len() == 2;
+    has_year
+        && !last.contains(&"0")
+        && !has_v(stem)
+        && last.iter().all(|digits| may_be_day_or_month(stem, digits))
 }
 
 /// Whether `digits` could be a day or month. A single digit only qualifies in names without dots,

@@ -1,6 +1,7 @@
 //! Turns a job into a history.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{json_files, links};
@@ -18,6 +19,9 @@ use crate::{client, parallel};
 
 /// The size above which the proposed and the existing versions are worth reading in parallel.
 const LARGE_BYTES: u64 = 100_000;
+
+/// The approximate memory that a loaded declaration needs.
+const DECLARATION_BYTES: u64 = 150;
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -39,7 +43,15 @@ impl<'a> JobLoader<'a> {
     pub(super) fn load(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
-            return self.load_existing(job, &selection.old, None);
+            let history = self.load_existing(job, &selection.old, None);
+            let before_edit = job.before_edit.as_ref().map(|planned| {
+                read(self.context, planned, &selection.old, RegistryQuery::ALL)
+                    .into_only(&planned.version.origin)
+            });
+            return History {
+                before_edit,
+                ..history
+            };
         };
 
         let load_proposed = || {
@@ -83,7 +95,8 @@ impl<'a> JobLoader<'a> {
             side.scope = job.scope;
             side.beside.clone_from(&job.beside);
         }
-        selection.new.omitted.clone_from(&job.omitted);
+        selection.old.omitted.clone_from(&job.omitted.old);
+        selection.new.omitted.clone_from(&job.omitted.new);
         selection
     }
 
@@ -94,15 +107,18 @@ impl<'a> JobLoader<'a> {
         };
 
         let loader = &self.context.loader;
-        let list = |TreePath { tree, path }: &TreePath| loader.list(tree, path);
-        let mut listings = OldNew {
-            old: list(&directories.old)?,
-            new: list(&directories.new)?,
+        let list = |TreePath { tree, path }: &TreePath, omitted: &BTreeSet<PathBuf>| {
+            loader.list(tree, path).map(|mut listing| {
+                listing
+                    .files
+                    .retain(|file| !omitted.contains(Path::new(&file.name)));
+                listing
+            })
         };
-        listings
-            .new
-            .files
-            .retain(|file| !job.omitted.contains(Path::new(&file.name)));
+        let listings = OldNew {
+            old: list(&directories.old, &job.omitted.old)?,
+            new: list(&directories.new, &job.omitted.new)?,
+        };
         LoadSelection::affected(loader, directories, listings)
     }
 
@@ -116,6 +132,8 @@ impl<'a> JobLoader<'a> {
             evidence_of_new: job.evidence_of_new,
             diagnostics: job.diagnostics.clone(),
             hint: job.hint.clone(),
+            title: job.title.clone(),
+            violations: job.violations.clone(),
             base: job.base.clone(),
             compared_with: job.compared_with.clone(),
             log: job.log.clone(),
@@ -129,11 +147,7 @@ impl<'a> JobLoader<'a> {
             }),
         };
 
-        for planned in job
-            .versions
-            .iter()
-            .filter(|planned| planned.role != VersionRole::Proposed)
-        {
+        for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
                 match links::changed(self.context, changes, last) {
                     Ok(found) => history.violations.extend(
@@ -144,11 +158,7 @@ impl<'a> JobLoader<'a> {
                     Err(error) => history.diagnostics.push(error),
                 }
             }
-            append(
-                &mut history,
-                self.read_shared(planned, selection, query),
-                planned.role,
-            );
+            append(&mut history, read, planned.role);
         }
 
         // The version numbers inside registry responses can contradict their order.
@@ -173,6 +183,53 @@ impl<'a> JobLoader<'a> {
         history
     }
 
+    /// Reads the existing versions, and returns them oldest first. Each has its own copy of the files
+    /// that it imports, so a small directory could otherwise exhaust the memory.
+    fn read_within_limit<'j>(
+        &self,
+        job: &'j Job,
+        selection: &LoadSelection,
+        query: RegistryQuery<'_>,
+    ) -> Vec<(&'j PlannedVersion, History)> {
+        let max_size = self.context.inputs.max_size;
+        let mut versions = Vec::new();
+        let mut size = 0;
+        for planned in job
+            .versions
+            .iter()
+            .rev()
+            .filter(|planned| planned.role != VersionRole::Proposed)
+        {
+            let origin = &planned.version.origin;
+            if versions.len() > 1 && max_size.check(size, origin).is_err() {
+                let message = format!(
+                    "the history needs more than {max_size}, so this version and older ones were not read"
+                );
+                let error = InputError::new(ErrorKind::TooLarge, origin, message)
+                    .help("pass fewer versions, or raise `--max-input-size`");
+                versions.push((
+                    planned,
+                    LoadedVersion::unreadable(origin.clone(), error).into(),
+                ));
+                break;
+            }
+
+            let history = self.read_shared(planned, selection, query);
+            // A pull request cannot add releases.
+            if planned.commit.is_none() {
+                size += history
+                    .versions
+                    .iter()
+                    .filter_map(LoadedVersion::files)
+                    .map(|files| files.pool().declaration_count() as u64 * DECLARATION_BYTES)
+                    .sum::<u64>();
+            }
+            versions.push((planned, history));
+        }
+        versions.reverse();
+        versions
+    }
+
     fn read_shared(
         &self,
         planned: &PlannedVersion,
@@ -180,6 +237,7 @@ impl<'a> JobLoader<'a> {
         query: RegistryQuery<'_>,
     ) -> History {
         let depends_on_job = selection.affected.is_some()
+            || !selection.omitted.is_empty()
             || planned.commit.is_some()
             || matches!(planned.source, VersionSource::Registry(_));
         if depends_on_job {

@@ -4,10 +4,9 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
-use crate::model::{Diagnostics, ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::HistoryDirectory;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
     repository_top,
@@ -107,28 +106,15 @@ impl Operands {
         &self,
         context: &LoadContext<'_>,
         source: &Source,
-        diagnostics: &mut Diagnostics,
     ) -> Result<Vec<Against<'_>>> {
-        let named = vec![Against::Named(&self.against)];
         // In-memory files have no git history, so they are new unless existing versions are given.
         if !self.against.is_empty() || matches!(source, Source::Memory { .. }) {
-            return Ok(named);
+            return Ok(vec![Against::Named(&self.against)]);
         }
-        let error = match default_bases(context, source) {
-            Ok(bases) => return Ok(bases.into_iter().map(Against::Base).collect()),
-            Err(error) => error,
-        };
-
-        // A history directory provides its own baseline.
-        match error.kind {
-            _ if !matches!(named_history(context, source), Ok(Some(_))) => return Err(error),
-            ErrorKind::NoRepository => {}
-            ErrorKind::NoRevision if !context.inputs.environment.is_ci() => {
-                diagnostics.note(format!("not compared with git: {}", error.message));
-            }
-            _ => return Err(error),
-        }
-        Ok(named)
+        Ok(default_bases(context, source)?
+            .into_iter()
+            .map(Against::Base)
+            .collect())
     }
 }
 
@@ -160,18 +146,6 @@ fn is_in_bare_repository(context: &LoadContext<'_>, path: &Path) -> bool {
         .repositories()
         .open(directory)
         .is_ok_and(|repository| repository.top.is_none())
-}
-
-/// Returns `source` as a history directory, if the user named one without a baseline. Other
-/// directories don't count, so that old breaks in a history don't fail every later branch.
-pub fn named_history(
-    context: &LoadContext<'_>,
-    source: &Source,
-) -> Result<Option<HistoryDirectory>> {
-    if context.inputs.proposed.is_empty() || !context.inputs.against.is_empty() {
-        return Ok(None);
-    }
-    HistoryDirectory::detect(context, source)
 }
 
 /// Whether a path is ignored, or outside any repository.

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use super::baseline_directory::BaselineDirectory;
 use super::commits::CommitPlanner;
 use super::defaults::Against;
 use super::job::{Job, PlannedVersion};
@@ -10,7 +11,7 @@ use crate::history::NewSchema;
 use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::directory;
+use crate::source::layout::in_version_order;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
     is_commit_id, name_or_head, shell_quote,
@@ -33,7 +34,14 @@ impl BaselinePlanner<'_> {
         if sources.is_empty() {
             self.job.evidence_of_new = Some(NewSchema::NoCommit);
         }
-        for source in sources {
+        // A glob can also match the proposed version, and later ones.
+        let sorted = in_version_order(sources);
+        let earlier = sorted.as_ref().and_then(|sorted| {
+            sorted
+                .split(|source| Some(source) == self.proposed && !self.context.inputs.is_deployment)
+                .next()
+        });
+        for source in earlier.unwrap_or(sources) {
             self.job.base = None;
             if let Err(error) = self.add_source(source) {
                 self.job
@@ -84,36 +92,16 @@ impl BaselinePlanner<'_> {
         if !place.is_dir()? {
             return Ok(false);
         }
-        let Some(listed) = directory::versions(self.context, place, &self.proposed_names())? else {
-            return Ok(false);
-        };
-
-        self.job.ordered_by = Some(place.origin());
-        self.job.diagnostics.extend(listed.diagnostics);
-        for entry in listed.ignored {
-            self.job.skip(
-                entry,
-                "hidden, or neither a schema file nor a numbered directory",
-            );
+        // Errors in the proposed source are reported when it is planned.
+        let proposed = self
+            .proposed
+            .and_then(|source| self.context.locate(source).ok()?);
+        BaselineDirectory {
+            context: self.context,
+            directory: place,
+            proposed,
         }
-        for entry in listed.entries {
-            self.job.versions.push(match entry {
-                Ok(entry) => PlannedVersion::at(&place.tree.at(&entry.child.path), entry.number()),
-                Err(error) => PlannedVersion::unavailable(place.origin(), error),
-            });
-        }
-        Ok(true)
-    }
-
-    /// Returns the entry names in the proposed directory. Its errors are reported when it is planned.
-    fn proposed_names(&self) -> Vec<String> {
-        let Some(Ok(Some(TreePath { tree, path }))) =
-            self.proposed.map(|source| self.context.locate(source))
-        else {
-            return Vec::new();
-        };
-        let children = tree.list(&path).unwrap_or_default();
-        children.into_iter().map(|child| child.name).collect()
+        .add_versions(self.job)
     }
 
     fn add_revision(

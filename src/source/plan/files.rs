@@ -274,11 +274,11 @@ impl<'p> Coverage<'p> {
         file.location.ancestors().flat_map(move |place| {
             let claims = self.claims.get(place).into_iter().flatten().copied();
             claims.filter(move |Claim { job, only, .. }| {
-                let is_omitted = !job.omitted.is_empty()
+                let is_omitted = !job.omitted.new.is_empty()
                     && file
                         .location
                         .strip_prefix(place)
-                        .is_ok_and(|name| job.omitted.contains(name));
+                        .is_ok_and(|name| job.omitted.new.contains(name));
                 !is_omitted && only.is_none_or(|change| change == file.change)
             })
         })

@@ -1,41 +1,44 @@
-//! Plans the history directory entries to check against their predecessors: the latest versions in
-//! a directory given as an argument, and any versions added by the branch.
+//! Plans the checks within history directories: the latest versions in a directory that the user
+//! named, and the versions that the branch adds or edits.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::added_versions::{VersionChanges, version_of};
+use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
+use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::lang::is_schema;
-use crate::model::{Result, Strategy, with_slashes};
-use crate::source::arguments::{Extent, LoadOptions};
+use crate::model::rules::history_rewritten;
+use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result, Strategy};
+use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, HistoryDirectory, HistoryEntry};
-use crate::vfs::{FileChange, TreePath, absolute_path, shell_quote};
-use crate::wording;
+use crate::source::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
+use crate::vfs::{FileChange, TreePath, shell_quote};
 
 /// How many predecessors a non-transitive check searches for previously used numbers and names.
 const MAX_SEARCHED_VERSIONS: usize = 100;
 
-/// The history directories at or below one proposed source.
+/// Plans the histories at or below one proposed source.
 pub(super) struct HistoryPlanner<'a> {
-    pub(super) context: &'a LoadContext<'a>,
-    pub(super) options: LoadOptions<'a>,
-    /// The source itself, if the user specified a history directory without a baseline.
-    pub(super) named: Option<HistoryDirectory>,
-    /// The files changed since the baseline, or `None` if the baseline's files cannot be listed.
-    pub(super) changes: Option<VersionChanges>,
+    context: &'a LoadContext<'a>,
+    options: LoadOptions<'a>,
+    /// The source, if it is a directory that the user gave without a baseline.
+    directory: Option<TreePath>,
+    intent: Intent,
+    planned: HistoryJobs,
 }
 
-/// The comparisons within history directories.
+/// The comparisons within history directories, and what they leave to the comparison with git.
+#[derive(Default)]
 pub(super) struct HistoryJobs {
     pub(super) jobs: Vec<Job>,
-    /// The added files that these jobs check, relative to the source.
-    pub(super) added: BTreeSet<PathBuf>,
+    pub(super) violations: Vec<FileViolation>,
+    /// The files that these jobs and violations account for, relative to the source.
+    pub(super) omitted: OldNew<BTreeSet<PathBuf>>,
+    /// Set if the source cannot be compared as one schema.
+    pub(super) separate: Option<SeparateSchemas>,
 }
 
 /// The changed parts of a history directory that cannot be loaded as one schema.
@@ -47,130 +50,199 @@ pub(super) struct SeparateSchemas {
     pub(super) skipped: Vec<(PathBuf, SkipReason)>,
 }
 
-impl HistoryPlanner<'_> {
-    /// Returns a job for each version to check.
-    pub(super) fn plan(&self) -> Result<HistoryJobs> {
-        let extended = match &self.changes {
-            Some(changes) => changes.extended_histories(self.context)?,
-            None => Vec::new(),
+impl<'a> HistoryPlanner<'a> {
+    pub(super) fn new(
+        context: &'a LoadContext<'a>,
+        options: LoadOptions<'a>,
+        source: &Source,
+    ) -> Result<Self> {
+        let is_argument = !context.inputs.proposed.is_empty()
+            && Source::are_bare_revisions(&context.inputs.against);
+        // The job of the source reports a path that cannot be located.
+        let directory = match context.locate_versions(source) {
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            located => located.unwrap_or_default().filter(|_| is_argument),
         };
-        let versions = self.select(&extended)?;
-        let mut jobs: Vec<_> = versions
-            .iter()
-            .map(|(directory, entry)| self.job(directory, entry))
-            .collect();
-
-        let mut added = BTreeSet::new();
-        if let Some(changes) = self.changes_to_existing_path()? {
-            for (directory, entry) in &versions {
-                added.extend(changes.files_to_omit(directory, entry)?);
-            }
-        }
-
-        if let Some(named) = &self.named
-            && let Some(last) = jobs.last_mut()
+        let is_top = |TreePath { tree, path }: &TreePath| {
+            tree.root_around(path)
+                .is_some_and(|top| top == tree.absolute(path))
+        };
+        let intent = if directory
+            .as_ref()
+            .is_some_and(|directory| !is_top(directory))
         {
-            for note in self.notes(named, &versions)? {
-                last.diagnostics.note(note);
-            }
-        }
-        Ok(HistoryJobs { jobs, added })
+            Intent::Named
+        } else {
+            Intent::Discovered
+        };
+        Ok(Self {
+            context,
+            options,
+            directory: directory.filter(|_| context.inputs.against.is_empty()),
+            intent,
+            planned: HistoryJobs::default(),
+        })
     }
 
-    fn select<'h>(
-        &'h self,
-        extended: &'h [HistoryDirectory],
-    ) -> Result<Vec<(&'h HistoryDirectory, &'h HistoryEntry)>> {
-        let mut versions = Vec::new();
-        // Check an entirely new history directory as if it were outside git.
-        if let Some(changes) = self.changes_to_existing_path()? {
-            for directory in extended {
-                versions.extend(
-                    self.added_versions(changes, directory)?
-                        .into_iter()
-                        .map(|entry| (directory, entry)),
-                );
-            }
+    /// Checks the latest version of every history, for a directory that git has no earlier state of.
+    pub(super) fn plan_all(mut self) -> Result<Vec<Job>> {
+        let Some(directory) = self.directory.take() else {
+            return Ok(Vec::new());
+        };
+        let series = Series::below(self.context, &directory, self.intent)?;
+        let histories = covered_histories(self.context, &directory, series, self.options.roots)?;
+        self.add_latest(&directory, &histories)?;
+        if let Some(last) = self.planned.jobs.last_mut() {
+            last.diagnostics
+                .extend(note_on_other_files(&directory, &histories)?.map(Diagnostic::Note));
         }
-        if let Some(named) = &self.named
-            && self.checks_latest(named)?
+        Ok(self.planned.jobs)
+    }
+
+    /// Checks the changed versions, and the latest ones directly in a named directory.
+    pub(super) fn plan_changes(mut self, scope: &ChangeScope) -> Result<HistoryJobs> {
+        let changes = VersionChanges::find(self.context, scope, self.intent)?;
+        self.add_changes(scope, &changes.list()?);
+
+        if let Some(directory) = self.directory.take()
+            && self.intent == Intent::Named
         {
-            named.ensure_clear_order()?;
-            versions.extend(named.latest_versions().map(|entry| (named, entry)));
-        }
-        Ok(versions
-            .into_iter()
-            .unique_by(|(_, entry)| absolute_path(entry.path()))
-            .collect())
-    }
-
-    fn added_versions<'h>(
-        &self,
-        changes: &VersionChanges,
-        directory: &'h HistoryDirectory,
-    ) -> Result<Vec<&'h HistoryEntry>> {
-        let mut added = Vec::new();
-        for entry in &directory.entries {
-            if self.has_root(entry) && changes.adds_version(self.context, directory, entry)? {
-                added.push(entry);
+            // A check of the whole branch must not fail for an old break, unless it has no other choice.
+            let is_one_schema = self.loads_as_one_schema(&directory)?;
+            if !self.context.inputs.covers_branch || !is_one_schema {
+                let series = Series::in_directory(self.context, &directory, self.intent, |_| true)?;
+                let histories =
+                    covered_histories(self.context, &directory, series, self.options.roots)?;
+                self.add_latest(&directory, &histories)?;
+                if !is_one_schema && !histories.is_empty() {
+                    self.planned.separate =
+                        Some(self.separate_schemas(scope, &directory, &histories)?);
+                }
             }
         }
-        if !added.is_empty() {
-            directory.ensure_clear_order()?;
-        }
-        added.retain(|entry| directory.predecessors(entry).next().is_some());
-        Ok(added)
+        Ok(self.planned)
     }
 
-    /// Whether to check the latest versions in `named` even if the branch did not add them. A
-    /// branch-wide check avoids this where possible, so that an old break does not fail again.
-    fn checks_latest(&self, named: &HistoryDirectory) -> Result<bool> {
-        Ok(!self.context.inputs.covers_branch
-            || self.changes_to_existing_path()?.is_none()
-            || !self.loads_as_one_schema(named)?)
-    }
-
-    pub(super) fn changes_to_existing_path(&self) -> Result<Option<&VersionChanges>> {
-        match &self.changes {
-            Some(changes) if self.named.is_some() && changes.is_checked_path_new()? => Ok(None),
-            changes => Ok(changes.as_ref()),
-        }
-    }
-
-    fn has_root(&self, entry: &HistoryEntry) -> bool {
-        self.options
-            .roots
+    fn add_latest(&mut self, directory: &TreePath, histories: &[Series]) -> Result<()> {
+        let latest = histories
             .iter()
-            .all(|root| entry.types.contains(root))
+            .map(|history| self.job(&history.entries))
+            .collect_vec();
+        let target = |job: &Job| Some(job.versions.last()?.source.place()?.location());
+        let targets: BTreeSet<_> = latest.iter().map(target).collect();
+        self.planned
+            .jobs
+            .retain(|job| job.proposed().is_some() || !targets.contains(&target(job)));
+        self.planned.jobs.extend(latest);
+
+        let mut notes = notes_on_unnumbered(self.context, directory, histories, None)?;
+        let pair_count: usize = histories
+            .iter()
+            .map(|history| history.entries.len() - 1)
+            .sum();
+        if pair_count > self.planned.jobs.len() && !self.is_transitive() {
+            let argument = shell_quote(&directory.origin().argument());
+            notes.push(format!(
+                "older versions were not checked: run `protoward audit {argument}`"
+            ));
+        }
+        if let Some(last) = self.planned.jobs.last_mut() {
+            last.diagnostics
+                .extend(notes.into_iter().map(Diagnostic::Note));
+        }
+        Ok(())
     }
 
-    /// Plans `entry`, preceded by the earlier versions that the check may need.
-    fn job(&self, directory: &HistoryDirectory, entry: &HistoryEntry) -> Job {
+    fn add_changes(&mut self, scope: &ChangeScope, changes: &[VersionChange<'_>]) {
+        // A version that takes the place of the latest one is also compared with that, like a moved file.
+        let mut lost_latest: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for change in changes {
+            if let VersionChange::Deleted(old) = change
+                && !old.is_superseded()
+            {
+                lost_latest
+                    .entry(old.path.parent())
+                    .or_default()
+                    .push(old.entry());
+            }
+        }
+
+        for change in changes {
+            match change {
+                VersionChange::Added(new)
+                    if new.index > 0 && new.history.declares(self.options.roots) =>
+                {
+                    self.planned
+                        .jobs
+                        .push(self.job(&new.history.entries[..=new.index]));
+                    let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
+                    if !lost.any(|old| new.history.overlaps(&old.types)) {
+                        self.planned.omitted.new.extend(scope.files_in(&new.path));
+                    }
+                }
+                VersionChange::Edited { old, new } if new.history.declares(self.options.roots) => {
+                    self.add_edit(scope, old, new);
+                }
+                VersionChange::Deleted(old) if old.is_superseded() && old.path != scope.checked => {
+                    let TreePath { tree, path } = scope.diff.roots.new.join(&old.path);
+                    self.planned.violations.push(
+                        history_rewritten::deleted(&old.path, &tree.editable(&path))
+                            .in_file(&old.entry().place.origin()),
+                    );
+                    self.planned.omitted.old.extend(scope.files_in(&old.path));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
+        let before = PlannedVersion::at(&scope.diff.roots.old.join(old), None);
+        if old != new.path {
+            // The version number settles which of the moved copies this one was.
+            let after = PlannedVersion {
+                role: VersionRole::Proposed,
+                ..plan_entry(new.entry())
+            };
+            self.planned.jobs.push(Job {
+                versions: vec![before.clone(), after],
+                ..Job::default()
+            });
+        }
+
+        if new.is_superseded() {
+            let TreePath { tree, path } = &new.entry().place;
+            self.planned
+                .violations
+                .push(history_rewritten::edited(&new.path, &tree.editable(path)));
+        }
+        if new.index > 0 {
+            self.planned.jobs.push(Job {
+                before_edit: Some(before),
+                ..self.job(&new.history.entries[..=new.index])
+            });
+        }
+    }
+
+    /// Plans the last of `entries`, preceded by the earlier ones that the check may need.
+    fn job(&self, entries: &[VersionEntry]) -> Job {
         // When comparing roots, load every earlier version, since a registry can reuse any of them
         // regardless of the strategy.
         let needs_all = self.options.extent == Extent::Roots || self.is_transitive();
-        let earlier = directory
-            .predecessors(entry)
-            .take(if needs_all {
-                usize::MAX
-            } else {
-                MAX_SEARCHED_VERSIONS
-            })
-            .collect_vec();
-
         let mut job = Job::default();
-        for (age, version) in earlier.into_iter().enumerate().rev() {
-            let role = if needs_all || age == 0 {
-                VersionRole::Required
-            } else {
-                VersionRole::Searched
+        for (age, entry) in entries.iter().rev().enumerate() {
+            let role = match age {
+                _ if needs_all => VersionRole::Required,
+                0 | 1 => VersionRole::Required,
+                2..=MAX_SEARCHED_VERSIONS => VersionRole::Searched,
+                _ => break,
             };
             job.versions.push(PlannedVersion {
                 role,
-                ..plan_entry(directory, version)
+                ..plan_entry(entry)
             });
         }
-        job.versions.push(plan_entry(directory, entry));
+        job.versions.reverse();
         job
     }
 
@@ -178,19 +250,25 @@ impl HistoryPlanner<'_> {
         self.options.strategy.is_some_and(Strategy::is_transitive)
     }
 
-    /// Splits the named history directory into its entries, unless it can be loaded as one schema.
-    pub(super) fn separate_schemas(
+    /// Whether a history directory can be loaded as a single schema. False for descriptor sets, and
+    /// when comparing roots, since each version would redeclare the root.
+    fn loads_as_one_schema(&self, directory: &TreePath) -> Result<bool> {
+        let files = directory.tree.files_below(&directory.path)?;
+        Ok(self.options.extent == Extent::Files
+            && files.iter().any(|file| is_schema(file.name.as_ref())))
+    }
+
+    /// Splits the named history directory into its entries.
+    fn separate_schemas(
         &self,
         ChangeScope { diff, checked }: &ChangeScope,
-    ) -> Result<Option<SeparateSchemas>> {
-        let named = match &self.named {
-            Some(named) if !self.loads_as_one_schema(named)? => named,
-            _ => return Ok(None),
-        };
-        let mut entries = named
-            .entries
+        named: &TreePath,
+        histories: &[Series],
+    ) -> Result<SeparateSchemas> {
+        let mut entries = histories
             .iter()
-            .map(|entry| entry.path().clone())
+            .flat_map(|history| &history.entries)
+            .map(|entry| entry.place.path.clone())
             .collect_vec();
         for child in named.tree.list(&named.path)? {
             if (child.is_dir || is_schema(&child.path))
@@ -213,7 +291,9 @@ impl HistoryPlanner<'_> {
                 _ if !self.declares_root(&diff.roots.old.join(file))? => SkipReason::OnlyImported,
                 FileChange::Deleted
                     if file.strip_prefix(checked).is_ok_and(|inside| {
-                        inside.ancestors().any(|path| version_of(path).is_some())
+                        inside
+                            .ancestors()
+                            .any(|path| VersionName::of_path(path).is_some())
                     }) =>
                 {
                     SkipReason::DeletedVersion
@@ -234,74 +314,12 @@ impl HistoryPlanner<'_> {
                 separate.compared.push(entry);
             }
         }
-        Ok(Some(separate))
+        Ok(separate)
     }
 
     fn declares_root(&self, place: &TreePath) -> Result<bool> {
         let roots = self.options.roots;
-        let types = DeclaredTypes::scan(self.context, &place.tree, &place.path)?;
+        let types = DeclaredTypes::scan(self.context, place)?;
         Ok(roots.is_empty() || roots.iter().any(|root| types.contains(root)))
     }
-
-    /// Whether a history directory can be loaded as a single schema. False for descriptor sets, and
-    /// when comparing roots, since each version would redeclare the root.
-    fn loads_as_one_schema(&self, directory: &HistoryDirectory) -> Result<bool> {
-        let files = directory.tree.files_below(&directory.path)?;
-        Ok(self.options.extent == Extent::Files
-            && files.iter().any(|file| is_schema(file.name.as_ref())))
-    }
-
-    /// Returns notes about the entries of the history directory `named` that were not checked.
-    fn notes(
-        &self,
-        named: &HistoryDirectory,
-        checked: &[(&HistoryDirectory, &HistoryEntry)],
-    ) -> Result<Vec<String>> {
-        let mut notes = Vec::new();
-        let latest = named.latest_versions().collect_vec();
-        let earlier = latest
-            .iter()
-            .flat_map(|entry| named.predecessors(entry))
-            .collect_vec();
-        if earlier.len() > checked.len() && !self.is_transitive() {
-            let argument = shell_quote(&named.origin().argument());
-            notes.push(format!(
-                "older versions were not checked: run `protoward audit {argument}`"
-            ));
-        }
-
-        if self.changes_to_existing_path()?.is_none() {
-            let versions: HashSet<_> = latest
-                .iter()
-                .chain(&earlier)
-                .map(|entry| entry.path().as_path())
-                .collect();
-            let mut others = named.tree.files_below(&named.path)?;
-            others.retain(|file| is_schema(file.name.as_ref()));
-            others.retain(|file| {
-                !named
-                    .path
-                    .join(&file.name)
-                    .ancestors()
-                    .any(|path| versions.contains(path))
-            });
-            if !others.is_empty() {
-                let list = wording::list(others.iter().map(|file| &file.name));
-                notes.push(format!("not part of a history, and not checked: {list}"));
-            }
-        }
-        Ok(notes)
-    }
-}
-
-fn plan_entry(directory: &HistoryDirectory, entry: &HistoryEntry) -> PlannedVersion {
-    let mut planned = PlannedVersion::at(&directory.tree.at(entry.path()), entry.numbered.number());
-    if planned.version.number.is_none() {
-        Arc::make_mut(&mut planned.version).entry = entry
-            .path()
-            .strip_prefix(&directory.path)
-            .ok()
-            .map(with_slashes);
-    }
-    planned
 }

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::history::{NewSchema, no_sources};
 use crate::lang::{Language, SearchScope, is_schema};
 use crate::model::{
-    Diagnostics, ErrorKind, GitBaseline, InputError, OldNew, Origin, Result, Version,
+    Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, OldNew, Origin, Result, Version,
 };
 use crate::registry::Locator;
-use crate::source::arguments::{InputType, Source};
+use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::vfs::{Snapshot, TreeDiff, TreePath};
 use crate::wording;
@@ -21,8 +21,14 @@ use crate::wording;
 pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
-    /// Files of the last version that other jobs check, relative to its directory.
-    pub omitted: BTreeSet<PathBuf>,
+    /// The name of the history, if the arguments stand for several.
+    pub title: Option<String>,
+    /// The last version before the branch edited it. The problems that it already had are not reported.
+    pub before_edit: Option<PlannedVersion>,
+    pub violations: Vec<FileViolation>,
+    /// The files of the existing and the last version that are accounted for as versions of a history,
+    /// relative to the directory.
+    pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
     pub beside: Vec<PathBuf>,
@@ -89,6 +95,26 @@ pub struct ChangeScope {
     pub diff: TreeDiff,
     /// The checked path, relative to the roots of `diff`.
     pub checked: PathBuf,
+}
+
+impl ChangeScope {
+    /// Returns the changed files at or below `path`, relative to the checked path.
+    pub fn files_in(&self, path: &Path) -> impl Iterator<Item = PathBuf> {
+        self.diff
+            .files
+            .below(path)
+            .filter_map(|(file, _)| Some(file.strip_prefix(&self.checked).ok()?.to_owned()))
+    }
+
+    /// Whether a link or an input changed, other than `files`. Sources outside the checked path count,
+    /// because it may import them.
+    pub fn has_changes_besides(&self, files: &BTreeSet<PathBuf>) -> bool {
+        let counts = |file: &Path| match file.strip_prefix(&self.checked) {
+            Ok(inside) => is_input_name(file) && !files.contains(inside),
+            Err(_) => is_schema(file),
+        };
+        !self.diff.files.links.is_empty() || self.diff.files.all().any(|(file, _)| counts(file))
+    }
 }
 
 /// Why no job checks a changed file.

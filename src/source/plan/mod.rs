@@ -6,8 +6,9 @@
 //! | `job` | the versions of one comparison, as plain data |
 //! | `defaults` | fills in the proposed sources and the baseline |
 //! | `renames`, `moves`, `followed` | follow a proposed path through git |
-//! | `commits`, `existing` | expand a baseline to versions |
-//! | `added_versions`, `histories` | compare the entries of history directories |
+//! | `commits`, `baseline_directory`, `existing` | expand a baseline to versions |
+//! | `entries`, `version_changes`, `histories` | compare the entries of history directories |
+//! | `audits` | turns the arguments of an audit into one job per history |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `files` | gives every changed schema file a status |
 
@@ -17,9 +18,12 @@ mod renames;
 mod moves;
 mod followed;
 mod commits;
+mod entries;
+mod baseline_directory;
 mod existing;
-mod added_versions;
+mod version_changes;
 mod histories;
+mod audits;
 mod planner;
 mod files;
 

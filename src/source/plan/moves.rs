@@ -54,7 +54,7 @@ pub fn crossing_files(
     Ok(crossing)
 }
 
-/// Whether files declare top-level names that they did not declare before, and the reverse.
+/// Whether files declare names that they did not declare before, and the reverse.
 #[derive(Default)]
 struct TypeFlow {
     gains: bool,
@@ -69,7 +69,9 @@ impl TypeFlow {
         language: Language,
     ) -> Result<Self> {
         let names = |root: &TreePath| match root.join(file).read(context.inputs.max_size) {
-            Ok(text) => Ok(BTreeSet::from_iter(language.scan_type_names(file, &text))),
+            Ok(text) => Ok(BTreeSet::from_iter(
+                language.scan_movable_names(file, &text),
+            )),
             Err(error) if error.kind == ErrorKind::Git => Err(error),
             // The file is missing, or the job that checks it reports the error.
             Err(_) => Ok(BTreeSet::new()),

@@ -4,17 +4,17 @@
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
-//! 3. Further jobs compare new versions in history directories with their predecessors, and
+//! 3. Further jobs compare changed versions in history directories with their predecessors, and
 //!    retargeted symlinks with their old targets.
 //!
-//! An audit has a single job, with only a baseline. Afterwards, `files` verifies that the jobs
+//! The jobs of an audit have only a baseline. Afterwards, `files` verifies that the jobs
 //! leave out no changed file.
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::added_versions::VersionChanges;
-use super::defaults::{Against, Operands, named_history};
+use super::audits::audit_jobs;
+use super::defaults::{Against, Operands};
 use super::existing::BaselinePlanner;
 use super::followed::FollowedPath;
 use super::histories::{HistoryJobs, HistoryPlanner};
@@ -66,16 +66,9 @@ impl SubjectPlan {
     }
 
     /// Plans the audit of [`Inputs::against`], where `git:REF` means the whole repository.
-    pub fn for_audit(inputs: Inputs) -> Self {
+    pub fn for_audit(inputs: Inputs, roots: &[String]) -> Self {
         Self::with(inputs, |context, plan| {
-            let mut job = Job::default();
-            BaselinePlanner {
-                context,
-                proposed: None,
-                job: &mut job,
-            }
-            .add(&Against::Named(&context.inputs.against))?;
-            plan.jobs.push(job);
+            plan.jobs = audit_jobs(context, roots)?;
             Ok(())
         })
     }
@@ -112,10 +105,40 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
-        for against in operands.baselines(self.context, source, &mut self.plan.diagnostics)? {
-            self.add_jobs(source, &against)?;
+        let error = match operands.baselines(self.context, source) {
+            Ok(baselines) => {
+                return baselines
+                    .iter()
+                    .try_for_each(|against| self.add_jobs(source, against));
+            }
+            Err(error) => error,
+        };
+
+        // A history directory provides its own baseline.
+        let is_unknown =
+            error.kind == ErrorKind::NoRevision && !self.context.inputs.environment.is_ci();
+        if !((is_unknown || error.kind == ErrorKind::NoRepository)
+            && self.add_all_histories(source)?)
+        {
+            return Err(error);
+        }
+        if is_unknown {
+            self.plan
+                .diagnostics
+                .note(format!("not compared with git: {}", error.message));
         }
         Ok(())
+    }
+
+    /// Checks the histories in a directory that git has no earlier state of. Returns whether there are any.
+    fn add_all_histories(&mut self, source: &Source) -> Result<bool> {
+        let jobs = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+        if jobs.is_empty() {
+            return Ok(false);
+        }
+        self.plan.jobs.extend(jobs);
+        self.skip(source, SkipReason::NoEarlierVersion);
+        Ok(true)
     }
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
@@ -125,14 +148,31 @@ impl Planner<'_> {
         let changes = self.changes_of(&whole)?;
         self.plan.changes.extend(changes.clone());
 
-        let histories = HistoryPlanner {
-            context: self.context,
-            options: self.options,
-            named: named_history(self.context, source)?,
-            changes: changes.as_ref().map(VersionChanges::new),
+        let is_new = whole.versions.len() == 1;
+        if is_new && self.add_all_histories(source)? {
+            return Ok(());
+        }
+
+        let HistoryJobs {
+            jobs,
+            violations,
+            omitted,
+            separate,
+        } = match &changes {
+            Some(scope) if !source.is_tree() => {
+                HistoryPlanner::new(self.context, self.options, source)?.plan_changes(scope)?
+            }
+            _ => HistoryJobs::default(),
         };
-        let HistoryJobs { jobs, added } = histories.plan()?;
-        let has_histories = !jobs.is_empty();
+        let needs_whole = jobs.is_empty()
+            || whole.versions.len() > 2
+            || changes.is_some_and(|scope| {
+                scope.has_changes_besides(&omitted.new)
+                    && (!is_new
+                        || scope
+                            .files_in(&scope.checked)
+                            .any(|file| !omitted.new.contains(&file)))
+            });
         self.plan.jobs.extend(jobs);
 
         let mut parts = Vec::new();
@@ -141,26 +181,14 @@ impl Planner<'_> {
             // A root is found under its real name.
             parts.retain(|_| self.options.extent == Extent::Files);
         }
-        if !has_histories {
-            self.push(source, whole, followed.as_ref())?;
-        } else if let (Some(scope), Some(changes)) =
-            (&changes, histories.changes_to_existing_path()?)
-        {
-            if let Some(separate) = histories.separate_schemas(scope)? {
-                parts.extend(separate.compared);
-                self.plan.skipped.extend(separate.skipped);
-            } else if changes.has_changes_besides(&added) || whole.versions.len() > 2 {
-                self.push(
-                    source,
-                    Job {
-                        omitted: added,
-                        ..whole
-                    },
-                    followed.as_ref(),
-                )?;
-            }
-        } else {
-            self.skip(source, SkipReason::NoEarlierVersion);
+        if let Some(separate) = separate {
+            parts.extend(separate.compared);
+            self.plan.skipped.extend(separate.skipped);
+        } else if needs_whole {
+            self.push(source, Job { omitted, ..whole }, followed.as_ref())?;
+        }
+        if let Some(last) = self.plan.jobs.last_mut() {
+            last.violations.extend(violations);
         }
 
         for part in parts.into_iter().map(|path| source.with_path(path)) {

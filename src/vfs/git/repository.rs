@@ -217,8 +217,8 @@ impl Repository {
             .map(|path| shell_quote(&format!(":/{path}")))
             .join(" ");
         let fetch_files = format!(
-            "git rev-list --all --full-history --objects --missing=print -- {paths} \
-             | sed -n 's/^?//p' | git -c fetch.negotiationAlgorithm=noop fetch --stdin {remote}"
+            "git log --all --full-history -m --raw --no-abbrev --no-renames --diff-filter=d --format= -- {paths} \
+             | cut -d' ' -f4 | sort -u | git -c fetch.negotiationAlgorithm=noop fetch --stdin {remote}"
         );
         if filter.starts_with("blob:") {
             return Ok(Some(fetch_files));

@@ -108,8 +108,10 @@ impl TrackedPath {
             && !self.path.as_os_str().is_empty()
         {
             let changes = self.tree.workspace().changes(old, &self.tree)?;
-            let changed = changes.all().map(|(file, _)| file);
-            let inputs = changed.filter(|file| (file_types.is_input)(file) || *file == self.path);
+            let inputs = changes
+                .all()
+                .map(|(file, _)| file)
+                .filter(|file| (file_types.is_input)(file) || *file == self.path);
             suffixes.extend(inputs.map(|file| {
                 file.extension()
                     .unwrap_or_default()

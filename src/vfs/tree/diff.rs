@@ -22,13 +22,25 @@ pub struct TreeDiff {
 impl TreeDiff {
     /// Compares the listings of two directories. Every file that both have counts as edited.
     pub fn of_directories(roots: OldNew<TreePath>) -> Result<Self> {
-        let names = |root: &TreePath| -> Result<Vec<String>> {
-            let files = root.tree.files_below(&root.path)?;
-            Ok(files.into_iter().map(|file| file.name).collect())
+        let files = Arc::new(ChangedFiles::between(OldNew {
+            old: &file_names(&roots.old)?,
+            new: &file_names(&roots.new)?,
+        }));
+        Ok(Self { roots, files })
+    }
+
+    /// Like [`Self::of_directories`], but only lists added and deleted files.
+    pub fn of_names(roots: OldNew<TreePath>) -> Result<Self> {
+        let (old, new) = (file_names(&roots.old)?, file_names(&roots.new)?);
+        let only_in = |side: &[String], other: &[String]| {
+            side.iter()
+                .filter(|name| other.binary_search(name).is_err())
+                .cloned()
+                .collect::<Vec<_>>()
         };
         let files = Arc::new(ChangedFiles::between(OldNew {
-            old: &names(&roots.old)?,
-            new: &names(&roots.new)?,
+            old: &only_in(&old, &new),
+            new: &only_in(&new, &old),
         }));
         Ok(Self { roots, files })
     }
@@ -60,6 +72,11 @@ impl TreeDiff {
             .all()
             .any(|(file, _)| file_types.is_schema(file) && self.differs(file))
     }
+}
+
+fn file_names(root: &TreePath) -> Result<Vec<String>> {
+    let files = root.tree.files_below(&root.path)?;
+    Ok(files.into_iter().map(|file| file.name).collect())
 }
 
 impl TrackedPath {

@@ -172,7 +172,7 @@ fn many_versions_with_a_missing_import_in_a_large_repository() {
     scratch.commit(&[]);
     let args = [
         "check",
-        "repo/history/1.proto",
+        "repo/history/999.proto",
         "--against",
         "repo/history",
         "--strategy",

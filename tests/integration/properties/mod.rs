@@ -12,6 +12,7 @@ mod edit;
 mod spell;
 mod version;
 mod differences;
+mod layouts;
 mod moves;
 mod accepting;
 mod fixable;

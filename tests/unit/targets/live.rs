@@ -5,7 +5,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use super::{write_all, write_audits};
-use crate::source::{self, Inputs};
+use crate::source::Inputs;
 use crate::{AuditReport, Source, Subject, Verdict, audit, check};
 
 /// Possible response statuses. Omits "server busy" statuses, which would make the client wait.
@@ -37,7 +37,7 @@ static ADDRESS: LazyLock<String> = LazyLock::new(|| {
     address
 });
 
-/// LoadedVersion lines: a topic, subject or pattern; a proposed schema (empty for an audit); then the
+/// Input lines: a topic, subject or pattern; a proposed schema (empty for an audit); then the
 /// responses. Returns whether there is a finding.
 pub(crate) fn live_registry(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(bytes);

@@ -131,14 +131,11 @@ impl AvroEngine {
         pair.is_identical =
             plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
 
-        let compared = plan
+        let results = plan
             .pairs
             .iter()
             .map(|schemas| comparer.compare_pair(schemas));
-        let certain = compared
-            .chain([pair])
-            .reduce(Pair::join)
-            .unwrap_or_default();
+        let certain = results.chain([pair]).reduce(Pair::join).unwrap_or_default();
         comparer.settle(&plan.ambiguities, job, certain)
     }
 

@@ -50,6 +50,15 @@ pub fn scan_type_names(path: &Path, text: &[u8]) -> Vec<String> {
         .defined
 }
 
+/// Returns the digests of a file's schema and of its types.
+pub fn scan_digests(path: &Path, text: &[u8]) -> Vec<u8> {
+    let outline = AvroOutline::new(AvroForm::detect(path, text), text);
+    let shapes = outline.types.values().chain([&outline.whole]);
+    shapes
+        .flat_map(|shape| shape.digest.to_le_bytes())
+        .collect()
+}
+
 /// Loads a single file and its dependencies. Fails if the file is invalid.
 pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
     let FileInput {

@@ -109,18 +109,19 @@ impl<'a> AvroChanges<'a> {
                 }
                 match (self.resolve(name, pair.old)?, self.resolve(name, pair.new)?) {
                     (Some(old), Some(new)) => {
-                        let used = OldNew { old, new };
-                        if !self.irrelevant_to_users.contains(&ids(used))
-                            && reached.insert(ids(used))
+                        let definitions = OldNew { old, new };
+                        if !self.irrelevant_to_users.contains(&ids(definitions))
+                            && reached.insert(ids(definitions))
                         {
-                            pending.push(used);
-                            self.redirected.extend(is_redirected(name, used).then_some(
-                                RedirectedUse {
-                                    name,
-                                    file: old.file,
-                                    user,
-                                },
-                            ));
+                            pending.push(definitions);
+                            self.redirected
+                                .extend(is_redirected(name, definitions).then_some(
+                                    RedirectedUse {
+                                        name,
+                                        file: old.file,
+                                        user,
+                                    },
+                                ));
                         }
                     }
                     (Some(_), None) | (None, Some(_)) => differs = true,

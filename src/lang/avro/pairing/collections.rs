@@ -4,12 +4,13 @@
 //! messages, and statements that can invalidate a file without changing any type.
 
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::Path;
 
-use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::types::PairedFile;
-use crate::lang::copies::Definition;
+use crate::lang::copies::{AmbiguityKind, Definition, FileRole, Pairing};
 use crate::model::{Exclusions, OldNew};
 
 /// The old and new versions of a collection. Either can be missing.
@@ -27,92 +28,145 @@ pub fn pair_collections<'a>(
     files: &OldNew<Vec<PairedFile<'a>>>,
     exclusions: &Exclusions,
 ) -> CollectionPairs<'a> {
-    let by_path = files.as_ref().map(|files| {
+    let collections = files.as_ref().map(|files| {
         files
             .iter()
             .filter(|file| file.text.form.is_collection())
-            .map(|file| (file.path, *file))
-            .collect::<BTreeMap<_, _>>()
+            .map(|&file| Collection {
+                file,
+                is_checked: file.is_checked(exclusions),
+            })
     });
-    let name = |file: &PairedFile<'a>| Some(&file.outline().protocol()?.name);
-    let by_name = by_path.new.values().copied().into_group_map_by(name);
-    let is_live = |file: &&PairedFile<'a>| {
-        file.is_checked(exclusions) && !file.to_source_file().is_test_or_third_party()
-    };
 
-    let gone = by_path
-        .old
-        .values()
-        .filter(|old| !by_path.new.contains_key(old.path));
-    let gone: HashSet<_> = gone.map(|old| (name(old), signatures(old))).collect();
-
-    let mut pairs = Vec::new();
-    let mut deleted_copies = Vec::new();
-    for &old in by_path.old.values() {
-        if let Some(&new) = by_path.new.get(old.path) {
-            pairs.push(OldNew { old, new }.map(Some));
-            continue;
-        }
-
-        let copies = name(&old)
-            .and_then(|name| by_name.get(&Some(name)))
-            .into_iter()
-            .flatten();
-        let appeared = copies
-            .clone()
-            .filter(|new| !by_path.old.contains_key(new.path));
-        // A copy that is identical to another deleted protocol has only moved.
-        let is_other = |new: &&PairedFile<'a>| {
-            signatures(new) != signatures(&old) && gone.contains(&(name(new), signatures(new)))
-        };
-        let distinct = appeared
-            .filter(|new| !is_other(new))
-            .unique_by(|new| (signatures(new), is_live(new)))
-            .collect_vec();
-        match copies.clone().find(is_live) {
-            _ if !distinct.is_empty() => pairs.extend(
-                distinct
-                    .into_iter()
-                    .map(|&new| OldNew { old, new }.map(Some)),
-            ),
-            Some(&new) if is_live(&&old) && !signatures(&old).is_empty() => {
-                deleted_copies.push(OldNew { old, new })
-            }
-            Some(_) => {}
-            None => pairs.push(OldNew::only_old(old)),
-        }
+    // A protocol that is renamed in place stays with its file.
+    let mut by_name: BTreeMap<_, OldNew<Vec<_>>> = BTreeMap::new();
+    let mut new_names = BTreeMap::new();
+    for new in collections.new {
+        new_names.insert(new.path(), new.name());
+        by_name.entry(new.name()).or_default().new.push(new);
+    }
+    for old in collections.old {
+        let name = new_names.get(old.path()).copied().unwrap_or(old.name());
+        by_name.entry(name).or_default().old.push(old);
     }
 
-    let paired: HashSet<_> = pairs
-        .iter()
-        .filter_map(|pair| Some(pair.new?.path))
-        .collect();
-    let added = by_path
-        .new
-        .into_values()
-        .filter(|new| !paired.contains(new.path));
-    pairs.extend(added.map(OldNew::only_new));
-    pairs.retain(|pair| {
+    let mut found = CollectionPairs {
+        pairs: Vec::new(),
+        deleted_copies: Vec::new(),
+    };
+    for copies in by_name.values() {
+        let mut pairing = Pairing::default();
+        pairing.add_name(copies);
+        let left = std::mem::take(&mut pairing.unpaired);
+        pairing.add_leftovers(left, copies, |_| true);
+        found.add(pairing);
+    }
+    found.pairs.retain(|pair| {
         pair.old
             .iter()
             .chain(&pair.new)
             .any(|file| file.is_checked(exclusions))
     });
-    CollectionPairs {
-        pairs,
-        deleted_copies,
+    found
+}
+
+impl<'a> CollectionPairs<'a> {
+    fn add(
+        &mut self,
+        Pairing {
+            pairs,
+            ambiguities,
+            unpaired,
+        }: Pairing<Collection<'a>>,
+    ) {
+        self.pairs.extend(
+            pairs
+                .into_iter()
+                .map(|pair| pair.map(|side| Some(side.file))),
+        );
+        self.pairs
+            .extend(unpaired.old.iter().map(|old| OldNew::only_old(old.file)));
+        self.pairs
+            .extend(unpaired.new.iter().map(|new| OldNew::only_new(new.file)));
+
+        // Messages are not compared, so any difference is undecided, and one pair per variant shows it.
+        for ambiguity in ambiguities {
+            let OldNew { old, new } = &ambiguity.variants;
+            for pair in old.iter().zip_longest(new) {
+                let (old, new) = pair.or(&old[0], &new[0]);
+                let files = OldNew { old, new }.map(|variant| variant.definition.file);
+                match ambiguity.kind {
+                    AmbiguityKind::Replaced => self.pairs.push(files.map(Some)),
+                    AmbiguityKind::Deleted if old.definition.is_service() => {
+                        self.deleted_copies.push(files);
+                    }
+                    AmbiguityKind::Deleted | AmbiguityKind::Added => {}
+                }
+            }
+        }
     }
 }
 
-fn signatures<'a>(file: &PairedFile<'a>) -> Vec<(&'a String, &'a str)> {
-    let messages = file
-        .outline()
-        .protocol()
-        .into_iter()
-        .flat_map(|protocol| &protocol.messages);
-    messages
-        .map(|(name, message)| (name, &*message.signature))
-        .collect()
+/// An IDL file or protocol.
+#[derive(Clone, Copy)]
+struct Collection<'a> {
+    file: PairedFile<'a>,
+    is_checked: bool,
+}
+
+impl<'a> Collection<'a> {
+    /// Returns the name of the protocol, or else the path.
+    fn name(self) -> &'a Path {
+        self.file
+            .outline()
+            .protocol()
+            .map_or(self.file.path, |protocol| protocol.name.as_ref())
+    }
+}
+
+impl<'a> Definition for Collection<'a> {
+    type Path = &'a Path;
+
+    fn path(self) -> &'a Path {
+        self.file.path
+    }
+
+    fn role(self) -> FileRole {
+        if self.is_checked && !self.file.to_source_file().is_test_or_third_party() {
+            FileRole::Production
+        } else {
+            FileRole::Auxiliary
+        }
+    }
+
+    fn is_selected(self) -> bool {
+        self.is_checked
+    }
+
+    fn is_service(self) -> bool {
+        self.file
+            .outline()
+            .protocol()
+            .is_some_and(|protocol| !protocol.messages.is_empty())
+    }
+
+    fn digest(self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        for (name, message) in self
+            .file
+            .outline()
+            .protocol()
+            .into_iter()
+            .flat_map(|protocol| &protocol.messages)
+        {
+            (name, &message.signature).hash(&mut hasher);
+        }
+        hasher.finish()
+    }
+
+    fn file_digest(self) -> u64 {
+        self.file.outline().whole.digest
+    }
 }
 
 /// Whether a collection is new, changed its imports or list of types, or lost an imported file.

@@ -10,7 +10,7 @@ mod copies;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use lineage::Lineage;
 
 use super::comparison::RuleResults;
@@ -27,6 +27,7 @@ use crate::lang::pair::Pair;
 use crate::lang::schemas::Schemas;
 use crate::model::{Location, OldNew, SchemaSize, SourceFile};
 use crate::parallel::lock;
+use crate::vfs::Cache;
 
 /// A version prepared for comparison.
 pub enum ProtobufVersion {
@@ -63,7 +64,7 @@ pub struct ProtobufEngine {
     /// The cached usage index for the most recently described version.
     users: Mutex<Option<(usize, Users)>>,
     /// The files that imports no longer resolve to, for each pair of versions.
-    redirected: Mutex<HashMap<OldNew<usize>, HashSet<String>>>,
+    redirected: Cache<OldNew<usize>, HashSet<String>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }

@@ -33,3 +33,17 @@ pub fn scan_type_names(text: &[u8]) -> Vec<String> {
         }
     }
 }
+
+/// Returns the tokens of a file, one per line.
+pub fn scan_tokens(text: &[u8]) -> Vec<u8> {
+    let mut tokens = Vec::new();
+    let mut lexer = Lexer::new(text);
+    loop {
+        let token = lexer.next_token();
+        if token.kind == TokenKind::End {
+            return tokens;
+        }
+        tokens.extend(&text[token.span.range()]);
+        tokens.push(b'\n');
+    }
+}

@@ -85,6 +85,36 @@ impl NamedCommits {
         Ok(commits)
     }
 
+    /// Returns the first-parent commits of `HEAD` that changed a file, across renames.
+    pub fn changing(repository: &Arc<Repository>, file: &Path) -> Result<Self> {
+        if repository.is_unborn()? {
+            return Ok(Self::default());
+        }
+        let output = repository.output(&[
+            "log",
+            "--follow",
+            "--first-parent",
+            "--no-patch",
+            "--no-show-signature",
+            "--format=%H %T",
+            &format!("--max-count={MAX_VERSIONS}"),
+            "HEAD",
+            "--",
+            &with_slashes(file),
+        ])?;
+        let commits = output.lines().rev().filter_map(|line| line.split_once(' '));
+        Ok(Self {
+            snapshots: commits
+                .map(|(commit, tree)| {
+                    Snapshot::of_commit(repository, &short_id(commit), commit, tree)
+                })
+                .collect(),
+            note: None,
+            incomplete: repository
+                .incomplete_if_shallow(MissingData::Commits("HEAD".to_owned()))?,
+        })
+    }
+
     fn only(snapshot: Snapshot) -> Self {
         Self {
             snapshots: vec![snapshot],

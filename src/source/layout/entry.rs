@@ -1,0 +1,113 @@
+//! Files and directories with a version in their name.
+
+use std::path::Path;
+
+use itertools::Itertools;
+
+use super::declared_types::DeclaredTypes;
+use super::version_name::VersionName;
+use crate::model::Result;
+use crate::source::arguments::is_input_name;
+use crate::source::context::LoadContext;
+use crate::vfs::{Child, TreePath};
+
+/// A numbered or dated entry of a directory.
+pub struct VersionEntry {
+    pub place: TreePath,
+    /// The path within the directory: `v2.proto`, or `7/1`.
+    pub label: String,
+    pub name: VersionName,
+    pub is_dir: bool,
+    /// Empty until the entry's series is scanned.
+    pub types: DeclaredTypes,
+}
+
+impl VersionEntry {
+    /// Lists the entries of a directory, oldest first.
+    pub(super) fn list(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec<Self>> {
+        let mut entries = Vec::new();
+        for child in directory.tree.list(&directory.path)? {
+            let may_be_schema =
+                child.is_dir || is_input_name(&child.path) || context.inputs.input_type.is_some();
+            if may_be_schema
+                && !is_hidden_or_document(&child)
+                && let Some(name) = VersionName::of_path(&child.path)
+            {
+                entries.push(Self {
+                    place: directory.tree.at(child.path),
+                    label: child.name,
+                    name,
+                    is_dir: child.is_dir,
+                    types: DeclaredTypes::default(),
+                });
+            }
+        }
+        entries.sort_by_cached_key(|entry| entry.name.order());
+        Ok(entries)
+    }
+
+    /// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
+    /// `1/`, which cannot be package names.
+    pub(super) fn with_minor_versions(self) -> Result<Vec<Self>> {
+        let TreePath { tree, path } = &self.place;
+        if !self.is_dir || tree.is_symlink(path)? {
+            return Ok(vec![self]);
+        }
+
+        let mut minors = Vec::new();
+        for child in tree.list(path)? {
+            match child.name.parse() {
+                Ok(minor) if child.is_dir => {
+                    let mut name = self.name.clone();
+                    name.version.push(minor);
+                    minors.push(Self {
+                        place: tree.at(child.path),
+                        label: format!("{}/{}", self.label, child.name),
+                        name,
+                        is_dir: true,
+                        types: DeclaredTypes::default(),
+                    });
+                }
+                _ if is_hidden_or_document(&child) => {}
+                _ => return Ok(vec![self]),
+            }
+        }
+        minors.sort_by_cached_key(|entry| entry.name.order());
+        Ok(if minors.is_empty() {
+            vec![self]
+        } else {
+            minors
+        })
+    }
+
+    /// Returns the version if it is a single number.
+    pub fn number(&self) -> Option<u64> {
+        self.name.version.iter().copied().exactly_one().ok()
+    }
+
+    /// Returns the extension of an input file, and an empty string for other entries.
+    pub(super) fn extension(&self) -> &str {
+        match self.label.rsplit_once('.') {
+            Some((_, extension)) if is_input_name(Path::new(&self.label)) => extension,
+            _ => "",
+        }
+    }
+
+    /// Whether a package contains the entry's major version, as `shop.v2` and `tfplugin2` do for 2.1.
+    pub(super) fn is_version_of(&self, package: &str) -> bool {
+        package.split('.').any(|part| {
+            let (word, rest) = part.split_at(part.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
+            let numbered = VersionName::parse(rest).filter(|_| !word.is_empty());
+            numbered.is_some_and(|numbered| numbered.version.first() == self.name.version.first())
+        })
+    }
+}
+
+/// Whether an entry is hidden, a backup or documentation.
+pub fn is_hidden_or_document(child: &Child) -> bool {
+    let lower = child.name.to_ascii_lowercase();
+    let is_document = [".md", ".txt", "~"]
+        .iter()
+        .any(|ending| lower.ends_with(ending));
+    lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
+}

@@ -1,0 +1,383 @@
+//! Groups the entries of a directory into series, and decides which of them are histories.
+//!
+//! Entries with the same text before the version form a series. Packages that contain the version
+//! split it. A series is a history if two of its entries declare the same full name.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::declared_types::DeclaredTypes;
+use super::entry::VersionEntry;
+use super::version_name::{self, VersionName};
+use crate::model::{ErrorKind, InputError, Result};
+use crate::source::arguments::{Inputs, Source};
+use crate::source::context::LoadContext;
+use crate::vfs::{TreePath, shell_quote, walk_files};
+use crate::{parallel, wording};
+
+/// The minimum number of entries to scan in parallel.
+const MANY_ENTRIES: usize = 16;
+
+/// What the user has said about a directory. The more, the less evidence a history needs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Intent {
+    /// It is somewhere below a checked path.
+    Discovered,
+    /// It is an argument of `check`, so bare versions need no shared name.
+    Named,
+    /// It is an argument of `audit` or `--against`, so even `ch07/` is a version.
+    Versions,
+}
+
+/// Entries of one directory that are named like versions of the same thing.
+pub struct Series {
+    pub directory: TreePath,
+    /// Oldest first, and never empty.
+    pub entries: Vec<VersionEntry>,
+    pub kind: SeriesKind,
+}
+
+#[derive(PartialEq, Eq)]
+pub enum SeriesKind {
+    History,
+    /// A history whose names do not determine its order.
+    Unordered(InputError),
+    /// A single entry, or entries that have no type in common.
+    Unrelated,
+}
+
+impl Series {
+    /// Lists the series directly in a directory. Only scans those with an entry that `is_wanted`.
+    pub fn in_directory(
+        context: &LoadContext<'_>,
+        directory: &TreePath,
+        intent: Intent,
+        is_wanted: impl Fn(&VersionEntry) -> bool,
+    ) -> Result<Vec<Self>> {
+        let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for entry in VersionEntry::list(context, directory)? {
+            if intent == Intent::Versions || !(entry.is_dir && entry.name.is_ordinal) {
+                by_prefix
+                    .entry(entry.name.prefix.clone())
+                    .or_default()
+                    .push(entry);
+            }
+        }
+
+        let mut found = Vec::new();
+        for entries in by_prefix
+            .into_values()
+            .filter(|entries| entries.iter().any(&is_wanted))
+        {
+            let entries = scan(context, entries, intent)?;
+            for entries in split_by_package(entries)
+                .into_iter()
+                .flat_map(split_by_suffix)
+            {
+                found.push(Self {
+                    kind: classify(&entries, directory, intent),
+                    directory: directory.clone(),
+                    entries,
+                });
+            }
+        }
+        Ok(found)
+    }
+
+    /// Lists the series in a directory, and the histories in its subdirectories.
+    pub fn below(
+        context: &LoadContext<'_>,
+        directory: &TreePath,
+        intent: Intent,
+    ) -> Result<Vec<Self>> {
+        let TreePath { tree, path } = directory;
+        let files = match context.inputs.input_type {
+            Some(_) => walk_files(tree, path, |_| true)?,
+            None => tree
+                .files_below(path)?
+                .into_iter()
+                .map(|file| file.name)
+                .collect(),
+        };
+
+        let mut found = Self::in_directory(context, directory, intent, |_| true)?;
+        let versions: HashSet<_> = found
+            .iter()
+            .filter(|series| series.is_history())
+            .flat_map(|series| &series.entries)
+            .map(|entry| Path::new(&entry.label))
+            .collect();
+        let others = files
+            .iter()
+            .map(Path::new)
+            .filter(|file| !file.ancestors().any(|path| versions.contains(path)));
+        let nested = Self::around(context, directory, others, |parent| {
+            parent.file_name().map(|_| Intent::Discovered)
+        })?;
+        found.extend(nested.into_iter().map(|(_, series)| series));
+        Ok(found)
+    }
+
+    /// Lists the outermost histories that may contain one of `files`, each with the path of its directory.
+    /// Paths are relative to `root`. Directories without an `intent` are not searched.
+    pub fn around<'f>(
+        context: &LoadContext<'_>,
+        root: &TreePath,
+        files: impl Iterator<Item = &'f Path>,
+        intent: impl Fn(&Path) -> Option<Intent>,
+    ) -> Result<Vec<(PathBuf, Self)>> {
+        let numbered: HashSet<&Path> = files
+            .flat_map(Path::ancestors)
+            .filter(|path| VersionName::of_path(path).is_some())
+            .collect();
+
+        let mut histories = Vec::new();
+        let mut versions = HashSet::default();
+        for parent in numbered
+            .iter()
+            .filter_map(|path| path.parent())
+            .sorted()
+            .dedup()
+        {
+            let directory = root.join(parent);
+            let Some(intent) = intent(parent) else {
+                continue;
+            };
+            if parent.ancestors().any(|path| versions.contains(path)) || !directory.is_dir()? {
+                continue;
+            }
+
+            let found = Self::in_directory(context, &directory, intent, |entry| {
+                numbered.contains(&*parent.join(&entry.label))
+            })?;
+            for series in found
+                .into_iter()
+                .filter(|series| series.kind != SeriesKind::Unrelated)
+            {
+                let children = series
+                    .entries
+                    .iter()
+                    .filter_map(|entry| entry.label.split('/').next());
+                versions.extend(children.map(|child| parent.join(child)));
+                histories.push((parent.to_owned(), series));
+            }
+        }
+        Ok(histories)
+    }
+
+    pub fn is_history(&self) -> bool {
+        self.kind == SeriesKind::History
+    }
+
+    pub fn latest(&self) -> &VersionEntry {
+        &self.entries[self.entries.len() - 1]
+    }
+
+    /// Fails if this is a history without a clear order.
+    pub fn ensure_ordered(&self) -> Result<()> {
+        match &self.kind {
+            SeriesKind::Unordered(error) => Err(error.clone()),
+            SeriesKind::History | SeriesKind::Unrelated => Ok(()),
+        }
+    }
+
+    /// Whether any entry declares one of `types`.
+    pub fn overlaps(&self, types: &DeclaredTypes) -> bool {
+        self.entries.iter().any(|entry| entry.types.overlaps(types))
+    }
+
+    /// Whether some entry declares one of `roots`, if there are any.
+    pub fn declares(&self, roots: &[String]) -> bool {
+        roots.is_empty()
+            || roots
+                .iter()
+                .any(|root| self.entries.iter().any(|entry| entry.types.contains(root)))
+    }
+
+    /// Returns a name for reports: `schemas/order-v*`.
+    pub fn title(&self) -> String {
+        let mut common = self.latest().label.clone();
+        while !self
+            .entries
+            .iter()
+            .all(|entry| entry.label.starts_with(&common))
+        {
+            common.pop();
+        }
+        self.directory.join(common + "*").origin().path().to_owned()
+    }
+
+    /// Lists the entries for a command line.
+    pub fn arguments(&self) -> String {
+        self.entries
+            .iter()
+            .map(|entry| shell_quote(&entry.place.origin().argument()))
+            .join(" ")
+    }
+}
+
+/// Whether `source` is a directory that directly contains a history.
+pub fn holds_histories(inputs: &Inputs, source: &Source) -> Result<bool> {
+    let context = LoadContext::new(inputs)?;
+    match context.locate_versions(source)? {
+        Some(directory) => Ok(
+            Series::in_directory(&context, &directory, Intent::Named, |_| true)?
+                .iter()
+                .any(Series::is_history),
+        ),
+        None => Ok(false),
+    }
+}
+
+/// Reads the types of the entries. Unless versions are expected, drops entries that are no schemas.
+fn scan(
+    context: &LoadContext<'_>,
+    entries: Vec<VersionEntry>,
+    intent: Intent,
+) -> Result<Vec<VersionEntry>> {
+    let entries: Vec<_> = entries
+        .into_iter()
+        .map(VersionEntry::with_minor_versions)
+        .flatten_ok()
+        .try_collect()?;
+    if entries.len() < 2 && intent != Intent::Versions {
+        return Ok(Vec::new());
+    }
+
+    let scan = |entry: VersionEntry| {
+        DeclaredTypes::scan(context, &entry.place).map(|types| VersionEntry { types, ..entry })
+    };
+    let mut entries: Vec<_> = parallel::map(entries, MANY_ENTRIES, scan)
+        .into_iter()
+        .try_collect()?;
+
+    // An unreadable file stays among its kind, so that an older one is never mistaken for the latest.
+    let typed = entries.iter().filter(|entry| !entry.types.names.is_empty());
+    let formats: HashSet<_> = typed
+        .map(|entry| (entry.extension().to_owned(), entry.types.has_sources))
+        .collect();
+    if intent != Intent::Versions || !formats.is_empty() {
+        entries.retain(|entry| {
+            entry.types.has_sources
+                || formats.contains(&(entry.extension().to_owned(), false))
+                || (intent == Intent::Versions && !entry.is_dir && entry.name.is_bare())
+        });
+    }
+    Ok(entries)
+}
+
+/// Starts a new series at each entry that introduces a package with its own version, unless it also
+/// continues such a package.
+fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
+    let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
+    let mut versioned = HashSet::default();
+    let mut latest_group = HashMap::default();
+    for entry in entries {
+        let packages = entry
+            .types
+            .namespaces()
+            .dedup()
+            .map(str::to_owned)
+            .collect_vec();
+        let numbered = packages
+            .iter()
+            .filter(|package| entry.is_version_of(package))
+            .cloned()
+            .collect_vec();
+        let fallback = if numbered.is_empty() {
+            groups.len().saturating_sub(1)
+        } else {
+            groups.len()
+        };
+        versioned.extend(numbered);
+
+        let continued = packages
+            .iter()
+            .filter(|package| versioned.contains(*package))
+            .filter_map(|package| latest_group.get(package))
+            .max();
+        let index = continued.copied().unwrap_or(fallback);
+        latest_group.extend(packages.into_iter().map(|package| (package, index)));
+        match groups.get_mut(index) {
+            Some(group) => group.push(entry),
+            None => groups.push(vec![entry]),
+        }
+    }
+    groups
+}
+
+/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.binpb`.
+fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
+    let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
+        one.extension() != other.extension() || !one.types.overlaps(&other.types)
+    };
+    if !with_same_version(&entries).any(differ) {
+        return vec![entries];
+    }
+
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for entry in entries {
+        groups
+            .entry((entry.name.suffix.clone(), entry.extension().to_owned()))
+            .or_default()
+            .push(entry);
+    }
+    groups.into_values().collect()
+}
+
+fn with_same_version(
+    entries: &[VersionEntry],
+) -> impl Iterator<Item = (&VersionEntry, &VersionEntry)> {
+    entries
+        .iter()
+        .tuple_windows()
+        .filter(|(one, other)| one.name.order() == other.name.order())
+}
+
+fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> SeriesKind {
+    let is_evident = |entry: &VersionEntry| match intent {
+        Intent::Discovered => false,
+        Intent::Named => entry.name.is_bare(),
+        // Descriptor sets and registry responses cannot be parts of one version.
+        Intent::Versions => entry.name.is_bare() || !(entry.is_dir || entry.types.has_sources),
+    };
+    let shares_name = !entries
+        .iter()
+        .flat_map(|entry| &entry.types.names)
+        .all_unique();
+    if entries.len() < 2 || !(shares_name || entries.iter().all(is_evident)) {
+        return SeriesKind::Unrelated;
+    }
+
+    let stems = entries
+        .iter()
+        .filter_map(|entry| version_name::stem(Path::new(entry.label.split('/').next()?)))
+        .dedup()
+        .collect_vec();
+    let message = match with_same_version(entries).next() {
+        Some((one, other)) => format!(
+            "several files for the same version: `{}` and `{}`",
+            one.label, other.label
+        ),
+        None if version_name::have_clear_order(&stems) => return SeriesKind::History,
+        None => format!(
+            "the order of {} is ambiguous",
+            wording::list(entries.iter().map(|entry| &entry.label))
+        ),
+    };
+    SeriesKind::Unordered(naming_error(directory, message))
+}
+
+/// Returns an error about a directory whose entries are not named like versions.
+pub fn naming_error(directory: &TreePath, message: impl Into<String>) -> InputError {
+    let origin = directory.origin();
+    let help = format!(
+        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; if the directory is a \
+         single version, use `tree:{}`",
+        origin.argument()
+    );
+    InputError::new(ErrorKind::InvalidInput, &origin, message).help(help)
+}

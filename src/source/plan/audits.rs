@@ -1,0 +1,191 @@
+//! Turns the arguments of an audit into one job per history.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use itertools::Itertools;
+
+use super::commits::CommitPlanner;
+use super::defaults::Against;
+use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
+use super::existing::BaselinePlanner;
+use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use super::version_changes::{VersionChange, VersionChanges};
+use crate::lang::is_schema;
+use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result};
+use crate::source::arguments::Source;
+use crate::source::context::LoadContext;
+use crate::source::layout::{DeclaredTypes, Intent, Series, naming_error};
+use crate::vfs::{NamedCommits, Revision, TreeDiff, TreePath};
+
+pub(super) fn audit_jobs(context: &LoadContext<'_>, roots: &[String]) -> Result<Vec<Job>> {
+    let sources = &context.inputs.against;
+    if let [only] = &sources[..] {
+        let jobs = match context.locate_versions(only)? {
+            Some(directory) => of_directory(context, &directory, roots)?,
+            None => Vec::from_iter(of_tracked_file(context, only)?),
+        };
+        if !jobs.is_empty() {
+            return Ok(jobs);
+        }
+    }
+
+    let mut job = Job::default();
+    BaselinePlanner {
+        context,
+        proposed: None,
+        job: &mut job,
+    }
+    .add(&Against::Named(sources))?;
+    let added = if roots.is_empty() {
+        of_added_versions(context, &job)?
+    } else {
+        Vec::new()
+    };
+    Ok([job].into_iter().chain(added).collect())
+}
+
+/// Plans the histories in a directory. Fails if it has none, but does not look like one version.
+fn of_directory(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    roots: &[String],
+) -> Result<Vec<Job>> {
+    let series = Series::below(context, directory, Intent::Versions)?;
+    if !series.iter().any(Series::is_history) {
+        ensure_one_version(context, directory, &series)?;
+    }
+
+    let histories = covered_histories(context, directory, series, roots)?;
+    let plan = |history: &Series| Job {
+        title: (histories.len() > 1 || history.directory != *directory).then(|| history.title()),
+        versions: history.entries.iter().map(plan_entry).collect(),
+        ordered_by: Some(history.directory.origin()),
+        ..Job::default()
+    };
+    let mut jobs = histories.iter().map(plan).collect_vec();
+    if let Some(last) = jobs.last_mut() {
+        let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
+        notes.extend(note_on_other_files(directory, &histories)?);
+        last.diagnostics
+            .extend(notes.into_iter().map(Diagnostic::Note));
+    }
+    Ok(jobs)
+}
+
+fn ensure_one_version(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    series: &[Series],
+) -> Result<()> {
+    series.iter().try_for_each(Series::ensure_ordered)?;
+    for alike in
+        series.chunk_by(|one, other| one.latest().name.prefix == other.latest().name.prefix)
+    {
+        if alike.len() > 1 || alike[0].entries.len() > 1 {
+            let message =
+                "contains no history: its numbered entries declare different types or packages";
+            let help = format!(
+                "to compare them anyway, run `protoward audit {}`",
+                alike.iter().map(Series::arguments).join(" ")
+            );
+            return Err(
+                InputError::new(ErrorKind::NothingToCompare, &directory.origin(), message)
+                    .help(help),
+            );
+        }
+    }
+    if series.is_empty() && DeclaredTypes::scan(context, directory)?.has_copies {
+        return Err(naming_error(
+            directory,
+            "contains copies of a schema without version numbers",
+        ));
+    }
+    Ok(())
+}
+
+/// Plans the commits that changed a source file, followed by its uncommitted state.
+fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<Job>> {
+    let disk = context.workspace().disk();
+    let Some(path) = source.path().filter(|path| is_schema(path)) else {
+        return Ok(None);
+    };
+    let Some(tracked) = disk.track(path)? else {
+        return Ok(None);
+    };
+    let NamedCommits {
+        snapshots,
+        incomplete,
+        ..
+    } = NamedCommits::changing(&tracked.repository, &tracked.path)?;
+    let Some(latest) = snapshots.last() else {
+        return Ok(None);
+    };
+
+    let mut job = Job::default();
+    job.diagnostics.extend(incomplete);
+    let source = Source::Git {
+        revision: Revision::Commit("HEAD".to_owned()),
+        path: None,
+        is_tree: false,
+    };
+    CommitPlanner {
+        context,
+        source: &source,
+        tracked: &tracked,
+        is_checked_path: true,
+        job: &mut job,
+    }
+    .add(&snapshots)?;
+    if tracked.diff_since(latest)?.differs(&tracked.path) {
+        job.versions.push(PlannedVersion::at(&disk.at(path), None));
+    }
+    Ok(Some(job))
+}
+
+/// Plans the versions that the `releases` add to history directories, each as it was first released.
+fn of_added_versions(context: &LoadContext<'_>, releases: &Job) -> Result<Vec<Job>> {
+    let directories = releases
+        .versions
+        .iter()
+        .filter_map(|release| match &release.source {
+            VersionSource::Directory(directory) => Some(directory.clone()),
+            _ => None,
+        });
+
+    let mut jobs: Vec<Job> = Vec::new();
+    // Maps the latest version of each job to its index.
+    let mut continued = BTreeMap::new();
+    for (old, new) in directories.tuple_windows() {
+        let top = new.location();
+        let scope = ChangeScope {
+            diff: TreeDiff::of_names(OldNew { old, new })?,
+            checked: PathBuf::new(),
+        };
+        for change in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
+            let VersionChange::Added(added) = change else {
+                continue;
+            };
+            let Some(previous) = added.history.entries[..added.index].last() else {
+                continue;
+            };
+            let known = previous
+                .place
+                .location()
+                .strip_prefix(&top)
+                .ok()
+                .and_then(|path| continued.remove(path));
+            let index = known.unwrap_or_else(|| {
+                jobs.push(Job {
+                    title: Some(added.history.title()),
+                    versions: vec![plan_entry(previous)],
+                    ..Job::default()
+                });
+                jobs.len() - 1
+            });
+            jobs[index].versions.push(plan_entry(added.entry()));
+            continued.insert(added.path, index);
+        }
+    }
+    Ok(jobs)
+}

@@ -1,0 +1,195 @@
+//! Decides whether a directory in `--against` is one version, or holds the history of the proposed schema.
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::entries::{note_on_other_files, notes_on_unnumbered, plan_entry};
+use super::job::Job;
+use crate::lang::is_schema;
+use crate::model::{Diagnostic, ErrorKind, InputError, Result};
+use crate::source::context::LoadContext;
+use crate::source::layout::{
+    DeclaredTypes, Intent, Series, SeriesKind, is_hidden_or_document, naming_error,
+};
+use crate::vfs::{Child, TreePath};
+use crate::wording;
+
+pub(super) struct BaselineDirectory<'a> {
+    pub(super) context: &'a LoadContext<'a>,
+    pub(super) directory: &'a TreePath,
+    /// `None` for standard input, and in an audit.
+    pub(super) proposed: Option<TreePath>,
+}
+
+impl BaselineDirectory<'_> {
+    /// Adds the versions that precede the proposed schema. Returns `false` if the directory is one version.
+    pub(super) fn add_versions(&self, job: &mut Job) -> Result<bool> {
+        let Self {
+            context, directory, ..
+        } = *self;
+        let children = directory.tree.list(&directory.path)?;
+        if children.iter().all(is_hidden_or_document) {
+            job.diagnostics
+                .note(format!("`{}` contains no versions yet", directory.origin()));
+            return Ok(true);
+        }
+        if self.is_earlier_state(&children)? {
+            return Ok(false);
+        }
+
+        let is_for_file = self
+            .proposed
+            .as_ref()
+            .is_some_and(|proposed| is_schema(&proposed.path));
+        let series = if is_for_file {
+            Series::below(context, directory, Intent::Versions)?
+        } else {
+            Series::in_directory(context, directory, Intent::Versions, |_| true)?
+        };
+        let Some(history) = self.select(&series, &children)? else {
+            if is_for_file
+                && series.is_empty()
+                && DeclaredTypes::scan(context, directory)?.has_copies
+            {
+                return Err(naming_error(
+                    directory,
+                    "contains copies of a schema without version numbers",
+                ));
+            }
+            return Ok(false);
+        };
+        history.ensure_ordered()?;
+
+        job.ordered_by = Some(directory.origin());
+        let end = self
+            .position_in(history)
+            .filter(|_| !context.inputs.is_deployment)
+            .unwrap_or(history.entries.len());
+        job.versions
+            .extend(history.entries[..end].iter().map(plan_entry));
+
+        let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
+        if !is_for_file {
+            notes.extend(note_on_other_files(directory, &series)?);
+        }
+        job.diagnostics
+            .extend(notes.into_iter().map(Diagnostic::Note));
+        Ok(true)
+    }
+
+    /// Whether the proposed schema is a directory with the same layout: it has one of the `children`,
+    /// and does not stand in for a history among them.
+    fn is_earlier_state(&self, children: &[Child]) -> Result<bool> {
+        let Some(TreePath { tree, path }) = &self.proposed else {
+            return Ok(false);
+        };
+        // Its errors are reported when it is planned.
+        let names: HashSet<_> = tree
+            .list(path)
+            .unwrap_or_default()
+            .into_iter()
+            .map(|child| child.name)
+            .collect();
+        let (shared, others): (Vec<_>, Vec<_>) = children
+            .iter()
+            .filter(|child| !is_hidden_or_document(child))
+            .partition(|child| names.contains(&child.name));
+        if shared.is_empty() || others.is_empty() {
+            return Ok(!shared.is_empty());
+        }
+
+        let has_history = |directory, is_wanted: &dyn Fn(&str) -> bool| {
+            let series =
+                Series::in_directory(self.context, directory, Intent::Discovered, |entry| {
+                    is_wanted(&entry.label)
+                })?;
+            Ok::<_, InputError>(
+                series
+                    .iter()
+                    .any(|series| series.kind != SeriesKind::Unrelated),
+            )
+        };
+        let proposed = tree.at(path);
+        Ok(!has_history(self.directory, &|name| !names.contains(name))?
+            || has_history(&proposed, &|_| true)?)
+    }
+
+    /// Finds the series that the proposed schema continues. Fails if there are several.
+    fn select<'s>(&self, series: &'s [Series], children: &[Child]) -> Result<Option<&'s Series>> {
+        if let Some(containing) = series
+            .iter()
+            .find(|series| self.position_in(series).is_some())
+        {
+            return Ok(Some(containing));
+        }
+        if series
+            .iter()
+            .all(|series| series.kind == SeriesKind::Unrelated)
+        {
+            let only = series.iter().exactly_one().ok();
+            return Ok(only.filter(|only| is_first_version(only, children)));
+        }
+
+        let types = match &self.proposed {
+            Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
+            None => DeclaredTypes::default(),
+        };
+        let mut candidates = series
+            .iter()
+            .filter(|series| series.overlaps(&types))
+            .collect_vec();
+        if candidates.is_empty() {
+            // The earlier version can be an unnumbered file. Otherwise, all types were renamed.
+            if !types.names.is_empty()
+                && DeclaredTypes::scan(self.context, self.directory)?.overlaps(&types)
+            {
+                return Ok(None);
+            }
+            candidates.extend(series);
+        }
+        let candidates = candidates.into_iter().max_set_by_key(|series| {
+            (
+                series.entries.len() > 1,
+                series.directory == *self.directory,
+            )
+        });
+        if let [only] = candidates[..] {
+            return Ok(Some(only));
+        }
+
+        let message = format!(
+            "contains several histories: {}",
+            wording::list(candidates.iter().map(|series| series.title()))
+        );
+        let help = format!("list the versions of one: `{}`", candidates[0].arguments());
+        Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
+    }
+
+    /// Returns the index of the entry that is or contains the proposed schema.
+    fn position_in(&self, series: &Series) -> Option<usize> {
+        let proposed = self
+            .proposed
+            .as_ref()
+            .filter(|proposed| proposed.tree == self.directory.tree)?
+            .locations();
+        let directories = series.directory.locations();
+        series.entries.iter().position(|entry| {
+            proposed
+                .iter()
+                .cartesian_product(&directories)
+                .any(|(proposed, directory)| proposed.starts_with(directory.join(&entry.label)))
+        })
+    }
+}
+
+/// Whether a series has a single entry, which is not just a part of the directory's schema.
+fn is_first_version(series: &Series, children: &[Child]) -> bool {
+    let [only] = &series.entries[..] else {
+        return false;
+    };
+    let mut others = children
+        .iter()
+        .filter(|child| !only.place.path.starts_with(&child.path) && !is_hidden_or_document(child));
+    (only.name.is_bare() && !only.is_dir)
+        || !others.any(|child| is_schema(&child.path) || (child.is_dir && only.name.is_ordinal))
+}

@@ -1,0 +1,142 @@
+//! What all commands do with the entries of a history directory.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::job::PlannedVersion;
+use crate::lang::is_schema;
+use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::source::arguments::is_input_name;
+use crate::source::context::LoadContext;
+use crate::source::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
+use crate::vfs::{TreePath, shell_quote};
+use crate::wording;
+
+pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
+    let mut planned = PlannedVersion::at(&entry.place, entry.number());
+    if planned.version.number.is_none() {
+        Arc::make_mut(&mut planned.version).entry = Some(entry.label.clone());
+    }
+    planned
+}
+
+/// Whether an entry is excluded, or in a test or vendor directory below the `checked` path.
+pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &TreePath) -> bool {
+    let TreePath { tree, path } = &entry.place;
+    let below = |top: &Path| tree.path_below(top, path).map(|path| with_slashes(&path));
+    let inside = below(&tree.absolute(&checked.path)).unwrap_or_default();
+    let from_top = tree.root_around(path).and_then(|top| below(&top));
+
+    let exclusions = context.exclusions();
+    let is_exempt = |namespace| {
+        exclusions.has_namespace(namespace) || is_test_or_third_party(&inside, namespace)
+    };
+    let mut namespaces = entry.types.namespaces().pad_using(1, |_| "");
+    from_top
+        .iter()
+        .chain([&inside])
+        .any(|path| exclusions.has_path(path))
+        || namespaces.all(is_exempt)
+}
+
+/// Returns a note for each entry such as `latest.proto`, which declares the types of a history in
+/// `directory` but is none of its versions. The `proposed` schema needs none.
+pub fn notes_on_unnumbered(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    histories: &[Series],
+    proposed: Option<&TreePath>,
+) -> Result<Vec<String>> {
+    let direct = histories
+        .iter()
+        .filter(|history| history.directory == *directory)
+        .collect_vec();
+    if direct.is_empty() {
+        return Ok(Vec::new());
+    }
+    let places = histories
+        .iter()
+        .flat_map(|history| &history.entries)
+        .map(|entry| &entry.place)
+        .chain(proposed);
+    let known: HashSet<_> = places
+        .flat_map(|place| {
+            place
+                .location()
+                .ancestors()
+                .map(Path::to_owned)
+                .collect_vec()
+        })
+        .collect();
+
+    let mut notes = Vec::new();
+    for child in directory.tree.list(&directory.path)? {
+        let place = directory.tree.at(&child.path);
+        let may_be_schema =
+            (child.is_dir || is_input_name(&child.path)) && !is_hidden_or_document(&child);
+        if !may_be_schema
+            || known.contains(&place.location())
+            || is_test_or_third_party(&format!("{}/", child.name), "")
+        {
+            continue;
+        }
+
+        let types = DeclaredTypes::scan(context, &place)?;
+        if direct.iter().any(|history| history.overlaps(&types)) {
+            let [schema, history] =
+                [&place, directory].map(|place| shell_quote(&place.origin().argument()));
+            notes.push(format!("`{}` is not a version of the history beside it: run `protoward check {schema} --against {history}`", child.name));
+        }
+    }
+    Ok(notes)
+}
+
+/// Returns a note that lists the schemas in `directory` which belong to none of the `histories`.
+pub fn note_on_other_files(directory: &TreePath, histories: &[Series]) -> Result<Option<String>> {
+    let versions: HashSet<PathBuf> = histories
+        .iter()
+        .flat_map(|history| &history.entries)
+        .map(|entry| entry.place.location())
+        .collect();
+    let top = directory.location();
+    let mut others = directory.tree.files_below(&directory.path)?;
+    others.retain(|file| {
+        is_schema(file.name.as_ref())
+            && !top
+                .join(&file.name)
+                .ancestors()
+                .any(|path| versions.contains(path))
+    });
+
+    let list = wording::list(others.iter().map(|file| &file.name));
+    Ok((!others.is_empty()).then(|| format!("not part of a history, and not checked: {list}")))
+}
+
+/// Selects the histories that a check or an audit of `directory` covers. Fails if one that it
+/// directly contains has no clear order.
+pub fn covered_histories(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    mut series: Vec<Series>,
+    roots: &[String],
+) -> Result<Vec<Series>> {
+    for direct in series
+        .iter()
+        .filter(|series| series.directory == *directory)
+    {
+        direct.ensure_ordered()?;
+    }
+    series.retain(|series| {
+        series.is_history()
+            && (series.directory == *directory || !is_exempt(context, series.latest(), directory))
+    });
+
+    // If none has the root, loading reports that.
+    if series.iter().any(|series| series.declares(roots)) {
+        series.retain(|series| series.declares(roots));
+    }
+    Ok(series)
+}
