@@ -95,7 +95,7 @@ pub fn audit(subject: &Subject) -> AuditReport {
     let plan = Plan {
         subjects: vec![SubjectPlan::for_audit(
             subject.inputs.clone(),
-            &subject.roots,
+            subject.load_options(),
         )],
         branch: BranchChanges::default(),
     };
@@ -404,6 +404,11 @@ fn subject_result(
         proposed,
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,
+        registry_strategy: context
+            .history
+            .live
+            .strategy
+            .unwrap_or(context.options.strategy),
         is_strategy_of_registry: context.inherited_strategy().is_some(),
         profile: context.levels().profile,
         broker: context.subject.broker,

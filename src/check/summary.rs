@@ -28,7 +28,12 @@ pub fn for_check(
         return Some(Summary::BrokerRejects);
     }
     if registry.verdict == RegistryVerdict::Rejected {
-        return Some(Summary::RegistryRejects);
+        let is_broker = context.levels().profile.mirrors_broker();
+        return Some(if is_broker {
+            Summary::BrokerRejects
+        } else {
+            Summary::RegistryRejects
+        });
     }
 
     if context.options.strategy.directions().is_empty() {

@@ -4,6 +4,7 @@
 //! two sets. Violations point at a `Node`, which exposes everything the pipeline needs to apply its
 //! policies. This file defines the enums that dispatch on the language.
 
+mod hex_float;
 mod node;
 mod pair;
 mod job;
@@ -83,10 +84,14 @@ impl Language {
         }
     }
 
-    /// Like [`Self::scan_type_names`], but includes nested types that can move to another file on their own.
+    /// Like [`Self::scan_type_names`], but includes extensions and nested types that can move to another file on their own.
     pub fn scan_movable_names(self, path: &Path, text: &[u8]) -> Vec<String> {
         match self {
-            Self::Protobuf => self.scan_type_names(path, text),
+            Self::Protobuf => [
+                self.scan_type_names(path, text),
+                protobuf::syntax::scan_extension_names(text),
+            ]
+            .concat(),
             Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
                 .types
                 .into_keys()

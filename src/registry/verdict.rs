@@ -26,8 +26,18 @@ impl RegistryVerdict {
 
     pub(super) fn from_pairs(pairs: &[Pair]) -> Self {
         let mut verdict = Self::Accepted;
-        for violation in pairs.iter().flat_map(|pair| &pair.violations) {
-            if violation.is_rejected_by_server() {
+        let violations = pairs.iter().flat_map(|pair| {
+            pair.violations
+                .iter()
+                .map(move |violation| (pair, violation))
+        });
+        // Registries know nothing about methods, or about the direction in which responses travel.
+        for (pair, violation) in
+            violations.filter(|(_, violation)| !violation.node.is_about_calls())
+        {
+            if violation.is_rejected_by_server()
+                && (!violation.is_in_response || violation.is_asked_directly(pair.directions()))
+            {
                 return Self::Rejected;
             }
             if violation.is_undecided {

@@ -9,8 +9,7 @@ use crate::check::Subject;
 use crate::model::{AllowEntry, Broker, Level, Operation, Profile, Rule, Strategy};
 use crate::source::{Inputs, Source};
 
-const NEEDS_PULSAR: &str =
-    "`--as`, `--checker`, their settings and `--format broker` require the `pulsar` profile";
+const NEEDS_PULSAR: &str = "`--as`, `--checker` and their settings require the `pulsar` profile";
 
 /// The inputs that determine one subject's settings.
 pub(super) struct SubjectLayers<'a> {

@@ -19,6 +19,8 @@ fn random_removals_are_reserved() {
         let directory = Scratch::new();
         directory.write("old/a.proto", &old);
         directory.write("new/a.proto", &new);
+        // A removal that fails the check is not reserved.
+        directory.write("lenient.toml", "[rules]\nENUM_VALUE_NOT_READABLE = 'warning'\nREQUIRED_FIELD_NOT_GUARANTEED = 'warning'");
         let (was, mut before) = (compile(&directory, "old"), compile(&directory, "new"));
         let fix = || {
             let output = directory.check(
@@ -28,6 +30,7 @@ fn random_removals_are_reserved() {
                     "--against",
                     "old/a.proto",
                     "--fix",
+                    "--config=lenient.toml",
                     "--format",
                     "short",
                 ],

@@ -79,6 +79,10 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     for finding in list(&subject["findings"])
         .iter()
         .filter(|finding| finding["level"] == "error")
+        // These are warnings, unless `pulsar` takes the message for a root.
+        .filter(|finding| {
+            finding["rule"] != "MESSAGE_REMOVED" && finding["rule"] != "PACKAGE_RENAMED"
+        })
     {
         let change = (text(&finding["rule"]), text(&finding["element"]));
         let directions = list(&finding["occurrences"])

@@ -326,6 +326,10 @@ fn safe_examples_are_compatible() {
 #[test]
 fn breaking_examples_show_what_happens_to_a_value() {
     let shorten = |line: &str| {
+        let line = &line
+            .replace(" (BACKWARD)", "")
+            .replace(" (FORWARD)", "")
+            .replace(" (BACKWARD, FORWARD)", "");
         let line = regex_lite::Regex::new(r" written in writer\.\w+( reads)?")
             .expect("a pattern")
             .replace(line, |found: &regex_lite::Captures<'_>| {

@@ -71,7 +71,7 @@ fn the_worst_impact_of_all_versions_is_shown() {
     directory.write("order.proto", &order("int64 id = 1;"));
     let text = directory.transcript("order.proto --against history --strategy BACKWARD_TRANSITIVE");
     assert!(
-        text.contains("lost: {\"id\": \"abc\"} written in v1.proto reads as {} here"),
+        text.contains("lost (BACKWARD): {\"id\": \"abc\"} written in v1.proto reads as {} here"),
         "{text}"
     );
 }

@@ -1,7 +1,10 @@
-//! The languages that `--version` lists.
+//! The languages that the broker supports.
 
 use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::descriptor::features::{COVERED, dialect, unsupported_language};
+use crate::lang::protobuf::descriptor::features::{dialect, unsupported_language};
+
+/// The languages that PIP-246 covers.
+const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
 
 #[test]
 fn covered_languages_are_those_of_the_contract() {

@@ -20,7 +20,6 @@ pub use values::{Denial, InspectFormat, ReportFile};
 use values::{one_of, parse_reason};
 
 use super::examples;
-use crate::lang::protobuf::descriptor::features::COVERED;
 use crate::lang::protobuf::syntax::PROTOC;
 use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
@@ -30,11 +29,11 @@ use crate::source::Source;
 /// The output of `--version`. `-V` prints only the first line.
 static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
     let version = env!("CARGO_PKG_VERSION");
-    let languages = COVERED.join(", ");
+
     format!(
         "{version}\n\
          contract:  the directional contract of Apache Pulsar's PIP-246\n\
-         languages: {languages}\n\
+         languages: proto2, proto3, editions 2023, 2024 and 2026, Avro\n\
          sources:   interpreted like protoc {PROTOC}"
     )
 });

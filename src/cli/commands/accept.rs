@@ -39,7 +39,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
 
-    let run = check::fix(&mut args, run)?;
+    let run = check::fix(&mut args, run, |finding| is_chosen(finding, &elements))?;
     let breaks = chosen_breaks(
         &run.report,
         &elements,

@@ -8,7 +8,7 @@ use super::reports;
 use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::{AcceptFile, CheckReport, CheckResult, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, Finding, Profile, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
@@ -42,7 +42,7 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
         Purpose::Report
     };
     let run = run::check(&args, purpose)?;
-    let mut run = fix(&mut args, run)?;
+    let mut run = fix(&mut args, run, |_| false)?;
     if let Some(commit) = &commit
         && args.staged
         && run.report.verdict() != Verdict::Compatible
@@ -82,8 +82,12 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
 }
 
 /// With `--fix`, applies the fixes and reruns the check if a file changed. Returns the last run.
-pub fn fix(args: &mut CheckArgs, run: Run) -> anyhow::Result<Run> {
-    if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
+pub fn fix(
+    args: &mut CheckArgs,
+    run: Run,
+    is_intended: impl Fn(&Finding) -> bool,
+) -> anyhow::Result<Run> {
+    if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run), is_intended)? {
         return check_again(args);
     }
     Ok(run)
@@ -114,8 +118,7 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
 /// Writes the reports for the final run and returns its verdict.
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     let report = run.report;
-    let wants_broker_report = args.report.iter().any(|file| file.format == Format::Broker);
-    if wants_broker_report && !report.subjects.iter().all(is_about_topic) {
+    if args.writes(Format::Broker) && !report.subjects.iter().all(is_about_topic) {
         bail!(
             "the `broker` format requires a topic: add `--root MESSAGE` and use the `pulsar` \
              profile"
@@ -129,5 +132,6 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
 fn is_about_topic(result: &CheckResult) -> bool {
     // Only whole-file comparisons record a size.
     let compares_whole_files = result.subject.size.is_some();
-    result.subject.profile == Profile::Pulsar && !compares_whole_files
+    (result.subject.profile == Profile::Pulsar && !compares_whole_files)
+        || result.verdict() == Verdict::Invalid
 }

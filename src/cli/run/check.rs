@@ -11,7 +11,7 @@ use super::projects::{self, Project};
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::CheckArgs;
-use crate::model::{Broker, CheckReport};
+use crate::model::CheckReport;
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
 use crate::source::{
@@ -71,9 +71,7 @@ fn template(args: &CheckArgs) -> Subject {
     let mut template = args.comparison.template();
     template.is_brief = !lists_compatible_changes(args);
     template.inputs.staged = args.staged;
-    if args.format == Format::Broker {
-        template.broker = Some(Broker::default());
-    }
+
     template
 }
 

@@ -39,7 +39,7 @@ pub enum AmbiguityKind {
 pub struct Variant<D> {
     pub definition: D,
     pub(super) digest: u64,
-    /// The number of identical copies outside of archives.
+
     pub(super) count: usize,
 }
 

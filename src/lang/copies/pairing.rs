@@ -1,5 +1,6 @@
 //! Pairs definitions by path and contents, without comparing them.
 
+use std::cell::LazyCell;
 use std::hash::Hash;
 use std::path::Path;
 
@@ -72,8 +73,9 @@ impl<D: Definition> Pairing<D> {
         }
 
         let displaced = displaced(copies);
+        let backups = Backups::among(&displaced);
         for role in [FileRole::Production, FileRole::Auxiliary] {
-            let OldNew { old, new } = displaced.as_ref().map(|side| with_role(side, role));
+            let OldNew { old, new } = displaced.as_ref().map(|side| backups.with_role(side, role));
             if old.is_empty() || new.is_empty() {
                 self.unpaired.old.extend(old);
                 self.unpaired.new.extend(new);
@@ -92,6 +94,9 @@ impl<D: Definition> Pairing<D> {
         copies: &OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
+        let displaced = displaced(copies);
+        let backups = Backups::among(&displaced);
+        let is_deleted = |old| is_deleted(old) || !backups.0.is_empty();
         let selected = copies.as_ref().map(|side| {
             side.iter()
                 .copied()
@@ -100,14 +105,14 @@ impl<D: Definition> Pairing<D> {
         });
         let live = selected
             .as_ref()
-            .map(|side| with_role(side, FileRole::Production));
-        let auxiliary = displaced(copies).map(|side| with_role(&side, FileRole::Auxiliary));
+            .map(|side| backups.with_role(side, FileRole::Production));
+        let auxiliary = displaced.map(|side| backups.with_role(&side, FileRole::Auxiliary));
         let OldNew {
             old: mut gone,
             new: appeared,
         } = left
             .as_ref()
-            .map(|side| with_role(side, FileRole::Production));
+            .map(|side| backups.with_role(side, FileRole::Production));
 
         // A service that is taken out of its file is lost to its clients, whatever other files say.
         gone.retain(|old| !old.is_service() || is_deleted(*old));
@@ -117,6 +122,8 @@ impl<D: Definition> Pairing<D> {
             left.old.retain(|old| !is_deleted(*old));
         } else if !gone.is_empty() && !auxiliary.new.is_empty() {
             self.add_successors(&gone, &auxiliary.new);
+            gone.retain(|old| old.is_service() && old.is_selected());
+            self.add_ambiguity(AmbiguityKind::Deleted, &gone, &auxiliary.new);
             left.old.retain(|old| old.is_service() && !is_deleted(*old));
             left.new.clear();
         }
@@ -141,14 +148,15 @@ impl<D: Definition> Pairing<D> {
         self.unpaired.new.extend(left.new);
     }
 
-    /// Step 2. Neither list is empty.
-    fn add_successors(&mut self, gone: &[D], appeared: &[D]) {
-        if !gone.iter().chain(appeared).any(|copy| copy.is_selected()) {
-            return;
-        }
+    /// Step 2, which also applies to the copies of a renamed definition. Neither list is empty.
+    pub fn add_successors(&mut self, gone: &[D], appeared: &[D]) {
         if let [old] = *gone {
             self.pairs
                 .extend(appeared.iter().map(|&new| OldNew { old, new }));
+            return;
+        }
+
+        if !gone.iter().chain(appeared).any(|copy| copy.is_selected()) {
             return;
         }
 
@@ -156,9 +164,7 @@ impl<D: Definition> Pairing<D> {
         let new: HashMap<_, _> = group_by(appeared, D::digest).into_iter().collect();
         let has_only_moved = gone.len() == appeared.len()
             && old.iter().all(|(digest, copies)| {
-                new.get(digest).is_some_and(|new| {
-                    new.len() == copies.len() && live_count(new) >= live_count(copies)
-                })
+                new.get(digest).is_some_and(|new| new.len() == copies.len())
             });
         if has_only_moved {
             for (digest, copies) in &old {
@@ -221,7 +227,7 @@ impl<D: Definition> Pairing<D> {
                         .find(|copy| copy.is_selected())
                         .unwrap_or(copies[0]),
                     digest,
-                    count: live_count(&copies),
+                    count: copies.len(),
                 })
                 .collect()
         });
@@ -250,24 +256,46 @@ fn displaced<D: Definition>(copies: &OldNew<Vec<D>>) -> OldNew<Vec<D>> {
         })
 }
 
-fn with_role<D: Definition>(definitions: &[D], role: FileRole) -> Vec<D> {
-    definitions
-        .iter()
-        .copied()
-        .filter(|definition| definition.role() == role)
-        .collect()
+/// Whether a file is in a directory for retired files.
+pub fn is_archived(path: &Path) -> bool {
+    path.iter()
+        .any(|name| ARCHIVES.iter().any(|archive| name == *archive))
 }
 
-/// Counts the copies outside of archives. Archiving a copy is more than a move, because its users
-/// switch to another. This guess can only add a warning.
-fn live_count<D: Definition>(copies: &[D]) -> usize {
-    let is_archived = |copy: &&D| {
-        copy.path()
-            .as_ref()
+/// The paths at which a gone definition appeared unchanged, in an archive. Like a fixture, such a
+/// copy must not end the search for what became of the original.
+struct Backups<D: Definition>(HashSet<D::Path>);
+
+impl<D: Definition> Backups<D> {
+    fn among(OldNew { old, new }: &OldNew<Vec<D>>) -> Self {
+        let in_archive = |copy: &&D| is_archived(copy.path().as_ref());
+        if old.iter().any(|old| in_archive(&old)) {
+            return Self(HashSet::default());
+        }
+        let gone = LazyCell::new(|| old.iter().map(|old| old.digest()).collect::<HashSet<_>>());
+        Self(
+            new.iter()
+                .filter(in_archive)
+                .filter(|new| gone.contains(&new.digest()))
+                .map(|new| new.path())
+                .collect(),
+        )
+    }
+
+    fn with_role(&self, definitions: &[D], role: FileRole) -> Vec<D> {
+        let role_of = |copy: D| {
+            if self.0.contains(&copy.path()) {
+                FileRole::Auxiliary
+            } else {
+                copy.role()
+            }
+        };
+        definitions
             .iter()
-            .any(|name| ARCHIVES.iter().any(|archive| name == *archive))
-    };
-    copies.len() - copies.iter().filter(is_archived).count()
+            .copied()
+            .filter(|&copy| role_of(copy) == role)
+            .collect()
+    }
 }
 
 /// Groups definitions in order of first appearance, because digests can differ between runs.

@@ -21,6 +21,8 @@ pub struct SubjectResult {
     pub root: Option<String>,
     /// The compatibility strategy that was checked.
     pub strategy: Strategy,
+    /// The strategy that [`Self::registry_accepts`] refers to. A live registry always applies its own.
+    pub(crate) registry_strategy: Strategy,
     /// Whether a live registry supplied the strategy.
     pub is_strategy_of_registry: bool,
     /// The profile that set the levels.

@@ -10,7 +10,8 @@ use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    ChangeKind, Diagnostics, Finding, Level, Property, Rejection, Summary, UpgradeOrder, Verdict,
+    ChangeKind, Diagnostics, Finding, Level, Property, Rejection, SubjectResult, Summary,
+    UpgradeOrder, Verdict,
 };
 use crate::wording;
 
@@ -166,18 +167,55 @@ pub fn describe(result: ResultView<'_>, advice: UpgradeAdvice) -> VerdictSentenc
     let subject = result.subject();
     let mut sentence = match (result.verdict(), subject.summary) {
         (Verdict::Compatible, Some(Summary::Unchanged)) => describe_unchanged(result),
+        (
+            Verdict::Compatible,
+            Some(summary @ (Summary::BrokerRejects | Summary::RegistryRejects)),
+        ) => return describe_accepted_rejection(subject, summary),
         (Verdict::Compatible, _) => describe_pass(result),
         _ => describe_failure(result),
     };
 
     let excluded = subject.size.unwrap_or_default().excluded;
     sentence.rest += &words::trailing_counts(&[(excluded, "excluded file")]);
-    sentence.rest += &scope::non_default_settings(subject);
+    sentence.rest +=
+        &describe_broker(result).unwrap_or_else(|| scope::non_default_settings(subject));
     for step in next_steps(result, advice) {
         sentence.rest += "; ";
         sentence.rest += &step;
     }
     sentence
+}
+
+fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> VerdictSentence {
+    VerdictSentence {
+        verdict: Verdict::Compatible,
+        start: describe_summary(summary).to_owned(),
+        rest: format!(
+            " under {} (break accepted locally)",
+            subject.registry_strategy
+        ),
+    }
+}
+
+/// Continues the summary of a check with the broker's verdict.
+fn describe_broker(result: ResultView<'_>) -> Option<String> {
+    let subject = &result.as_check()?.subject;
+    let accepts = subject
+        .registry_accepts
+        .filter(|_| subject.profile.mirrors_broker())?;
+    let verb = if accepts { "accepts" } else { "rejects" };
+    let object = match &subject.root {
+        Some(_) => "it",
+        // Without a root, unchanged messages were not examined.
+        None if subject.summary == Some(Summary::Unchanged) || subject.comparisons.is_empty() => {
+            return None;
+        }
+        None => "these changes",
+    };
+    Some(format!(
+        " (pulsar profile); the broker {verb} {object} under {}",
+        subject.registry_strategy
+    ))
 }
 
 fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
@@ -409,8 +447,8 @@ fn count_fixable(result: ResultView<'_>) -> usize {
 
 pub fn describe_summary(summary: Summary) -> &'static str {
     match summary {
-        Summary::BrokerRejects => "the broker still rejects it",
-        Summary::RegistryRejects => "the registry still rejects it",
+        Summary::BrokerRejects => "the broker rejects this schema",
+        Summary::RegistryRejects => "the registry rejects this schema",
         Summary::ConsumerRejected => "only for producers: consumers are rejected",
         Summary::RegistryAcceptsAll => "the registry accepts everything: set `--strategy`",
         Summary::NothingCompared => "nothing was compared",

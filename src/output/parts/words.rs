@@ -11,14 +11,14 @@ use crate::wording;
 /// An extra line attached to a finding or error, such as `help: keep the field`.
 pub struct Detail {
     /// The label before the colon.
-    pub keyword: &'static str,
+    pub keyword: String,
     pub text: String,
 }
 
 impl Detail {
-    pub fn new(keyword: &'static str, text: impl Into<String>) -> Self {
+    pub fn new(keyword: &str, text: impl Into<String>) -> Self {
         Self {
-            keyword,
+            keyword: keyword.to_owned(),
             text: text.into(),
         }
     }

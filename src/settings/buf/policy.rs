@@ -17,6 +17,7 @@ use super::workspace::BufModule;
 use crate::lang::protobuf::rules::{
     field_behavior_changed, http_route_changed, validation_tightened,
 };
+use crate::model::rules::generated_code_changed;
 use crate::model::rules::{name_reused, number_reused};
 use crate::model::{ChangeClass, Level, Levels, Profile, Rule};
 use crate::wording;
@@ -270,6 +271,11 @@ impl Policy {
             }
         }
 
+        if self.level(&generated_code_changed::RULE) == Level::Error {
+            notes.add(
+                "unlike buf, changed Google API signatures, resources and operation types fail",
+            );
+        }
         if self.profile != Profile::Api {
             notes.add("unlike buf, type changes that can lose data fail, such as int32 to int64");
         }

@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::version_name::VersionName;
-use crate::model::Result;
+use crate::model::{Exclusions, Result, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::vfs::{Child, TreePath};
@@ -68,7 +69,7 @@ impl VersionEntry {
                         types: DeclaredTypes::default(),
                     });
                 }
-                _ if is_hidden_or_document(&child) => {}
+                _ if is_hidden_or_document(&child) || tree.is_symlink(&child.path)? => {}
                 _ => return Ok(vec![self]),
             }
         }
@@ -83,6 +84,39 @@ impl VersionEntry {
     /// Returns the version if it is a single number.
     pub fn number(&self) -> Option<u64> {
         self.name.version.iter().copied().exactly_one().ok()
+    }
+
+    /// Whether an exclusion matches the path as spelled, from its directory, or from the repository.
+    pub fn is_excluded(&self, exclusions: &Exclusions) -> bool {
+        let TreePath { tree, path } = &self.place;
+        let from_top = || tree.path_below(&tree.root_around(path)?, path);
+        exclusions.has_paths()
+            && (exclusions.has_path(&self.label)
+                || exclusions.has_path(&with_slashes(&from_top().unwrap_or_else(|| path.clone()))))
+    }
+
+    /// Whether one of the versioned `packages` of this entry takes the place of a package of `previous`,
+    /// rather than being a dependency.
+    pub(super) fn succeeds(&self, previous: &Self, packages: &[String]) -> bool {
+        let family = |package: &str| {
+            package
+                .split('.')
+                .filter(|part| VersionName::parse(part).is_none_or(|name| !name.prefix.is_empty()))
+                .join(".")
+                .replace(|c: char| c.is_ascii_digit(), "")
+        };
+        let families: HashSet<_> = packages.iter().map(|package| family(package)).collect();
+        let is_unrelated = !packages.is_empty() && !self.types.overlaps(&previous.types);
+        let kept: HashSet<_> = self.types.namespaces().collect();
+        previous
+            .types
+            .namespaces()
+            .dedup()
+            .filter(|package| !kept.contains(package))
+            .any(|package| {
+                families.contains(&family(package))
+                    || (is_unrelated && previous.is_version_of(package))
+            })
     }
 
     /// Returns the extension of an input file, and an empty string for other entries.

@@ -117,11 +117,17 @@ impl Series {
         let nested = Self::around(context, directory, others, |parent| {
             parent.file_name().map(|_| Intent::Discovered)
         })?;
-        found.extend(nested.into_iter().map(|(_, series)| series));
+        let mut versions = HashSet::default();
+        for (parent, series) in nested {
+            if !parent.ancestors().any(|path| versions.contains(path)) {
+                versions.extend(series.entries.iter().map(|entry| parent.join(&entry.label)));
+                found.push(series);
+            }
+        }
         Ok(found)
     }
 
-    /// Lists the outermost histories that may contain one of `files`, each with the path of its directory.
+    /// Lists the histories that may contain one of `files`, each with the path of its directory.
     /// Paths are relative to `root`. Directories without an `intent` are not searched.
     pub fn around<'f>(
         context: &LoadContext<'_>,
@@ -135,7 +141,7 @@ impl Series {
             .collect();
 
         let mut histories = Vec::new();
-        let mut versions = HashSet::default();
+        let mut majors = HashSet::default();
         for parent in numbered
             .iter()
             .filter_map(|path| path.parent())
@@ -146,7 +152,7 @@ impl Series {
             let Some(intent) = intent(parent) else {
                 continue;
             };
-            if parent.ancestors().any(|path| versions.contains(path)) || !directory.is_dir()? {
+            if majors.contains(parent) || !directory.is_dir()? {
                 continue;
             }
 
@@ -160,8 +166,8 @@ impl Series {
                 let children = series
                     .entries
                     .iter()
-                    .filter_map(|entry| entry.label.split('/').next());
-                versions.extend(children.map(|child| parent.join(child)));
+                    .filter_map(|entry| entry.label.split_once('/'));
+                majors.extend(children.map(|(child, _)| parent.join(child)));
                 histories.push((parent.to_owned(), series));
             }
         }
@@ -238,11 +244,18 @@ fn scan(
     entries: Vec<VersionEntry>,
     intent: Intent,
 ) -> Result<Vec<VersionEntry>> {
-    let entries: Vec<_> = entries
+    let mut entries: Vec<_> = entries
         .into_iter()
         .map(VersionEntry::with_minor_versions)
         .flatten_ok()
         .try_collect()?;
+    // A history that is excluded as a whole can still be a baseline.
+    if !entries
+        .iter()
+        .all(|entry| entry.is_excluded(context.exclusions()))
+    {
+        entries.retain(|entry| !entry.is_excluded(context.exclusions()));
+    }
     if entries.len() < 2 && intent != Intent::Versions {
         return Ok(Vec::new());
     }
@@ -287,10 +300,10 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
             .filter(|package| entry.is_version_of(package))
             .cloned()
             .collect_vec();
-        let fallback = if numbered.is_empty() {
-            groups.len().saturating_sub(1)
-        } else {
-            groups.len()
+        let previous = groups.last().and_then(|group| group.last());
+        let fallback = match previous {
+            Some(previous) if !entry.succeeds(previous, &numbered) => groups.len() - 1,
+            _ => groups.len(),
         };
         versioned.extend(numbered);
 
@@ -309,7 +322,7 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     groups
 }
 
-/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.binpb`.
+/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.binpb`. Only applies if a version occurs twice.
 fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
         one.extension() != other.extension() || !one.types.overlaps(&other.types)
@@ -318,14 +331,37 @@ fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
         return vec![entries];
     }
 
-    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
+    let mut by_suffix = HashMap::default();
+    let mut by_type = HashMap::default();
     for entry in entries {
-        groups
-            .entry((entry.name.suffix.clone(), entry.extension().to_owned()))
-            .or_default()
-            .push(entry);
+        let suffix = (entry.extension().to_owned(), entry.name.suffix.clone());
+        let types = entry
+            .types
+            .names
+            .iter()
+            .map(|name| (suffix.0.clone(), name.clone()))
+            .collect_vec();
+        let is_open = |index: &&usize| {
+            groups[**index]
+                .last()
+                .is_some_and(|last| last.name.order() < entry.name.order())
+        };
+        let known = by_suffix.get(&suffix).or_else(|| {
+            types
+                .iter()
+                .filter_map(|name| by_type.get(name))
+                .find(is_open)
+        });
+        let index = known.copied().unwrap_or(groups.len());
+        by_suffix.insert(suffix, index);
+        by_type.extend(types.into_iter().map(|name| (name, index)));
+        match groups.get_mut(index) {
+            Some(group) => group.push(entry),
+            None => groups.push(vec![entry]),
+        }
     }
-    groups.into_values().collect()
+    groups
 }
 
 fn with_same_version(
@@ -348,7 +384,15 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
         .iter()
         .flat_map(|entry| &entry.types.names)
         .all_unique();
-    if entries.len() < 2 || !(shares_name || entries.iter().all(is_evident)) {
+    // An invalid file may share a name. Loading reports its errors.
+    let has_invalid = entries
+        .iter()
+        .any(|entry| !entry.is_dir && entry.types.has_sources && entry.types.names.is_empty());
+    if entries.len() < 2
+        || !(shares_name
+            || (has_invalid && intent != Intent::Discovered)
+            || entries.iter().all(is_evident))
+    {
         return SeriesKind::Unrelated;
     }
 

@@ -10,7 +10,7 @@ use crate::source::arguments::is_input_name;
 /// A file stem or directory name with a version.
 #[derive(Clone, Debug)]
 pub struct VersionName {
-    /// The text before the version, without separators or a `v`: `order` for `order-v2`.
+    /// The lowercase text before the version, without separators or a `v`: `order` for `order-v2`.
     pub prefix: String,
     /// The components, most significant first.
     pub version: Vec<u64>,
@@ -34,7 +34,7 @@ impl VersionName {
             prefix: unmarked
                 .unwrap_or(words)
                 .trim_end_matches(is_separator)
-                .to_owned(),
+                .to_lowercase(),
             suffix: rest
                 .trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
                 .to_owned(),
@@ -55,11 +55,11 @@ impl VersionName {
 
     /// Returns the sort key, which puts `1.0-rc2` before `1.0-rc10`, and both before `1.0`.
     pub fn order(&self) -> impl Ord + use<> {
-        let stages = ["alpha", "beta", "rc"];
+        let stages = ["snapshot", "alpha", "beta", "rc"];
         let stage = stages.iter().position(|stage| {
             self.suffix
                 .split(|c: char| !c.is_ascii_alphabetic())
-                .any(|word| word == *stage)
+                .any(|word| word.eq_ignore_ascii_case(stage))
         });
         (
             self.version.clone(),

@@ -12,14 +12,22 @@ use super::existing::BaselinePlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use super::version_changes::{VersionChange, VersionChanges};
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result};
-use crate::source::arguments::Source;
+use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result, Strategy};
+use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, Intent, Series, naming_error};
+use crate::source::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
 use crate::vfs::{NamedCommits, Revision, TreeDiff, TreePath};
 
-pub(super) fn audit_jobs(context: &LoadContext<'_>, roots: &[String]) -> Result<Vec<Job>> {
+pub(super) fn audit_jobs(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Vec<Job>> {
+    let roots = options.roots;
     let sources = &context.inputs.against;
+
+    if let Some(directory) = globbed_directory(context, sources)? {
+        let jobs = of_directory(context, &directory, roots)?;
+        if !jobs.is_empty() {
+            return Ok(jobs);
+        }
+    }
     if let [only] = &sources[..] {
         let jobs = match context.locate_versions(only)? {
             Some(directory) => of_directory(context, &directory, roots)?,
@@ -37,12 +45,31 @@ pub(super) fn audit_jobs(context: &LoadContext<'_>, roots: &[String]) -> Result<
         job: &mut job,
     }
     .add(&Against::Named(sources))?;
-    let added = if roots.is_empty() {
-        of_added_versions(context, &job)?
-    } else {
-        Vec::new()
-    };
+    let added = of_added_versions(context, &job, options)?;
     Ok([job].into_iter().chain(added).collect())
+}
+
+/// Returns the directory of `h/*`, if it has a document or several histories. Its entries then are no
+/// list of versions.
+fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Option<TreePath>> {
+    let Ok(Some(parent)) = sources
+        .iter()
+        .map(|source| source.path()?.parent())
+        .all_equal_value()
+    else {
+        return Ok(None);
+    };
+    let directory = context.workspace().disk().at(".").join(parent);
+    let mut children = directory.tree.list(&directory.path).unwrap_or_default();
+    children.retain(|child| !child.name.starts_with('.'));
+    if sources.len() < 2 || children.len() != sources.len() {
+        return Ok(None);
+    }
+
+    let series = Series::in_directory(context, &directory, Intent::Versions, |_| true)?;
+    let is_mixed = children.iter().any(is_hidden_or_document)
+        || series.iter().filter(|series| series.is_history()).count() > 1;
+    Ok(is_mixed.then_some(directory))
 }
 
 /// Plans the histories in a directory. Fails if it has none, but does not look like one version.
@@ -144,7 +171,11 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
 }
 
 /// Plans the versions that the `releases` add to history directories, each as it was first released.
-fn of_added_versions(context: &LoadContext<'_>, releases: &Job) -> Result<Vec<Job>> {
+fn of_added_versions(
+    context: &LoadContext<'_>,
+    releases: &Job,
+    options: LoadOptions<'_>,
+) -> Result<Vec<Job>> {
     let directories = releases
         .versions
         .iter()
@@ -166,8 +197,16 @@ fn of_added_versions(context: &LoadContext<'_>, releases: &Job) -> Result<Vec<Jo
             let VersionChange::Added(added) = change else {
                 continue;
             };
-            let Some(previous) = added.history.entries[..added.index].last() else {
+            let Some(previous) = added.history.entries[..added.index]
+                .last()
+                .filter(|_| added.history.declares(options.roots))
+            else {
                 continue;
+            };
+            let first = if options.strategy.is_some_and(Strategy::is_transitive) {
+                0
+            } else {
+                added.index - 1
             };
             let known = previous
                 .place
@@ -178,7 +217,10 @@ fn of_added_versions(context: &LoadContext<'_>, releases: &Job) -> Result<Vec<Jo
             let index = known.unwrap_or_else(|| {
                 jobs.push(Job {
                     title: Some(added.history.title()),
-                    versions: vec![plan_entry(previous)],
+                    versions: added.history.entries[first..added.index]
+                        .iter()
+                        .map(plan_entry)
+                        .collect(),
                     ..Job::default()
                 });
                 jobs.len() - 1

@@ -69,8 +69,11 @@ impl BaselineDirectory<'_> {
             .extend(history.entries[..end].iter().map(plan_entry));
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
-        if !is_for_file {
-            notes.extend(note_on_other_files(directory, &series)?);
+        if !is_for_file && !self.contains_proposed() {
+            notes.extend(note_on_other_files(
+                directory,
+                std::slice::from_ref(history),
+            )?);
         }
         job.diagnostics
             .extend(notes.into_iter().map(Diagnostic::Note));
@@ -118,7 +121,7 @@ impl BaselineDirectory<'_> {
     fn select<'s>(&self, series: &'s [Series], children: &[Child]) -> Result<Option<&'s Series>> {
         if let Some(containing) = series
             .iter()
-            .find(|series| self.position_in(series).is_some())
+            .find(|series| self.position_in(series).is_some() && series.entries.len() > 1)
         {
             return Ok(Some(containing));
         }
@@ -126,6 +129,13 @@ impl BaselineDirectory<'_> {
             .iter()
             .all(|series| series.kind == SeriesKind::Unrelated)
         {
+            // The directory itself is no baseline for one of its entries.
+            if let Some(index) = series
+                .iter()
+                .position(|series| self.position_in(series).is_some())
+            {
+                return Ok(Some(&series[index]));
+            }
             let only = series.iter().exactly_one().ok();
             return Ok(only.filter(|only| is_first_version(only, children)));
         }
@@ -134,13 +144,18 @@ impl BaselineDirectory<'_> {
             Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
             None => DeclaredTypes::default(),
         };
-        let mut candidates = series
+        let series = series
             .iter()
+            .filter(|series| self.position_in(series).is_none());
+
+        let mut candidates = series
+            .clone()
             .filter(|series| series.overlaps(&types))
             .collect_vec();
         if candidates.is_empty() {
             // The earlier version can be an unnumbered file. Otherwise, all types were renamed.
-            if !types.names.is_empty()
+            if !self.contains_proposed()
+                && !types.names.is_empty()
                 && DeclaredTypes::scan(self.context, self.directory)?.overlaps(&types)
             {
                 return Ok(None);
@@ -149,6 +164,11 @@ impl BaselineDirectory<'_> {
         }
         let candidates = candidates.into_iter().max_set_by_key(|series| {
             (
+                series
+                    .entries
+                    .iter()
+                    .map(|entry| entry.types.names.intersection(&types.names).count())
+                    .max(),
                 series.entries.len() > 1,
                 series.directory == *self.directory,
             )
@@ -163,6 +183,13 @@ impl BaselineDirectory<'_> {
         );
         let help = format!("list the versions of one: `{}`", candidates[0].arguments());
         Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
+    }
+
+    fn contains_proposed(&self) -> bool {
+        self.proposed.as_ref().is_some_and(|proposed| {
+            proposed.tree == self.directory.tree
+                && proposed.location().starts_with(self.directory.location())
+        })
     }
 
     /// Returns the index of the entry that is or contains the proposed schema.

@@ -28,18 +28,13 @@ pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &Tree
     let TreePath { tree, path } = &entry.place;
     let below = |top: &Path| tree.path_below(top, path).map(|path| with_slashes(&path));
     let inside = below(&tree.absolute(&checked.path)).unwrap_or_default();
-    let from_top = tree.root_around(path).and_then(|top| below(&top));
 
     let exclusions = context.exclusions();
     let is_exempt = |namespace| {
         exclusions.has_namespace(namespace) || is_test_or_third_party(&inside, namespace)
     };
     let mut namespaces = entry.types.namespaces().pad_using(1, |_| "");
-    from_top
-        .iter()
-        .chain([&inside])
-        .any(|path| exclusions.has_path(path))
-        || namespaces.all(is_exempt)
+    entry.is_excluded(exclusions) || exclusions.has_path(&inside) || namespaces.all(is_exempt)
 }
 
 /// Returns a note for each entry such as `latest.proto`, which declares the types of a history in
@@ -85,7 +80,7 @@ pub fn notes_on_unnumbered(
         }
 
         let types = DeclaredTypes::scan(context, &place)?;
-        if direct.iter().any(|history| history.overlaps(&types)) {
+        if !types.has_copies && direct.iter().any(|history| history.overlaps(&types)) {
             let [schema, history] =
                 [&place, directory].map(|place| shell_quote(&place.origin().argument()));
             notes.push(format!("`{}` is not a version of the history beside it: run `protoward check {schema} --against {history}`", child.name));

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::defaults::Against;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
-use super::moves::crossing_files;
+use super::moves::{crossing_files, rival_imports};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
@@ -71,13 +71,28 @@ impl FollowedPath {
         // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.
         let path = &self.new.path;
-        if path.as_os_str().is_empty() || (Language::Avro.owns(path) && !self.was_missing()?) {
+        let has_own_baseline = Language::Avro.owns(path) && !self.was_missing()?;
+        if path.as_os_str().is_empty() {
             return Ok(Vec::new());
         }
 
         let mut files = BTreeSet::new();
         for old in &self.snapshots {
-            files.extend(crossing_files(context, &self.new.diff_since(old)?, path)?);
+            let diff = self.new.diff_since(old)?;
+            if !has_own_baseline {
+                files.extend(crossing_files(context, &diff, path)?);
+            }
+            let mut rivals = rival_imports(&diff, path);
+            if !rivals.is_empty() {
+                let languages: BTreeSet<_> = self
+                    .new
+                    .all_files()?
+                    .below(path)
+                    .map(|file| Language::of(file.as_ref()))
+                    .collect();
+                rivals.retain(|file| languages.contains(&Language::of(file)));
+            }
+            files.extend(rivals);
         }
         Ok(Vec::from_iter(files))
     }

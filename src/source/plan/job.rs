@@ -110,7 +110,7 @@ impl ChangeScope {
     /// because it may import them.
     pub fn has_changes_besides(&self, files: &BTreeSet<PathBuf>) -> bool {
         let counts = |file: &Path| match file.strip_prefix(&self.checked) {
-            Ok(inside) => is_input_name(file) && !files.contains(inside),
+            Ok(inside) => (is_input_name(file) || file == self.checked) && !files.contains(inside),
             Err(_) => is_schema(file),
         };
         !self.diff.files.links.is_empty() || self.diff.files.all().any(|(file, _)| counts(file))

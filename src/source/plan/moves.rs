@@ -6,15 +6,14 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use foldhash::HashSet;
+use itertools::Itertools;
 
-use crate::lang::Language;
+use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
-/// Returns the files outside `checked` that lost a type if it gained one, and the reverse. Also
-/// returns edited files that share their name with a new file, which could take over their imports.
+/// Returns the files outside `checked` that lost a type if it gained one, and the reverse.
 pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
@@ -32,21 +31,15 @@ pub fn crossing_files(
         let mut total = TypeFlow::default();
         for (file, _) in inside {
             let flow = TypeFlow::scan(context, diff, file, language)?;
-            total.gains |= flow.gains;
-            total.loses |= flow.loses;
+            total.gained.extend(flow.gained);
+            total.lost.extend(flow.lost);
         }
 
-        let added = changed().filter(|(_, change)| *change == FileChange::Added);
-        let added_names: HashSet<_> = added.map(|(file, _)| file.file_name()).collect();
-        for (file, change) in outside {
-            let mut is_needed = change == FileChange::Edited
-                && added_names.contains(&file.file_name())
-                && diff.roots.new.join(checked).exists()?;
-            if total.gains || total.loses {
-                let flow = TypeFlow::scan(context, diff, file, language)?;
-                is_needed |= (total.gains && flow.loses) || (total.loses && flow.gains);
-            }
-            if is_needed {
+        if total.gained.is_empty() && total.lost.is_empty() {
+            continue;
+        }
+        for (file, _) in outside {
+            if TypeFlow::scan(context, diff, file, language)?.concerns(&total) {
                 crossing.push(file.to_owned());
             }
         }
@@ -54,14 +47,44 @@ pub fn crossing_files(
     Ok(crossing)
 }
 
-/// Whether files declare names that they did not declare before, and the reverse.
+/// Returns the files outside `checked` that compete for its imports: a file changed, and two or more
+/// changed files now have its name, at least one of which is new.
+pub fn rival_imports(diff: &TreeDiff, checked: &Path) -> Vec<PathBuf> {
+    let by_name = diff
+        .files
+        .all()
+        .filter(|(file, _)| is_schema(file))
+        .into_group_map_by(|(file, _)| file.file_name());
+    let mut rivals = Vec::new();
+    for files in by_name.values() {
+        let count = |wanted| files.iter().filter(|(_, change)| *change == wanted).count();
+        let added = count(FileChange::Added);
+        if 0 < added && added < files.len() && added + count(FileChange::Edited) > 1 {
+            rivals.extend(
+                files
+                    .iter()
+                    .map(|(file, _)| file.to_path_buf())
+                    .filter(|file| !file.starts_with(checked)),
+            );
+        }
+    }
+    rivals
+}
+
+/// The names that files declare but did not declare before, and the reverse.
 #[derive(Default)]
 struct TypeFlow {
-    gains: bool,
-    loses: bool,
+    gained: BTreeSet<String>,
+    lost: BTreeSet<String>,
 }
 
 impl TypeFlow {
+    /// Whether a type may have moved between the two, even under another name, or both lost a copy.
+    fn concerns(&self, other: &Self) -> bool {
+        let feeds = |from: &Self, to: &Self| !from.lost.is_empty() && !to.gained.is_empty();
+        feeds(self, other) || feeds(other, self) || !self.lost.is_disjoint(&other.lost)
+    }
+
     fn scan(
         context: &LoadContext<'_>,
         diff: &TreeDiff,
@@ -78,8 +101,8 @@ impl TypeFlow {
         };
         let (old, new) = (names(&diff.roots.old)?, names(&diff.roots.new)?);
         Ok(Self {
-            gains: !new.is_subset(&old),
-            loses: !old.is_subset(&new),
+            gained: &new - &old,
+            lost: &old - &new,
         })
     }
 }

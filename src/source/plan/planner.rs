@@ -66,9 +66,9 @@ impl SubjectPlan {
     }
 
     /// Plans the audit of [`Inputs::against`], where `git:REF` means the whole repository.
-    pub fn for_audit(inputs: Inputs, roots: &[String]) -> Self {
+    pub fn for_audit(inputs: Inputs, options: LoadOptions<'_>) -> Self {
         Self::with(inputs, |context, plan| {
-            plan.jobs = audit_jobs(context, roots)?;
+            plan.jobs = audit_jobs(context, options)?;
             Ok(())
         })
     }
@@ -149,7 +149,11 @@ impl Planner<'_> {
         self.plan.changes.extend(changes.clone());
 
         let is_new = whole.versions.len() == 1;
-        if is_new && self.add_all_histories(source)? {
+        let is_unknown_to_git = is_new
+            && changes
+                .as_ref()
+                .is_none_or(|scope| scope.files_in(&scope.checked).next().is_none());
+        if is_unknown_to_git && self.add_all_histories(source)? {
             return Ok(());
         }
 

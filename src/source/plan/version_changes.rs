@@ -45,6 +45,16 @@ pub enum VersionChange<'h> {
     Deleted(HistoryVersion<'h>),
 }
 
+impl<'h> VersionChange<'h> {
+    pub fn version(&self) -> &HistoryVersion<'h> {
+        match self {
+            Self::Added(version) | Self::Edited { new: version, .. } | Self::Deleted(version) => {
+                version
+            }
+        }
+    }
+}
+
 impl<'h> HistoryVersion<'h> {
     pub fn entry(&self) -> &'h VersionEntry {
         &self.history.entries[self.index]
@@ -167,7 +177,8 @@ impl<'a> VersionChanges<'a> {
                 && self.is_checked(old, &diff.roots.old)
         });
         changes.extend(gone.into_iter().map(VersionChange::Deleted));
-        Ok(changes)
+
+        Ok(outermost(changes))
     }
 
     fn changed_versions<'h>(
@@ -255,4 +266,22 @@ impl<'a> VersionChanges<'a> {
             _ => Ok(true),
         }
     }
+}
+
+/// Drops the changes inside an added or deleted version, which are part of it.
+fn outermost(mut changes: Vec<VersionChange<'_>>) -> Vec<VersionChange<'_>> {
+    let whole: HashSet<_> = changes
+        .iter()
+        .filter(|change| !matches!(change, VersionChange::Edited { .. }))
+        .map(|change| change.version().path.clone())
+        .collect();
+    changes.retain(|change| {
+        !change
+            .version()
+            .path
+            .ancestors()
+            .skip(1)
+            .any(|outer| whole.contains(outer))
+    });
+    changes
 }

@@ -257,7 +257,7 @@ def findings(folder, old, new):
         text = result["message"]["text"]
         index = int(re.search(r"`M(\d+)", text)[1])
         if result["ruleId"] == "VALIDATION_TIGHTENED":
-            found[index] = re.search("impact: (.*) is valid ", text)[1]
+            found[index] = re.search("impact[^:]*: (.*) is valid ", text)[1]
         else:
             found.setdefault(index, UNDECIDED)
     return found

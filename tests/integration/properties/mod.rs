@@ -5,6 +5,7 @@
 //! `differences`, `moves`, `accepting` and `fixable` each test one property, as do `reading`,
 //! `statuses` and `avro_files`, which have their own generators.
 
+mod roots;
 mod schema;
 mod options;
 mod generate;

@@ -142,7 +142,7 @@ impl Version {
         }
     }
 
-    fn source(&self, form: InputForm) -> Source {
+    pub fn source(&self, form: InputForm) -> Source {
         let path = match form {
             InputForm::Sources => self.directory.path.join("sources"),
             InputForm::DescriptorSets => self.directory.path.join("set.binpb"),

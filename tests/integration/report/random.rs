@@ -132,19 +132,21 @@ fn all_formats_agree_with_the_exit_code() {
             );
         }
 
-        // Settings affect the exit code, but not the `broker` output.
-        if args.contains("--root") && exit != 2 {
-            let text = directory.transcript(&format!("{args} --format broker"));
-            assert!(
-                exit == 0 || text.ends_with(&format!("exit {exit}\n")),
-                "broker for {about}\n{text}"
-            );
-            assert_eq!(
-                text.contains("exit "),
-                exit != 0,
-                "broker for {about}\n{text}"
-            );
-        }
+        // The `broker` format needs a topic, and never changes the verdict.
+        let text = directory.transcript(&format!("{args} --format broker"));
+        let expected = if text.contains("requires a topic") {
+            2
+        } else {
+            exit
+        };
+        assert!(
+            if expected == 0 {
+                !text.contains("exit ")
+            } else {
+                text.ends_with(&format!("exit {expected}\n"))
+            },
+            "broker for {about}\n{text}"
+        );
 
         exits.insert(exit);
         let findings = reports.all("findings");
@@ -195,8 +197,11 @@ fn assert_verdicts_agree(reports: &Reports, about: &str) {
 /// For each format, whether its report indicates failure.
 fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
     let lines = |format| reports.text(format).lines();
-    let text = !lines("text")
-        .any(|line| line.starts_with("compatible") || line.starts_with("no schema changes"));
+    let text = !lines("text").any(|line| {
+        line.starts_with("compatible")
+            || line.starts_with("no schema changes")
+            || line.ends_with("accepted locally)")
+    });
     let short =
         lines("short").any(|line| line.contains(": error") || line.contains(": undecided["));
     let github = lines("github").any(|line| line.starts_with("::error "));

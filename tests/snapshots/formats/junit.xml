@@ -4,15 +4,15 @@
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="files" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string
 existing: history/v2.proto:5:3
-lost: {&quot;id&quot;: 500} written in v2.proto reads as {} here
-lost: {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
+lost (BACKWARD): {&quot;id&quot;: 500} written in v2.proto reads as {} here
+lost (FORWARD): {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
 also affects: v1.proto
 help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
     </testcase>
     <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="files" file="order, next.proto">
       <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` must now be valid UTF-8">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
-refused: text that is not valid UTF-8 cannot be parsed here
+refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
 help: check that all stored text is valid UTF-8, then accept the change
 help: or turn off UTF-8 validation (editions only)
 help: or if v2.proto already has this change, accept it instead</failure>
@@ -23,7 +23,7 @@ help: or if v2.proto already has this change, accept it instead</failure>
     <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="files" file="order, next.proto">
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
-lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
+lost (BACKWARD): {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 help: keep existing fields outside the oneof and add only new fields to it</failure>
     </testcase>
     <system-out>files: 3 breaking changes, 1 accepted break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
@@ -48,8 +48,8 @@ help: only older versions are affected: use a strategy without `_TRANSITIVE`</er
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string
 existing: history/v2.proto:5:3
-lost: {&quot;id&quot;: 500} written in v2.proto reads as {} here
-lost: {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
+lost (BACKWARD): {&quot;id&quot;: 500} written in v2.proto reads as {} here
+lost (FORWARD): {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
 also affects: v1.proto
 path: shop.Order.id, field 1
 help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
@@ -57,7 +57,7 @@ help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
     <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="topic: shop.Order" file="order, next.proto">
       <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` must now be valid UTF-8">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
-refused: text that is not valid UTF-8 cannot be parsed here
+refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
 help: check that all stored text is valid UTF-8, then accept the change
 help: or turn off UTF-8 validation (editions only)
@@ -66,7 +66,7 @@ help: or if v2.proto already has this change, use a strategy without `_TRANSITIV
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string
 existing: history/v2.proto:7:3
-refused: {&quot;note&quot;: &quot;/w==&quot;} written in v2.proto cannot be parsed here
+refused (BACKWARD): {&quot;note&quot;: &quot;/w==&quot;} written in v2.proto cannot be parsed here
 also affects: v1.proto
 path: shop.Order.note, field 3
 help: keep `note` and add a new field, for example `string note_text = 8;`</failure>
@@ -74,11 +74,11 @@ help: keep `note` and add a new field, for example `string note_text = 8;`</fail
     <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="topic: shop.Order" file="order, next.proto">
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
-lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
+lost (BACKWARD): {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 path: shop.Order.payment, field 5
 help: keep existing fields outside the oneof and add only new fields to it</failure>
     </testcase>
-    <system-out>topic, shop.Order: 4 breaking changes, 1 undecided finding and 2 warnings against 2 versions (FULL_TRANSITIVE, pulsar profile); 1 fixable with `--fix`
+    <system-out>topic, shop.Order: 4 breaking changes, 1 undecided finding and 2 warnings against 2 versions; the broker rejects it under FULL_TRANSITIVE; 1 fixable with `--fix`
 
 PRESENCE_CHANGED: `shop.Order.invoice` gained presence
 existing: history/v2.proto:11:3

@@ -290,12 +290,8 @@ impl Planner<'_> {
 
     /// Compares a type in place, on behalf of its user.
     fn add_redirected(&mut self, used: &RedirectedUse<'_>) {
-        let schemas = self.versions.map(|version| {
-            let document = version
-                .set?
-                .files()?
-                .parse(used.file, Some(used.name))
-                .ok()?;
+        let schemas = self.versions.zip(used.files).map(|(version, file)| {
+            let document = version.set?.files()?.parse(file, Some(used.name)).ok()?;
             TopLevelSchema::new(&document, Some(used.user.to_source_file()))
         });
         if let Some(OldNew { old, new }) = schemas.both() {

@@ -40,8 +40,8 @@ pub struct AvroChanges<'a> {
 /// may well resolve it as before.
 pub struct RedirectedUse<'a> {
     pub name: &'a str,
-    /// The old file, as a path in the index.
-    pub file: &'a Path,
+    /// The old file and its other successor, as paths in the indexes.
+    pub files: OldNew<&'a Path>,
     pub user: &'a VersionedType<'a>,
 }
 
@@ -87,6 +87,21 @@ impl<'a> AvroChanges<'a> {
         Ok(differs)
     }
 
+    fn note_redirects(
+        &mut self,
+        name: &'a str,
+        definitions: OldNew<AvroDefinition<'a>>,
+        user: &'a VersionedType<'a>,
+    ) {
+        for new in other_successors(name, definitions) {
+            let files = OldNew {
+                old: definitions.old.file,
+                new,
+            };
+            self.redirected.push(RedirectedUse { name, files, user });
+        }
+    }
+
     /// Compares two versions of a definition and their common transitive dependencies.
     ///
     /// Does not stop at the first difference, because the caller needs every reachable pair.
@@ -114,14 +129,7 @@ impl<'a> AvroChanges<'a> {
                             && reached.insert(ids(definitions))
                         {
                             pending.push(definitions);
-                            self.redirected
-                                .extend(is_redirected(name, definitions).then_some(
-                                    RedirectedUse {
-                                        name,
-                                        file: old.file,
-                                        user,
-                                    },
-                                ));
+                            self.note_redirects(name, definitions, user);
                         }
                     }
                     (Some(_), None) | (None, Some(_)) => differs = true,
@@ -185,9 +193,35 @@ fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {
     pair.map(|definition| ptr::from_ref(definition.shape))
 }
 
-fn is_redirected(name: &str, OldNew { old, new }: OldNew<AvroDefinition<'_>>) -> bool {
+/// If a name now resolves to a new copy, returns the other files that the build may use.
+fn other_successors<'a>(
+    name: &str,
+    OldNew { old, new }: OldNew<AvroDefinition<'a>>,
+) -> Vec<&'a Path> {
     let defines = |index: &AvroIndex, file| {
         index.files.contains_key(file) && index.outline(file).types.contains_key(name)
     };
-    !defines(old.index, new.file) && defines(new.index, old.file)
+    if defines(old.index, new.file) {
+        return Vec::new();
+    }
+    if defines(new.index, old.file) {
+        return vec![old.file];
+    }
+    if old.index.defining(name).len() > 1
+        || new
+            .index
+            .outline(new.file)
+            .names
+            .defined
+            .iter()
+            .all(|defined| defined != name)
+    {
+        return Vec::new();
+    }
+    new.index
+        .defining(name)
+        .iter()
+        .map(AsRef::as_ref)
+        .filter(|file: &&Path| *file != new.file)
+        .collect()
 }

@@ -19,6 +19,8 @@ const MAX_RANKED_PAIRS: usize = 10_000;
 
 pub type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
 
+type ByName<'a> = HashMap<&'a str, Vec<&'a VersionedType<'a>>>;
+
 pub(super) struct AvroPairing<'a> {
     pub(super) pairs: Vec<VersionedTypePair<'a>>,
     pub(super) ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
@@ -26,6 +28,8 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
     paired: HashSet<usize>,
+    /// The top-level types that were not paired by full name.
+    namesakes: OldNew<ByName<'a>>,
 }
 
 impl<'a> AvroPairing<'a> {
@@ -36,8 +40,18 @@ impl<'a> AvroPairing<'a> {
             ambiguities: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
+            namesakes: OldNew::default(),
         };
         pairing.pair_by_full_name();
+        pairing.drop_paired();
+        pairing.namesakes = pairing.left.as_ref().map(|types| {
+            types
+                .iter()
+                .filter_map(|&left| Some((top_level(left)?.name?, left)))
+                .into_group_map()
+                .into_iter()
+                .collect()
+        });
         pairing.pair_renamed();
         for pair in renames::find(types, &pairing.left)? {
             pairing.add(pair);
@@ -259,6 +273,28 @@ impl<'a> AvroPairing<'a> {
         if self.paired.contains(&pair.old.id) || self.paired.contains(&pair.new.id) {
             return;
         }
+
+        // A rename applies to all copies, unless it stays within a file.
+        if pair.old.path != pair.new.path {
+            let copies = pair.zip(self.namesakes.as_ref()).map(|(side, by_name)| {
+                let all = side
+                    .name
+                    .and_then(|name| by_name.get(name))
+                    .into_iter()
+                    .flatten()
+                    .copied();
+                all.filter(|copy| {
+                    copy.id != side.id
+                        && copy.role() == side.role()
+                        && !self.paired.contains(&copy.id)
+                })
+                .chain([side])
+                .collect_vec()
+            });
+            let mut pairing = Pairing::default();
+            pairing.add_successors(&copies.old, &copies.new);
+            return self.add_pairing(&copies, pairing);
+        }
         self.paired.insert(pair.old.id);
         self.paired.insert(pair.new.id);
         self.pairs.push(pair);
@@ -291,7 +327,11 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<Versioned
     }
 
     let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
-    pairs.retain(|pair| pair.old.path == pair.new.path || pair.old.role() == pair.new.role());
+    pairs.retain(|pair| {
+        pair.old.path == pair.new.path
+            || (pair.old.role() == pair.new.role()
+                && (pair.old.name.is_none() || pair.old.name != pair.new.name))
+    });
     pairs.sort_by_cached_key(|pair| Reverse(shared_parts(pair.old.path, pair.new.path)));
     pairs
 }

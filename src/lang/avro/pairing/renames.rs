@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
 use crate::lang::avro::parse::FieldKey;
-use crate::lang::copies::{Definition, FileRole};
+use crate::lang::copies::{Definition, FileRole, is_archived};
 use crate::model::{OldNew, shared_parts};
 
 /// The maximum number of field comparisons.
@@ -33,13 +33,22 @@ const GENERIC_FIELDS: [&str; 10] = [
 
 type TypeRef<'a> = &'a VersionedType<'a>;
 
-/// Returns the full names that are unique to each version. An auxiliary copy does not preserve the
+/// Returns the full names that are unique to each version. An auxiliary or archived copy does not preserve the
 /// name of a production type.
 pub fn exclusive_names<'a>(types: &'a OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
     let names: OldNew<HashSet<_>> = types.as_ref().map(|types| {
         types
             .iter()
-            .filter_map(|avro_type| Some((avro_type.name?, avro_type.role())))
+            .filter_map(|avro_type| {
+                Some((
+                    avro_type.name?,
+                    if is_archived(avro_type.path) {
+                        FileRole::Auxiliary
+                    } else {
+                        avro_type.role()
+                    },
+                ))
+            })
             .collect()
     });
     names

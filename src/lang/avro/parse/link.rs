@@ -3,12 +3,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use strum::VariantArray;
-
 use super::form::AvroImport;
 use super::header::AvroHeader;
 use crate::lang::avro::error::ParseError;
-use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, Primitive, TypeId};
+use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::wording::{self, simple_name};
 
 const COMPLEX_KEYWORDS: [&str; 5] = ["record", "enum", "fixed", "array", "map"];
@@ -56,22 +54,11 @@ impl UnlinkedSchema {
         }
         schema.replace_ids(|id| targets[id]);
 
-        schema
-            .reject_unresolved(|name| linking == Linking::Partial && !is_mistaken_keyword(name))?;
+        schema.reject_unresolved(|name| {
+            linking == Linking::Partial && !COMPLEX_KEYWORDS.contains(&simple_name(name))
+        })?;
         Ok(schema)
     }
-}
-
-/// Whether an undefined name was meant as a built-in type, such as `array`, `String` or `strng`.
-fn is_mistaken_keyword(full_name: &str) -> bool {
-    let name = simple_name(full_name);
-    let mut primitives = Primitive::VARIANTS.iter().map(|primitive| primitive.name());
-    if name.starts_with(char::is_uppercase) {
-        return primitives.any(|primitive| primitive.eq_ignore_ascii_case(name));
-    }
-    COMPLEX_KEYWORDS.contains(&name)
-        || matches!(name, "integer" | "bool")
-        || wording::nearest(name, primitives).is_some()
 }
 
 impl AvroSchema {

@@ -22,9 +22,6 @@ const EDITION_UNKNOWN: i32 = 0;
 /// The in-development edition. Accepted by the reference runtime, but not covered by the contract.
 const EDITION_UNSTABLE: i32 = 9999;
 
-/// The syntaxes and editions covered by the contract, in the format returned by [`dialect`].
-pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
-
 /// A construct that the contract does not cover. It leaves a comparison undecided.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {

@@ -90,6 +90,7 @@ impl FieldComparison<'_> {
             self.changes
                 .compare(property, utf8_validated, &new.utf8_validated);
         }
+        self.compare_validation_in_map();
         if *legacy_closed_enum != new.legacy_closed_enum {
             self.compare_legacy_closed_enum();
         }
@@ -150,6 +151,27 @@ impl FieldComparison<'_> {
                 self.changes.add(Property::Label, labels.map(Some));
                 return;
             }
+        }
+    }
+
+    fn compare_validation_in_map(&mut self) {
+        let Some(entries) = self.fields.map(Field::map_entry).both() else {
+            return;
+        };
+        let OldNew { old, new } = self.matching.pools.get(entries);
+        let mut strings = old
+            .fields
+            .iter()
+            .zip(&new.fields)
+            .filter(|(old, new)| old.kind == Kind::String && new.kind == Kind::String);
+        if let Some((old, new)) =
+            strings.find(|(old, new)| old.utf8_validated != new.utf8_validated)
+        {
+            self.changes.compare(
+                Property::Utf8Validation,
+                &old.utf8_validated,
+                &new.utf8_validated,
+            );
         }
     }
 

@@ -75,6 +75,36 @@ pub fn adds_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     broken_routes(pools.swapped(), methods.swapped()).is_some()
 }
 
+/// Whether a route that had no body now has one, and is otherwise the same.
+pub fn gains_body(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
+    let Some(declarations) = pools.methods(methods) else {
+        return false;
+    };
+    let with_body = |method, has_body| {
+        let routes = bindings(method)
+            .into_iter()
+            .filter_map(|binding| match binding {
+                Binding::Valid(route) => Some(route),
+                Binding::Malformed(_) => None,
+            });
+        routes
+            .filter(|route| (route.body != HttpBody::Empty) == has_body)
+            .collect_vec()
+    };
+    let (old, new) = (
+        with_body(declarations.old, false),
+        with_body(declarations.new, true),
+    );
+    old.iter().cartesian_product(&new).any(|(old, new)| {
+        new.method.covers(&old.method)
+            && old
+                .path
+                .samples(new.path.segment_count())
+                .into_iter()
+                .all(|path| new.path.matches(path))
+    })
+}
+
 /// Whether a malformed binding was added or removed. The effect on clients is unknown.
 pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     let Some(declarations) = pools.methods(methods) else {
@@ -100,14 +130,22 @@ struct ResolvedRoute<'r> {
     variables: Vec<NamedField<'r>>,
     body: Option<NamedField<'r>>,
     response_body: Option<NamedField<'r>>,
+    /// The request's top-level fields that the path does not bind. `None` if its import is missing.
+    unbound: Option<Vec<i32>>,
 }
 
 impl<'r> ResolvedRoute<'r> {
     fn new(pool: &Pool, method: &Method, route: &'r Route) -> Self {
         let in_request = |name| NamedField::find(pool, method.request, name);
         let in_response = |name| NamedField::find(pool, method.response, name);
+        let unbound = pool[method.request]
+            .fields
+            .iter()
+            .filter(|field| !route.path.fields().contains(&&*field.name));
         Self {
             route,
+            unbound: (!pool.is_incomplete(method.request))
+                .then(|| unbound.map(|field| field.number).collect()),
             variables: route.path.fields().map(in_request).collect(),
             body: route.body.field().map(in_request),
             response_body: route.response_body.field().map(in_response),
@@ -240,6 +278,7 @@ fn route_difference(
 
     let has_same_body = match (&old.body, &new.body) {
         (Some(old), Some(new)) => old.is_continued_by(new),
+        _ if old.route.body == HttpBody::Empty => !moves_field_into_body(routes),
         _ => old.route.body == new.route.body,
     };
     if !has_same_body {
@@ -254,6 +293,20 @@ fn route_difference(
         return Some(RouteDifference::ResponseBody);
     }
     None
+}
+
+/// Whether the new body takes a field that old clients send in the query.
+fn moves_field_into_body(OldNew { old, new }: OldNew<&ResolvedRoute<'_>>) -> bool {
+    let Some(in_query) = &old.unbound else {
+        return new.route.body != HttpBody::Empty;
+    };
+    match &new.body {
+        Some(field) => field
+            .numbers
+            .as_ref()
+            .is_none_or(|numbers| in_query.contains(&numbers[0])),
+        None => new.route.body == HttpBody::WholeMessage && !in_query.is_empty(),
+    }
 }
 
 impl BrokenRequest<'_> {

@@ -14,6 +14,6 @@ mod shadowed;
 #[cfg(test)]
 mod tests;
 
-pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route};
+pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route, gains_body};
 pub use route::{OPTION, fields_without_json_name, has_route};
 pub use shadowed::{Shadowing, shadowed_routes};

@@ -48,8 +48,7 @@ impl FieldBuilder {
         };
         let features = self.effective_features(descriptor, inherited);
         let is_repeated = descriptor.label == Some(Label::Repeated);
-        let validates_strings =
-            message.map_entry || features.utf8_validation || features.java_utf8_validation;
+        let validates_strings = features.utf8_validation || features.java_utf8_validation;
 
         let mut field = Field {
             name: descriptor.name.as_ref().into(),

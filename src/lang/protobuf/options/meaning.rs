@@ -1,7 +1,11 @@
 //! Classifies options by their effect.
 
+use super::client_library;
 use super::features::{DEFAULT_VISIBILITY, RESOLVED_BY_LINKER};
 use crate::lang::protobuf::descriptor::options::{Behaviors, HTTP, without_parentheses};
+
+/// The option that sets the JSON name of an enum value.
+pub const ENUM_VALUE_JSON: &str = "(pb.enumvalue.json)";
 
 /// The effect of changing an option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,6 +24,8 @@ pub enum OptionMeaning {
     Behavior,
     /// Constrains the set of valid values.
     Validation,
+    /// Shapes the client libraries that Google's generators produce.
+    ClientLibrary,
     Unknown,
 }
 
@@ -61,6 +67,8 @@ pub fn meaning(option: &str) -> OptionMeaning {
     match option {
         "idempotency_level" => OptionMeaning::Idempotency,
         HTTP => OptionMeaning::Route,
+        ENUM_VALUE_JSON => OptionMeaning::Resolved,
+        _ if client_library::has_promises(option) => OptionMeaning::ClientLibrary,
         Behaviors::OPTION_NAME => OptionMeaning::Behavior,
         "(validate.rules)"
         | "(validate.required)"

@@ -25,12 +25,13 @@ mod names;
 mod formats;
 mod compare;
 mod identity;
+pub mod client_library;
 mod meaning;
 
 pub use compare::changes;
 pub use formats::{has_uncompared_options, is_visibility_comparable};
 pub use identity::are_identical;
-pub use meaning::{OptionMeaning, meaning};
+pub use meaning::{ENUM_VALUE_JSON, OptionMeaning, meaning};
 
 pub use super::descriptor::options::OptionValue;
 use super::descriptor::options::file_option_tag;

@@ -2,6 +2,7 @@
 //!
 //! This rule is shared by all languages. See `model/rules/GENERATED_CODE_CHANGED.md`.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use foldhash::HashSet;
@@ -10,8 +11,10 @@ use itertools::Itertools;
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::Visibility;
 use crate::lang::protobuf::diff::{Replacement, changed_types};
+use crate::lang::protobuf::options::client_library::{self, Promise};
 use crate::lang::protobuf::options::{self, OptionMeaning};
 use crate::lang::protobuf::schema::FileId;
+use crate::model::Levels;
 pub use crate::model::rules::generated_code_changed::RULE;
 use crate::wording;
 
@@ -28,6 +31,52 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_declarations(diff, violations);
     check_unknown_types(diff, violations);
     check_replacements(diff, violations);
+    check_client_libraries(diff, violations);
+}
+
+/// Reports annotations that lose a value which generated clients depend on.
+fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    let resources = LazyCell::new(|| client_library::all_resources(diff.pools.new));
+    for edit in diff.edits() {
+        for (change, meaning) in edit.option_changes() {
+            let (OptionMeaning::ClientLibrary, Property::Option(option), Some(ids)) =
+                (meaning, &change.property, edit.kept())
+            else {
+                continue;
+            };
+            let OldNew { old, new } = diff
+                .pools
+                .zip(ids)
+                .map(|(pool, id)| client_library::promises(pool, id, option));
+            let has_moved = |promise: &Promise| {
+                matches!(ids.old, ElementId::File(_)) && resources.contains(promise)
+            };
+            if let Some(lost) = old
+                .difference(&new)
+                .find(|promise| !has_moved(promise))
+                .cloned()
+            {
+                let mut violation = diff.violation(&RULE, edit, change, move |context| {
+                    describe_promise(context, &lost)
+                });
+                // Deployed clients can fail, too, so this is worth a warning in every profile.
+                violation.levels = Levels::Risk;
+                violations.add(violation);
+            }
+        }
+    }
+}
+
+fn describe_promise(
+    context: &Context<'_, '_>,
+    Promise { noun, value, .. }: &Promise,
+) -> Description {
+    let message = format!(
+        "{} no longer has the {noun} `{}`, which generated clients use",
+        context.subject(),
+        wording::cut(value)
+    );
+    Description::new(message, format!("keep the {noun}")).or(ALTERNATIVE)
 }
 
 /// Reports files that were split or merged, with one violation per file instead of one per moved

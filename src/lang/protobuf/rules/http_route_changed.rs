@@ -8,6 +8,7 @@ use itertools::Itertools;
 use super::prelude::*;
 use crate::lang::protobuf::http::{self, BrokenRoutes};
 use crate::lang::protobuf::options::OptionMeaning;
+use crate::model::Levels;
 use crate::wording;
 
 pub static RULE: Rule = rule!(
@@ -25,6 +26,8 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for methods in suspect_methods(diff) {
         if let Some(broken) = http::broken_routes(diff.pools, methods) {
             violations.add(routes_violation(diff.pools, NodePair::of(methods), broken));
+        } else if http::gains_body(diff.pools, methods) {
+            violations.add(body_violation(diff.pools, NodePair::of(methods)));
         }
     }
 
@@ -52,6 +55,25 @@ fn routes_violation(
     Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe_routes(context, &broken)
     })
+}
+
+/// Warns about a new body that takes no field from the query. Old requests still mean the same.
+fn body_violation(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
+    let change = Change::new(
+        Property::option(http::OPTION),
+        OldNew {
+            old: "no body",
+            new: "body",
+        },
+    );
+    let mut violation = Violation::about(&RULE, pools, node, vec![change], |context| {
+        Description::new(
+            format!("an HTTP route of `{}` now has a body", context.element),
+            "check that your gateway accepts requests with an empty body",
+        )
+    });
+    violation.levels = Levels::Warning;
+    violation
 }
 
 /// Returns the methods that were edited or whose routes may refer to a removed field.

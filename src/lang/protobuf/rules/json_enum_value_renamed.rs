@@ -2,10 +2,12 @@
 //!
 //! See `JSON_ENUM_VALUE_RENAMED.md` for the user documentation.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::json_name_changed::with_json_names;
 use super::prelude::*;
+use crate::lang::protobuf::options::ENUM_VALUE_JSON;
+use crate::lang::protobuf::schema::EnumValue;
 
 pub static RULE: Rule = rule!(
     JSON_ENUM_VALUE_RENAMED,
@@ -18,31 +20,73 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufVi
     let enums = reading.pools.get(ids);
     let first_indices = enums.map(first_index_by_number);
 
+    let custom_names: HashSet<_> = enums
+        .reader
+        .values
+        .iter()
+        .filter_map(|value| Some((custom_name(value)?, value.number)))
+        .collect();
+
     let mut violations = Vec::new();
     for (written, writer_index) in enums.writer.values.iter().zip(0..) {
         // If a number has aliases, writers emit the first name and readers accept any of them.
         let is_used_in_json = first_indices.writer[&written.number] == writer_index;
+        let name = json_name(written);
+        // Parsers also accept the declared name. Another rule reports if that has another number.
+        let is_known = enums
+            .reader
+            .value_named(&name)
+            .is_some_and(|read| read.name == written.name || read.number == written.number)
+            || custom_names.contains(&(name, written.number));
         if is_used_in_json
-            && enums.reader.value_named(&written.name).is_none()
+            && !is_known
             && let Some(&reader_index) = first_indices.reader.get(&written.number)
         {
             let values = WriterReader {
                 writer: ElementId::EnumValue(ids.writer, writer_index),
                 reader: ElementId::EnumValue(ids.reader, reader_index),
             };
-            violations.push(violation(reading, reading.versions(values)));
+            violations.push(violation(
+                reading,
+                reading.versions(values),
+                reading.versions(WriterReader {
+                    writer: written,
+                    reader: &enums.reader.values[reader_index as usize],
+                }),
+            ));
         }
     }
     violations
 }
 
-fn violation(reading: &Reading<'_>, values: OldNew<ElementId>) -> ProtobufViolation {
-    let sides = reading.matching.pools.zip(values);
-    let names = sides.map(|(pool, id)| pool.simple_name(id));
-    let changes = vec![Change::new(Property::Name, names)];
+/// Returns the JSON text that a value chooses in Edition 2026.
+fn custom_name(value: &EnumValue) -> Option<String> {
+    let options = value.options.read();
+    options
+        .get(ENUM_VALUE_JSON)
+        .get("string")
+        .text()
+        .map(str::to_owned)
+}
+
+fn json_name(value: &EnumValue) -> String {
+    custom_name(value).unwrap_or_else(|| value.name.to_string())
+}
+
+fn violation(
+    reading: &Reading<'_>,
+    ids: OldNew<ElementId>,
+    values: OldNew<&EnumValue>,
+) -> ProtobufViolation {
+    let property = if custom_name(values.old) == custom_name(values.new) {
+        Property::Name
+    } else {
+        Property::option(ENUM_VALUE_JSON)
+    };
+    let changes = vec![Change::new(property, values.map(json_name))];
     reading.violation(
         &RULE,
-        NodePair::of(values),
+        NodePair::of(ids),
         changes,
         Some(Impact::Refused),
         describe,
@@ -59,6 +103,19 @@ fn first_index_by_number(enumeration: &Enum) -> HashMap<i32, u32> {
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
+    if context
+        .changes
+        .iter()
+        .any(|change| change.property != Property::Name)
+    {
+        let message = format!(
+            "the JSON name of {} changed from `{old}` to `{new}`",
+            context.subject()
+        );
+        let help = format!("set `[{ENUM_VALUE_JSON}.string = {old:?}]`");
+        return with_json_names(Description::new(message, help), context);
+    }
+
     let description = Description::new(
         format!("value `{old}` was renamed to {}", context.subject()),
         format!("keep `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"),

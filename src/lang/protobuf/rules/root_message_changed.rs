@@ -3,6 +3,8 @@
 //! See `ROOT_MESSAGE_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
+use super::{message_removed, package_renamed};
+use crate::model::Levels;
 
 pub static RULE: Rule = rule!(
     ROOT_MESSAGE_CHANGED,
@@ -25,6 +27,46 @@ pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
     let changes = vec![Change::new(Property::Name, names)];
     let violation = reading.violation(&RULE, node, changes, Some(impact), describe);
     Some(violation.with_dedup_key(DedupKey::Root))
+}
+
+/// Reports a message that may be a root, and was removed or has another full name.
+pub fn of_outermost(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
+    let names = pools
+        .zip(node.declarations)
+        .map(|(pool, id)| Some(pool.full_name(id?)));
+    let name = names.old.clone().unwrap_or_default();
+    let what = names.new.as_ref().map_or_else(
+        || "removed or renamed".to_owned(),
+        |new| format!("renamed to `{new}`"),
+    );
+    let description = Description::new(
+        format!("`{name}` may be the root message of a topic, and was {what}"),
+        "keep its full name",
+    )
+    .or("name the roots of your topics with `--root MESSAGE`");
+
+    // This raises the finding that the edit has in any profile.
+    let packages = node
+        .declarations
+        .both()
+        .map(|ids| pools.files(ids).map(|file| &file.package));
+    let (rule, element, change) = match packages {
+        Some(packages) if packages.old != packages.new => (
+            &package_renamed::RULE,
+            packages.new.to_string(),
+            Change::new(Property::Package, packages),
+        ),
+        _ => (
+            &message_removed::RULE,
+            name,
+            Change::optional(Property::Name, names),
+        ),
+    };
+    let mut violation = Violation::about(rule, pools, node, vec![change], move |_| {
+        description.clone()
+    });
+    violation.levels = Levels::Break;
+    violation.named(element)
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

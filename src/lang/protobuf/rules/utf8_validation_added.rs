@@ -3,6 +3,7 @@
 //! See `UTF8_VALIDATION_ADDED.md` for the user documentation.
 
 use super::prelude::*;
+use crate::model::Levels;
 
 pub static RULE: Rule = rule!(
     UTF8_VALIDATION_ADDED,
@@ -19,7 +20,13 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         Direction::Backward => describe_gained,
         Direction::Forward => describe_lost,
     };
-    Some(reading.fields_violation(&RULE, pair, &[Property::Utf8Validation], describe))
+    let mut violation =
+        reading.fields_violation(&RULE, pair, &[Property::Utf8Validation], describe);
+    // Java validates all strings in maps, so the broker sees no change (contract, section 6).
+    if reading.pools.reader[pair.owners.reader].map_entry {
+        violation.levels = Levels::Loss;
+    }
+    Some(violation)
 }
 
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {

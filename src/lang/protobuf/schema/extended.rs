@@ -6,6 +6,8 @@
 
 use std::collections::BTreeMap;
 
+use foldhash::HashSet;
+
 use super::declarations::{Field, Message};
 use super::ids::{FileId, MessageId};
 use crate::model::to_u32;
@@ -23,10 +25,12 @@ pub struct ExtendedMessage {
     pub(super) original_id: MessageId,
     /// The location of each extension field, keyed by field index.
     pub(super) locations: BTreeMap<u32, ExtensionLocation>,
+    /// The copies of extensions that are left out of `message`, although they have another type.
+    pub(super) rivals: Vec<ExtensionField>,
 }
 
 /// An extension field whose type is resolved.
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub struct ExtensionField {
     /// The field as it appears in the extended message.
     pub field: Field,
@@ -34,9 +38,16 @@ pub struct ExtensionField {
 }
 
 impl ExtensionField {
-    /// Uniquely identifies the extension within a message.
-    fn key(&self) -> (i32, &str) {
-        (self.field.number, &self.field.name)
+    /// Identifies the extension and its type within a message, regardless of its file.
+    fn key(&self) -> impl Ord {
+        let Field {
+            number,
+            name,
+            kind,
+            is_repeated,
+            ..
+        } = &self.field;
+        (number, name, *kind as u8, is_repeated)
     }
 }
 
@@ -55,7 +66,13 @@ pub struct ExtensionLocation {
 impl ExtendedMessage {
     /// Creates a copy of `original` with `extensions` merged in. `id` is the id of `original`.
     pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
-        let extensions = sort_and_remove_conflicts(extensions, original);
+        let mut extensions = sort_and_remove_conflicts(extensions, original);
+        let mut seen = HashSet::default();
+        let rivals = extensions
+            .extract_if(.., |extension| {
+                !seen.insert((extension.field.number, extension.field.name.clone()))
+            })
+            .collect();
 
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
@@ -86,11 +103,25 @@ impl ExtendedMessage {
             message,
             original_id: id,
             locations,
+            rivals,
         }
+    }
+
+    /// Returns the extension fields and their files, including the rivals.
+    pub fn all_copies(&self) -> impl Iterator<Item = (&Field, FileId)> {
+        let merged = self
+            .locations
+            .iter()
+            .map(|(&index, location)| (&self.message.fields[index as usize], location.file));
+        merged.chain(
+            self.rivals
+                .iter()
+                .map(|rival| (&rival.field, rival.location.file)),
+        )
     }
 }
 
-/// Sorts and deduplicates extensions by number and name, dropping any whose number is taken by a
+/// Sorts and deduplicates extensions by number, name and type, dropping any whose number is taken by a
 /// regular field.
 fn sort_and_remove_conflicts(
     mut extensions: Vec<ExtensionField>,

@@ -259,6 +259,11 @@ impl Pool {
         })
     }
 
+    /// Returns every distinct declaration of an extension, with its file.
+    pub fn extension_copies(&self) -> impl Iterator<Item = (&Field, FileId)> {
+        self.extended.iter().flat_map(ExtendedMessage::all_copies)
+    }
+
     /// Returns the location of the field at `index`, if it is an extension.
     pub(super) fn extension_location(
         &self,

@@ -42,7 +42,7 @@ pub use span::{Diagnostic, Span};
 pub use statements::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use statements::spans;
-pub use type_names::{scan_tokens, scan_type_names};
+pub use type_names::{scan_extension_names, scan_tokens, scan_type_names};
 pub use value::{MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES, OptionAssignment};
 
 /// The version of `protoc` whose behavior this module follows.

@@ -34,6 +34,25 @@ pub fn scan_type_names(text: &[u8]) -> Vec<String> {
     }
 }
 
+/// Returns the simple names of the extension fields, and possibly of other fields after them.
+pub fn scan_extension_names(text: &[u8]) -> Vec<String> {
+    let mut names = Vec::new();
+    let mut lexer = Lexer::new(text);
+    let mut is_inside = false;
+    loop {
+        let token = lexer.next_token();
+        match &text[token.span.range()] {
+            _ if token.kind == TokenKind::End => return names,
+            b"extend" => is_inside = true,
+            b"message" | b"enum" | b"service" => is_inside = false,
+            name if is_inside && &text[lexer.peek_token().span.range()] == b"=" => {
+                names.push(String::from_utf8_lossy(name).into_owned());
+            }
+            _ => {}
+        }
+    }
+}
+
 /// Returns the tokens of a file, one per line.
 pub fn scan_tokens(text: &[u8]) -> Vec<u8> {
     let mut tokens = Vec::new();

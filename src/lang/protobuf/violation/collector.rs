@@ -84,7 +84,8 @@ impl<'r> Collector<'r> {
         violation: ProtobufViolation,
         explained: impl IntoIterator<Item = LocatedChange<'c>>,
     ) {
-        let is_wanted = violation.levels == Levels::Route || self.wants(violation.rule);
+        let is_wanted =
+            matches!(violation.levels, Levels::Route | Levels::Break) || self.wants(violation.rule);
         let counts =
             violation.direction.is_none() || violation.counts_for_any(self.request.directions);
         let treatment = if is_wanted && counts {

@@ -19,17 +19,25 @@ pub fn is_policy(finding: &Finding) -> bool {
 /// Describes a finding's impact on values, usually with one line per affected direction.
 ///
 /// ```text
-/// lost: {"id": "abc"} written on main reads as {} here
-/// lost: {"id": 500} written here reads as {} on main
+/// lost (BACKWARD): {"id": "abc"} written on main reads as {} here
+/// lost (FORWARD): {"id": 500} written here reads as {} on main
 /// ```
 pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
+    let mut directions = Direction::BOTH.to_vec();
+    directions.retain(|direction| {
+        finding
+            .occurrences
+            .iter()
+            .any(|occurrence| occurrence.direction == Some(*direction))
+    });
+
     if is_policy(finding) {
         let objector = match profile {
             Profile::Pulsar => "Pulsar's contract",
             _ => "a conservative rule",
         };
         let text = format!("no value is affected, but {objector} rejects the change");
-        return vec![Detail::new("policy", text)];
+        return vec![Detail::new(&with_directions("policy", &directions), text)];
     }
 
     // A rule describes the consequence itself if no example can show it.
@@ -40,13 +48,23 @@ pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
             None | Some(Impact::None) => "impact",
             Some(impact) => impact.into(),
         };
-        return vec![Detail::new(keyword, consequence)];
+        return vec![Detail::new(
+            &with_directions(keyword, &directions),
+            consequence,
+        )];
     }
 
     Direction::BOTH
         .into_iter()
         .filter_map(|direction| describe_direction(finding, direction))
         .collect()
+}
+
+fn with_directions(keyword: &str, directions: &[Direction]) -> String {
+    if directions.is_empty() {
+        return keyword.to_owned();
+    }
+    format!("{keyword} ({})", words::commas(directions))
 }
 
 /// Describes the worst impact in one direction, preferring the newest version on a tie.
@@ -64,7 +82,10 @@ fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail>
         return None;
     }
     let text = describe_reading(worst, direction, impact);
-    Some(Detail::new(impact.into(), text))
+    Some(Detail::new(
+        &with_directions(impact.into(), &[direction]),
+        text,
+    ))
 }
 
 /// Describes how the reader decodes the writer's data, with an example if one can be generated.

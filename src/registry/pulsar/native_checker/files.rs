@@ -1,18 +1,21 @@
-//! Applies the broker's checker to whole files, as if any message could be the root of a topic.
+//! Applies the broker's checker to whole files, as if any outermost message could be the root of a topic.
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::budget::{HOSTILE_LIMIT, WorkBudget};
 use super::facts;
+use super::outermost::outermost_messages;
 use super::scan::{Objection, Scanner};
 use crate::lang::protobuf;
-use crate::lang::protobuf::rules::enum_value_not_readable;
+use crate::lang::protobuf::NodePair;
+use crate::lang::protobuf::rules::{enum_value_not_readable, root_message_changed};
 use crate::lang::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::lang::protobuf::{
     Collector, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation, Reading, Renames, RuleOptions,
     RuleResults,
 };
-use crate::model::{Levels, OldNew, Side};
+use crate::model::{Levels, OldNew, Property, Side, WriterReader};
 
 /// Compares all matched declarations and marks the violations the broker would reject. Unsupported
 /// constructs are only reported in changed messages.
@@ -29,7 +32,14 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
         }
     }
 
+    for node in lost_roots(diff) {
+        let violation = root_message_changed::of_outermost(diff.pools, node);
+        let facts = facts::at_path(&violation.element, None);
+        violations.add(violation.rejected(facts));
+    }
+
     let changed = changed_messages(diff);
+    let added = newly_used_messages(diff, &changed);
     for &direction in request.directions {
         let reading = Reading::new(
             matching,
@@ -37,24 +47,111 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
             Renames::Ignored,
             ImpactDepth::OwnChanges,
         );
-        for violation in unsupported_in(&reading, &changed) {
+        for violation in unsupported_in(&reading, &changed)
+            .into_iter()
+            .chain(unsupported_in_new(&reading, &added))
+        {
             violations.add(violation);
         }
     }
     RuleResults::with_reading_violations(diff, violations)
 }
 
+/// Returns the outermost messages whose full name no longer exists.
+fn lost_roots(diff: &Diff<'_>) -> Vec<NodePair> {
+    let displaced = diff.edits().filter(|edit| {
+        edit.changes
+            .iter()
+            .any(|change| change.property.is_identity() || change.property == Property::Package)
+    });
+    let nodes: HashMap<_, _> = displaced
+        .filter_map(|edit| match edit.node.declarations.old? {
+            ElementId::Message(old) => Some((old, edit.node)),
+            _ => None,
+        })
+        .collect();
+    if nodes.is_empty() {
+        return Vec::new();
+    }
+
+    let OldNew { old, new } = diff.pools;
+    let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
+    let mut lost = Vec::new();
+    for id in outermost_messages(old)
+        .into_iter()
+        .filter(|&id| !kept.contains(&*old[id].name))
+        .sorted()
+    {
+        // A nested message has no edit of its own if it is lost with its parent.
+        let mut parents = std::iter::successors(old[id].parent, |&parent| old[parent].parent);
+        let inherited = parents
+            .find_map(|parent| nodes.get(&parent))
+            .map(|outer| NodePair {
+                declarations: OldNew::only_old(ElementId::Message(id)),
+                containers: outer.positions(),
+            });
+        lost.extend(nodes.get(&id).copied().or(inherited));
+    }
+    lost
+}
+
+/// Returns the messages without an old version that the `changed` ones lead to.
+fn newly_used_messages(diff: &Diff<'_>, changed: &[OldNew<MessageId>]) -> Vec<MessageId> {
+    let known: HashSet<_> = diff
+        .matching
+        .compared_types()
+        .map(|types| types.new)
+        .collect();
+    let reached = diff
+        .pools
+        .new
+        .nearest_types(changed.iter().map(|ids| ids.new).collect_vec(), usize::MAX);
+    reached
+        .into_iter()
+        .filter(|target| !known.contains(target))
+        .filter_map(Target::message)
+        .filter(|&id| !diff.pools.new.is_incomplete(id))
+        .collect()
+}
+
+fn unsupported_in_new(reading: &Reading<'_>, messages: &[MessageId]) -> Vec<ProtobufViolation> {
+    let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
+    let mut scanner = Scanner::new(reading.matching.pools.new, &mut budget);
+    for &id in messages {
+        scanner.scan_message(id);
+    }
+    let side = reading
+        .versions(WriterReader {
+            writer: Side::Writer,
+            reader: Side::Reader,
+        })
+        .new;
+    scanner
+        .objections
+        .into_iter()
+        .map(|objection| objection.into_violation(reading, side))
+        .collect()
+}
+
 /// Whether the broker implements the violation's rule and would reach its declaration.
 fn is_rejected(pools: OldNew<&Pool>, violation: &ProtobufViolation) -> bool {
+    let location = violation.node.location;
     if violation.levels != Levels::Break {
         return false;
+    }
+    // A broken call fails the check, although the verdict of the registry ignores it.
+    if location
+        .declarations
+        .old
+        .is_some_and(ElementId::is_about_calls)
+    {
+        return true;
     }
 
     // The broker only reaches enums through fields. The violation has evidence only if such a field
     // exists.
-    let location = violation.node.location;
-    let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
-    if *violation.rule == enum_value_not_readable::RULE && !is_about_method {
+
+    if *violation.rule == enum_value_not_readable::RULE {
         return violation.node.evidence.is_some();
     }
 

@@ -13,6 +13,7 @@ mod budget;
 mod facts;
 mod scan;
 mod walk;
+mod outermost;
 mod files;
 
 pub use files::compare_files;

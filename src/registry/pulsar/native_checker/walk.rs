@@ -18,7 +18,7 @@ use crate::lang::protobuf::{
     FieldPair, ImpactDepth, Matching, MessagePair, ProtobufViolation, Reading, Renames,
     set_with_another, unreadable_values,
 };
-use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
+use crate::model::{Change, Direction, Impact, Levels, Property, Side, Work, WriterReader};
 
 /// The maximum depth tracked for logged paths. Paths are truncated to 768 characters, so deeper
 /// fields never appear in them.
@@ -308,7 +308,11 @@ impl<'a> Walk<'a> {
             user: self.steps[step].user,
         };
         let compared = compare_fields(&mut self.reading, fields);
-        for violation in compared.violations {
+        for violation in compared
+            .violations
+            .into_iter()
+            .filter(|violation| violation.levels != Levels::Loss)
+        {
             let values = facts::field_values(violation.rule, fields.fields);
             self.reject(violation, position, values);
         }

@@ -103,6 +103,18 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
         return;
     };
     for (writer, reader, file) in [(&old, &new, &files[1]), (&new, &old, &files[0])] {
+        // The broker assumes that all writers validate the strings in maps, as Java does.
+        let entries = writer
+            .0
+            .pool()
+            .messages
+            .iter()
+            .filter(|message| message.map_entry);
+        if entries.flat_map(|entry| &entry.fields).any(|field| {
+            field.kind == crate::lang::protobuf::schema::Kind::String && !field.utf8_validated
+        }) {
+            continue;
+        }
         let reading = can_read(&writer.0, &reader.0);
         let is_safe = worst_impact(&writer.0, &reader.0) == Some(Impact::None);
         let pair = Pair {

@@ -4,6 +4,7 @@ use std::str::Chars;
 
 use crate::lang::avro::json::JsonValue;
 use crate::lang::avro::parse::java;
+use crate::lang::hex_float;
 
 /// Parses a number such as `-1`, `0x1F`, `017`, `5L`, `.5` or `2.5f`.
 pub(super) fn number(text: &str) -> Option<JsonValue> {
@@ -40,15 +41,8 @@ fn integer(text: &str) -> Option<i64> {
 /// Parses a number such as `0x1.8p1`.
 fn hexadecimal_float(text: &str) -> Option<f64> {
     let (sign, unsigned) = split_sign(text);
-    let (mantissa, exponent) = without_hexadecimal_prefix(unsigned)?.split_once(['p', 'P'])?;
-    let exponent = exponent.trim_end_matches(['d', 'D', 'f', 'F']);
-
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let digits = u128::from_str_radix(&format!("{whole}{fraction}"), 16).ok()?;
-    let fraction_bits = i32::try_from(4 * fraction.len()).ok()?;
-    let exponent = exponent.parse::<i32>().ok()?.checked_sub(fraction_bits)?;
-    #[expect(clippy::cast_precision_loss, reason = "Java also rounds")]
-    Some(f64::from(sign) * digits as f64 * 2_f64.powi(exponent))
+    let digits = without_hexadecimal_prefix(unsigned)?.trim_end_matches(['d', 'D', 'f', 'F']);
+    Some(f64::from(sign) * hex_float::parse(digits)?)
 }
 
 fn split_sign(text: &str) -> (i8, &str) {

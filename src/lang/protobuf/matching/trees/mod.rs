@@ -29,8 +29,8 @@ use super::Matching;
 use super::pairs::TypePairs;
 use super::places::Places;
 use super::uses::UseSearch;
-use crate::lang::copies::{Ambiguity, Pairing};
-use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target};
+use crate::lang::copies::{Ambiguity, Definition, Pairing, is_archived};
+use crate::lang::protobuf::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 
@@ -140,13 +140,14 @@ fn match_declarations<'p>(
         history,
     });
     search.match_renamed_services();
+    search.match_only_messages();
     search.match_leftovers();
     // Following the fields and methods of the newly matched declarations can reveal more matching
     // types.
     search.follow_uses();
 
     search.match_redirected_imports();
-    search.match_only_messages();
+
     search.finish()
 }
 
@@ -166,7 +167,10 @@ struct TreeSearch<'s, 'p> {
     pools: OldNew<&'p Pool>,
     uses: UseSearch<'s, 'p>,
     services: Vec<OldNew<ServiceId>>,
-    paired_services: OldNew<HashSet<ElementId>>,
+    /// The paired services, and the copies of renamed declarations.
+    settled: OldNew<HashSet<ElementId>>,
+    /// Types that moved outside the input. They only matter if it uses them.
+    moved_outside: Vec<OldNew<Target>>,
     methods: MethodMatches,
     /// Types and services in input files that did not match by full name. Later steps may still
     /// match them.
@@ -183,7 +187,8 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             pools,
             uses: UseSearch::new(pools, places),
             services: Vec::new(),
-            paired_services: OldNew::default(),
+            settled: OldNew::default(),
+            moved_outside: Vec::new(),
             methods: MethodMatches::default(),
             renamed_or_gone: OldNew::default(),
             ambiguities: Vec::new(),
@@ -267,6 +272,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     fn add_if_selected(&mut self, pair: OldNew<Candidate<'p>>) {
         if pair.old.is_own || pair.new.is_own {
             self.add(pair.map(|candidate| candidate.id));
+        } else if pair.new.files.is_beside_input(pair.new.file_id) {
+            self.moved_outside
+                .push(self.pools.zip(pair).map(|(pool, side)| pool.owner(side.id)));
         }
     }
 
@@ -289,7 +297,14 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             .types()
             .filter_map(|target| Some((address(new, target)?, target)))
             .collect();
+        let successors = self
+            .moved_outside
+            .drain(..)
+            .into_group_map_by(|types| types.old);
         for used in self.uses.pairs.used.clone() {
+            for &types in successors.get(&used.old).into_iter().flatten() {
+                self.uses.follow_names(types);
+            }
             if let Some(&new) = address(old, used.old).and_then(|address| in_place.get(&address)) {
                 self.uses.follow_names(OldNew { old: used.old, new });
             }
@@ -335,23 +350,59 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     fn match_moved(&mut self, moves: &MoveSearch<'_, 'p>) {
         // Only the input has whole packages.
-        let unmatched = self.unmatched_in_input();
-        for pair in moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget) {
-            self.add(pair);
+        let unmatched = without_namesakes(self.unmatched_in_input());
+        let pairs = moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget);
+        self.add_renamed(pairs, moves.places);
+
+        let pairs = moved_files::find(
+            moves,
+            &self.renamed_or_gone,
+            &without_namesakes(self.unmatched()),
+            &mut self.budget,
+        );
+        self.add_renamed(pairs, moves.places);
+    }
+
+    /// Records changes of full names. Each applies to all copies, unless it stays within a file.
+    fn add_renamed(&mut self, pairs: Vec<OldNew<ElementId>>, places: &Places<'p>) {
+        let candidates: OldNew<HashMap<_, _>> = self
+            .unmatched()
+            .map(|side| side.into_iter().map(|copy| (copy.id, copy)).collect());
+        let pairs = pairs.into_iter().filter_map(|ids| {
+            candidates
+                .as_ref()
+                .zip(ids)
+                .map(|(side, id)| side.get(&id).copied())
+                .both()
+        });
+        let (in_place, moved): (Vec<_>, Vec<_>) =
+            pairs.partition(|pair| places.is_same(pair.map(|side| side.file_id)));
+        for pair in in_place {
+            self.add_if_selected(pair);
         }
 
-        let unmatched = self.unmatched();
-        for pair in moved_files::find(moves, &self.renamed_or_gone, &unmatched, &mut self.budget) {
-            let files = self.pools.file_ids(pair);
-            if self.files.old.is_own(files.old) || self.files.new.is_own(files.new) {
-                self.add(pair);
+        let key = |copy: &Candidate<'p>| (copy.id.noun(), copy.name, copy.role());
+        let namesakes = self
+            .unmatched()
+            .map(|side| side.into_iter().into_group_map_by(key));
+        let mut pairing = Pairing::default();
+        for names in moved.iter().map(|pair| pair.as_ref().map(key)).unique() {
+            if let Some(OldNew { old, new }) = namesakes
+                .as_ref()
+                .zip(names)
+                .map(|(side, name)| side.get(&name))
+                .both()
+            {
+                pairing.add_successors(old, new);
+                self.settled.old.extend(old.iter().map(|copy| copy.id));
+                self.settled.new.extend(new.iter().map(|copy| copy.id));
             }
         }
+        self.add_pairing(pairing);
     }
 
     fn match_renamed_services(&mut self) {
-        let unmatched = self
-            .unmatched_in_input()
+        let unmatched = without_namesakes(self.unmatched_in_input())
             .as_ref()
             .map(|candidates| service_ids(candidates));
         for pair in services::renamed(self.pools, &unmatched) {
@@ -377,8 +428,8 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     fn add(&mut self, pair: OldNew<ElementId>) {
         if let (ElementId::Service(old), ElementId::Service(new)) = (pair.old, pair.new) {
             self.services.push(OldNew { old, new });
-            self.paired_services.old.insert(pair.old);
-            self.paired_services.new.insert(pair.new);
+            self.settled.old.insert(pair.old);
+            self.settled.new.insert(pair.new);
             self.methods.add_service(self.pools, OldNew { old, new });
         } else {
             let types = self.pools.zip(pair).map(|(pool, id)| pool.owner(id));
@@ -398,13 +449,14 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     fn unmatched(&self) -> OldNew<Vec<Candidate<'p>>> {
         let open_types = self.uses.unmatched.as_ref();
         let sides = self.renamed_or_gone.as_ref().zip(open_types);
-        let sides = sides.zip(self.paired_services.as_ref());
+        let sides = sides.zip(self.settled.as_ref());
 
-        sides.map(|((candidates, open_types), paired_services)| {
+        sides.map(|((candidates, open_types), settled)| {
             let is_open = |candidate: &&Candidate<'p>| match candidate.id {
+                id if settled.contains(&id) => false,
                 ElementId::Message(id) => open_types.contains(&Target::Message(id)),
                 ElementId::Enum(id) => open_types.contains(&Target::Enum(id)),
-                service => !paired_services.contains(&service),
+                _ => true,
             };
             candidates.iter().filter(is_open).copied().collect()
         })
@@ -443,6 +495,13 @@ fn service_ids(candidates: &[Candidate<'_>]) -> Vec<ServiceId> {
     ids
 }
 
+/// Drops the new declarations that have the full name of an old one. They are copies, not renames.
+fn without_namesakes(mut candidates: OldNew<Vec<Candidate<'_>>>) -> OldNew<Vec<Candidate<'_>>> {
+    let names: HashSet<_> = candidates.old.iter().map(|old| old.name).collect();
+    candidates.new.retain(|new| !names.contains(new.name));
+    candidates
+}
+
 /// Returns the messages in `names` that are declared outside the input files.
 fn imported_messages<'p>(
     files: &'p FileSet,
@@ -458,8 +517,12 @@ fn imported_messages<'p>(
 /// Returns the top-level message if the input is a single file with a single message.
 fn only_message(files: &FileSet) -> Option<MessageId> {
     let pool = files.pool();
-    let [file] = files.own_files() else {
-        return None;
+    let is_live = |id: &&FileId| {
+        !pool[**id].is_test_or_third_party() && !is_archived((*pool[**id].name).as_ref())
+    };
+    let file = match files.own_files() {
+        [only] => only,
+        several => several.iter().filter(is_live).exactly_one().ok()?,
     };
     if files.unread_count() > 0 {
         return None;

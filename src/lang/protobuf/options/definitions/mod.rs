@@ -28,7 +28,11 @@ const BUNDLED_FILES: [&str; 7] = [
 ];
 
 /// The file names and contents of the schemas for custom options that rules interpret.
-const CUSTOM_FILES: [(&str, &str); 3] = [
+const CUSTOM_FILES: [(&str, &str); 4] = [
+    (
+        "google_longrunning.proto",
+        include_str!("google_longrunning.proto"),
+    ),
     ("google_api.proto", include_str!("google_api.proto")),
     ("protovalidate.proto", include_str!("protovalidate.proto")),
     (
