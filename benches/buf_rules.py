@@ -123,8 +123,9 @@ def run_buf(buf, rule):
 def run_protoward():
     """The rules that fail the check."""
     command = [measure.PROTOWARD, "check", f"tree:{WORK}/new", "--against", f"tree:{WORK}/old", "--no-config", "--profile", "api"]
-    [subject] = json.loads("".join(lines(*command, "--format", "json")))["subjects"]
-    return {it["rule"] for it in subject["findings"] if it["level"] == "error"} | {it["message"] for it in subject["errors"]}
+    report = json.loads("".join(lines(*command, "--format", "json")))
+    [subject] = report["subjects"]
+    return {it["rule"] for it in report["findings"] if it["level"] == "error"} | {it["message"] for it in subject["input_errors"]}
 
 
 def compare(buf):

@@ -45,7 +45,7 @@ pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -94,7 +94,7 @@ pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -143,7 +143,7 @@ api\t'Also changes that can affect generated code or the meaning of a number'
 pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -173,7 +173,7 @@ pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'

@@ -1,5 +1,10 @@
 //! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
+//! The core is the directional contract of Apache Pulsar's PIP-246: can a reader's schema read the
+//! data of a writer's? [`can_read`] answers that for two Protobuf message descriptors, and a
+//! [`Strategy`] applies the question to a history. See `examples/can_read.rs` and
+//! `examples/build_script.rs`.
+//!
 //! A [`Subject`] holds the schemas and settings. [`check()`] compares a proposed schema with its
 //! earlier versions, and [`audit()`] compares all versions of a history. They return a
 //! [`CheckReport`] or an [`AuditReport`] with a [`Verdict`] and one [`Finding`] per change.
@@ -80,6 +85,7 @@ mod client;
 mod source;
 mod rules;
 mod check;
+mod descriptors;
 #[cfg(feature = "cli")]
 mod settings;
 mod output;
@@ -88,7 +94,6 @@ mod cli;
 
 // Tests that need private items. Some also serve as fuzz targets in `fuzz/`.
 #[cfg(all(feature = "cli", any(test, fuzzing)))]
-#[path = "../tests/unit/mod.rs"]
 pub mod tests;
 
 pub use check::{Subject, audit, check};
@@ -97,17 +102,17 @@ pub use check::{Subject, audit, check};
 pub use cli::main;
 #[cfg(feature = "registries")]
 pub use client::Registries;
+pub use descriptors::can_read;
 pub use model::{
-    Acceptance, AllowEntry, AuditReport, AuditResult, Broker, BrokerFacts, Cell, Change,
-    ChangeClass, ChangeKind, CheckReport, CheckResult, Checker, Comparison, Component, Description,
-    Diagnostic, Diagnostics, Direction, ElementKind, ErrorKind, Example, Finding, Fingerprint, Fix,
-    GitBaseline, Impact, Incompatibility, Incomplete, IncompleteCause, InnerProperty, InputError,
-    InputLog, InvalidValue, Level, Levels, Location, Matrix, MissingData, Occurrence, OldNew,
-    Operation, Origin, Profile, Property, RejectedClients, Rejection, Role, Rule, SchemaSize, Side,
-    Status, Strategy, SubjectResult, Summary, UnknownName, UpgradeOrder, UsedBy, Verdict, Version,
-    Work, WriterReader,
+    Acceptance, AllowEntry, AuditReport, AuditResult, Broker, Cell, Change, ChangeClass,
+    CheckReport, CheckResult, Checker, Description, Diagnostic, Diagnostics, Direction,
+    ElementKind, ErrorKind, Example, Finding, Fix, Impact, Incomplete, IncompleteCause,
+    InnerProperty, InputError, InputLog, InvalidValue, Level, Levels, Location, Matrix,
+    MissingData, Occurrence, OldNew, Operation, Origin, Profile, Property, Rule, Status, Strategy,
+    SubjectResult, Summary, UnknownName, UpgradeOrder, Verdict, Version,
 };
-pub use output::{Format, Style, Verbosity};
+pub use output::Format;
+pub use prost_reflect;
 pub use registry::{Locator, Topic};
 pub use source::{InputType, Inputs, Source};
 pub use vfs::{Environment, GitPath, MaxSize, MemoryFiles, Revision};

@@ -76,6 +76,7 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 
     parallel::drop_later(loaded.histories);
     CheckReport {
+        accept_arguments: None,
         subjects,
         findings,
         diagnostics: loaded.diagnostics,

@@ -31,12 +31,12 @@ pub struct Subject {
     pub broker: Option<Broker>,
     /// Whether harmless additions can be counted instead of listed, which is much faster when there
     /// are thousands.
-    pub is_brief: bool,
+    pub(crate) is_brief: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
     /// The number of most recent versions for which an audit's matrix also lists the
     /// incompatibilities.
-    pub explained_versions: usize,
+    pub(crate) explained_versions: usize,
     /// Suppresses matching errors and warnings. To accept individual changes, use
     /// [`Inputs::accept_files`].
     pub allow_entries: Vec<AllowEntry>,

@@ -3,13 +3,69 @@
 //! Typos are left to clap.
 
 use std::env;
+use std::error::Error;
+use std::ffi::OsString;
 use std::path::Path;
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Parser, Subcommand};
+use itertools::Itertools;
 
+use self::Equivalent::{Advice, Arguments};
 use super::args::{Cli, Command};
+use crate::model::Rule;
 use crate::output;
+use crate::vfs::shell_quote;
+
+/// What takes the place of a foreign option.
+enum Equivalent {
+    /// These arguments, in which `{}` stands for the option's value.
+    Arguments(&'static [&'static str]),
+    /// Advice, because no option does the same.
+    Advice(&'static str),
+}
+
+const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
+    (
+        &["--base", "--baseline", "--from", "--since"],
+        Arguments(&["--against", "{}"]),
+    ),
+    (&["--subject"], Arguments(&["--against", "confluent:{}"])),
+    (&["--topic"], Arguments(&["--against", "pulsar:{}"])),
+    (
+        &["--schema-registry-url", "--url"],
+        Arguments(&["--registry", "{}"]),
+    ),
+    (&["--path", "--schema"], Arguments(&["{}"])),
+    (&["--exclude-path"], Arguments(&["--exclude", "./{}"])),
+    (&["--message"], Arguments(&["--root", "{}"])),
+    (&["--compatibility"], Arguments(&["--strategy", "{}"])),
+    (&["--error-format"], Arguments(&["--format", "{}"])),
+    (&["--json"], Arguments(&["--format", "json"])),
+    (&["--markdown"], Arguments(&["--format", "markdown"])),
+    (&["--cached"], Arguments(&["--staged"])),
+    (&["--strict"], Arguments(&["--deny", "warnings"])),
+    (
+        &["--ignore", "--except"],
+        Advice(
+            "to ignore a rule, set `RULE = \"off\"` under `[rules]` in protoward.toml\nhelp: to ignore files, pass `--exclude PATTERN`",
+        ),
+    ),
+];
+
+/// The formats that have another name in buf.
+const FORMATS: [(&str, &str); 3] = [
+    ("github-actions", "github"),
+    ("gitlab-code-quality", "gitlab"),
+    ("msvs", "short"),
+];
+
+fn equivalent(option: &str) -> Option<&'static Equivalent> {
+    let (_, equivalent) = EQUIVALENTS
+        .iter()
+        .find(|(names, _)| names.contains(&option))?;
+    Some(equivalent)
+}
 
 /// Returns a message with the corrected command line, or `None` if there is no good guess.
 pub fn for_error(error: &clap::Error) -> Option<String> {
@@ -19,53 +75,74 @@ pub fn for_error(error: &clap::Error) -> Option<String> {
         _ => return None,
     };
     let name = error.get(context)?.to_string();
-    let command = corrected_command_line()?;
+    let typed: Vec<_> = env::args_os()
+        .skip(1)
+        .map(OsString::into_string)
+        .try_collect()
+        .ok()?;
+    let help = match equivalent(&name) {
+        Some(Advice(advice)) => {
+            let rule = typed
+                .iter()
+                .find_map(|word| Rule::named(word.rsplit('=').next()?).ok());
+            advice.replace("RULE", rule.map_or("RULE", |rule| rule.id))
+        }
+        _ => output::escape(&correction(&typed)?).to_string(),
+    };
     Some(format!(
-        "error: unknown {noun} `{}`\nhelp: try `{}`\n",
-        output::escape(&name),
-        output::escape(&command)
+        "error: unknown {noun} `{}`\nhelp: {help}\n",
+        output::escape(&name)
     ))
 }
 
-/// Returns the command line that the user probably meant, quoted for a shell.
-fn corrected_command_line() -> Option<String> {
-    let mut typed = Vec::new();
-    for argument in env::args_os().skip(1) {
-        typed.push(argument.into_string().ok()?);
-    }
-
-    let words = correct_options(&typed);
+/// Returns help with the command line that the user probably meant.
+fn correction(typed: &[String]) -> Option<String> {
+    let words = correct_options(typed);
+    let words = words.iter().map(String::as_str).collect_vec();
     let (command, arguments) = correct_command(&words)?;
     let corrected = [&["protoward", command], arguments].concat();
     match Cli::try_parse_from(&corrected) {
-        Err(error) if error.kind() == ErrorKind::UnknownArgument => {
-            let is_other_command = words.first() != Some(&command);
-            is_other_command.then(|| format!("protoward {command} --help"))
+        Err(error) if error.kind() == ErrorKind::ValueValidation => {
+            Some(format!("use `{command}`; {}", error.source()?))
         }
-        _ => shlex::try_join(corrected).ok(),
+        Err(error) if error.use_stderr() => (words.first() != Some(&command) || words != typed)
+            .then(|| format!("try `protoward {command} --help`")),
+        _ => Some(format!(
+            "try `{}`",
+            corrected.into_iter().map(shell_quote).join(" ")
+        )),
     }
 }
 
-fn correct_options(typed: &[String]) -> Vec<&str> {
+fn correct_options(typed: &[String]) -> Vec<String> {
     let mut words = Vec::new();
     let mut baselines = Vec::new();
     let mut typed = typed.iter().map(String::as_str);
     while let Some(word) = typed.next() {
         let (name, value) = word.split_once('=').unzip();
-        match name.unwrap_or(word) {
-            "--base" | "--baseline" | "--from" | "--since" => {
-                baselines.push("--against");
-                baselines.extend(value.or_else(|| typed.next()));
-            }
-            "--json" => words.extend(["--format", "json"]),
-            "--markdown" => words.extend(["--format", "markdown"]),
-            "--cached" => words.push("--staged"),
-            "--strict" => words.extend(["--deny", "warnings"]),
-            _ => words.push(word),
+        let Some(Arguments(arguments)) = equivalent(name.unwrap_or(word)) else {
+            words.push(word.to_owned());
+            continue;
+        };
+
+        let takes_value = arguments.iter().any(|argument| argument.contains("{}"));
+        let value = takes_value
+            .then(|| value.or_else(|| typed.next()))
+            .flatten()
+            .unwrap_or_default();
+        let format = FORMATS
+            .iter()
+            .find(|(foreign, _)| arguments[0] == "--format" && *foreign == value);
+        let filled = arguments
+            .iter()
+            .map(|argument| argument.replace("{}", format.map_or(value, |(_, ours)| ours)));
+        // `--against` consumes all paths that follow it.
+        match arguments[0] {
+            "--against" => baselines.extend(filled),
+            "{}" => words.insert(words.len().min(1), value.to_owned()),
+            _ => words.extend(filled),
         }
     }
-
-    // `--against` goes last, because it consumes all paths that follow it.
     words.extend(baselines);
     words
 }

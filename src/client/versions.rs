@@ -50,8 +50,12 @@ pub fn read<'r>(
     let has_references = responses
         .iter()
         .any(|response| !response.references.is_empty());
+    let is_from_confluent = responses.iter().any(|response| response.subject.is_some());
     if has_sources || has_references {
-        let mut history = History::default();
+        let mut history = History {
+            is_from_confluent,
+            ..History::default()
+        };
         let versions = select_versions(&responses, origin, &mut history)?;
         let resolver = new_resolver()?;
         let built_in = [];
@@ -62,7 +66,10 @@ pub fn read<'r>(
 
     ensure_one_history(&responses.iter().collect_vec(), origin)?;
     let is_empty = responses.is_empty();
-    let mut history = of_stored_schemas(responses, origin);
+    let mut history = History {
+        is_from_confluent,
+        ..of_stored_schemas(responses, origin)
+    };
     if is_empty {
         let note = format!("`{origin}` contains no versions; check the topic name");
         history.diagnostics.note(note);

@@ -45,6 +45,7 @@ impl RootOptions<'_> {
         match (self.profile, self.live) {
             (Some(profile), _) => profile,
             (None, Some(Locator::Subject(_))) => Profile::Confluent,
+            (None, None) if history.is_from_confluent && self.name.is_none() => Profile::Confluent,
             (None, _) if self.implies_topic(history) => Profile::Pulsar,
             (None, _) => Profile::Standard,
         }

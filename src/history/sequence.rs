@@ -36,6 +36,8 @@ pub struct History {
     pub log: Vec<String>,
     /// Whether the registry has deleted all earlier versions.
     pub restarts: bool,
+    /// Whether a version comes from a response of a Confluent-compatible registry.
+    pub is_from_confluent: bool,
 }
 
 /// The versions that a proposed schema is compared with.
@@ -133,6 +135,7 @@ impl History {
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
 
         self.log.extend(newer.log);
+        self.is_from_confluent |= newer.is_from_confluent;
     }
 
     /// Returns the only version, or an unreadable input if a registry response contained zero or

@@ -12,25 +12,45 @@ use crate::model::{
     with_slashes,
 };
 use crate::output::parts::document::{self, array, object};
-use crate::output::parts::entry;
+use crate::output::parts::entry::{self, Severity};
 use crate::output::parts::view::{ReportView, ResultView};
 
-const FORMAT_VERSION: u32 = 3;
+const FORMAT_VERSION: u32 = 4;
 
 pub(super) fn render(report: ReportView<'_>) -> String {
-    let results: Vec<_> = report.results().collect();
+    let mut results = Vec::new();
+    let mut findings = Vec::new();
+    for (index, result) in report.results().enumerate() {
+        results.push((result, findings.len()));
+        findings.extend(
+            result
+                .subject()
+                .findings
+                .iter()
+                .map(|finding| (finding, Some(index))),
+        );
+    }
+    findings.extend(report.run_findings().iter().map(|finding| (finding, None)));
+
+    let counts = findings
+        .iter()
+        .counts_by(|(finding, _)| Severity::from_finding(finding));
+    let count = |severity| counts.get(&severity).copied().unwrap_or(0);
     document::to_string(&object! {
         format_version: FORMAT_VERSION,
         tool: tool(),
         verdict: report.verdict().name(),
-        subjects: array(&results, |result| subject(*result)),
-        findings: array(report.run_findings(), finding),
-        notices: report.run_diagnostics().notes().collect_vec(),
-        errors: report.run_diagnostics().errors().map(error).collect_vec(),
+        subjects: array(&results, |(result, first_finding)| subject(*result, *first_finding)),
+        findings: array(&findings, |(item, subject)| finding(item, *subject)),
+        notes: report.run_diagnostics().notes().collect_vec(),
+        input_errors: report.run_diagnostics().errors().map(error).collect_vec(),
         summary: object! {
-            subjects: results.len(),
-            findings: entry::all_findings(report).count(),
-            errors: entry::errors(report).count(),
+            errors: count(Severity::Error),
+            warnings: count(Severity::Warning),
+            infos: count(Severity::Info),
+            undecided: count(Severity::Undecided),
+            accepted: count(Severity::Accepted),
+            input_errors: entry::errors(report).count(),
         },
     })
 }
@@ -42,8 +62,9 @@ pub(super) fn tool() -> impl Serialize {
     }
 }
 
-/// Builds the item in `subjects` for one proposed schema or history.
-fn subject(result: ResultView<'_>) -> impl Serialize {
+/// Builds the item in `subjects` for one proposed schema or history, whose findings start at the
+/// index `first_finding`.
+fn subject(result: ResultView<'_>, first_finding: usize) -> impl Serialize {
     let subject = result.subject();
     let check = result.as_check();
     let audit = result.as_audit();
@@ -79,13 +100,12 @@ fn subject(result: ResultView<'_>) -> impl Serialize {
         services: size.services,
 
         comparisons: array(&subject.comparisons, comparison),
-        findings: array(&subject.findings, finding),
-        notices: subject.diagnostics.notes().collect_vec(),
-        errors: subject.diagnostics.errors().map(error).collect_vec(),
+        notes: subject.diagnostics.notes().collect_vec(),
+        input_errors: subject.diagnostics.errors().map(error).collect_vec(),
 
         // These keys are present only in audits.
         #[serde(flatten)]
-        matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix)),
+        matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix, first_finding)),
         #[serde(flatten)]
         admission: rejected_clients.map(rejected_clients_keys),
     }
@@ -115,12 +135,13 @@ fn later_version_keys(version: &Version) -> impl Serialize {
     }
 }
 
-fn finding(finding: &Finding) -> impl Serialize {
+fn finding(finding: &Finding, subject: Option<usize>) -> impl Serialize {
     let help = finding.description.full_help();
     let accepted = finding.accepted();
     let accepted_in = accepted.and_then(|accepted| accepted.file.as_deref());
 
     object! {
+        subject: subject,
         rule: finding.rule.id,
         level: finding.level.to_string(),
         undecided: finding.status == Status::Undecided,
@@ -130,7 +151,7 @@ fn finding(finding: &Finding) -> impl Serialize {
         message: &finding.description.message,
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
-        allowed: accepted.map(|accepted| accepted.reason.as_str()),
+        accepted: accepted.map(|accepted| accepted.reason.as_str()),
         accepted_in: accepted_in.map(with_slashes),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
@@ -190,7 +211,16 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
 /// Returns the keys that describe a subject's compatibility matrix.
 ///
 /// `readable` and `impact` are indexed by writer, then by reader.
-fn matrix_keys<'a>(result: &'a AuditResult, matrix: &'a Matrix) -> impl Serialize {
+fn matrix_keys<'a>(
+    result: &'a AuditResult,
+    matrix: &'a Matrix,
+    first_finding: usize,
+) -> impl Serialize {
+    let mut timeline = result.timeline();
+    for index in timeline.iter_mut().flatten() {
+        *index += first_finding;
+    }
+
     let strictest: Vec<String> = matrix.strictest().iter().map(Strategy::to_string).collect();
     let strategies: Vec<_> = Matrix::strategies()
         .map(|strategy| strategy_result(matrix, strategy))
@@ -201,7 +231,7 @@ fn matrix_keys<'a>(result: &'a AuditResult, matrix: &'a Matrix) -> impl Serializ
             version: version.number,
             input: version.origin.argument(),
         }),
-        timeline: result.timeline(),
+        timeline: timeline,
         readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.verdict))),
         impact: array(&matrix.cells, |row| array(row, |cell| cell.impact)),
         strictest: strictest,

@@ -91,34 +91,18 @@ impl CheckReport {
     /// Renders the report as the CLI would write it to a file. Text output additionally starts with
     /// the input errors, which the CLI writes to standard error.
     pub fn render(&self, format: Format) -> String {
-        self.render_in_style(format, Style::default())
-    }
-
-    /// Like [`Self::render`], but with control over color, width and verbosity.
-    pub fn render_in_style(&self, format: Format, style: Style) -> String {
-        render_standalone(ReportView::Check(self), format, style)
+        render_standalone(ReportView::Check(self), format)
     }
 }
 
 impl AuditReport {
     /// Renders the report in the given format. See [`CheckReport::render`].
     pub fn render(&self, format: Format) -> String {
-        self.render_in_style(format, Style::default())
+        render_standalone(ReportView::Audit(self, AuditLayout::Detailed), format)
     }
 
-    /// Like [`Self::render`], but with control over color, width and verbosity.
-    pub fn render_in_style(&self, format: Format, style: Style) -> String {
-        render_standalone(
-            ReportView::Audit(self, AuditLayout::Detailed),
-            format,
-            style,
-        )
-    }
-
-    /// Renders the [audit](crate::audit) as a self-contained HTML page.
-    ///
-    /// The grid explains incompatibilities only if
-    /// [`explained_versions`](crate::Subject::explained_versions) is set on the subject.
+    /// Renders the [audit](crate::audit) as a self-contained HTML page. Unlike on the command line,
+    /// the cells of its grid have no details.
     #[cfg(feature = "html")]
     pub fn render_html(&self) -> String {
         html::render(self, AuditLayout::Detailed, &RepoPaths::default())
@@ -127,7 +111,8 @@ impl AuditReport {
 
 /// Renders a report for library callers. Input errors are inlined in text output instead of going
 /// to standard error.
-fn render_standalone(report: ReportView<'_>, format: Format, style: Style) -> String {
+fn render_standalone(report: ReportView<'_>, format: Format) -> String {
+    let style = Style::default();
     let rendered = render(report, format, style, &RepoPaths::default());
     if format != Format::Text {
         return rendered;
@@ -144,7 +129,7 @@ pub fn render(report: ReportView<'_>, format: Format, style: Style, paths: &Repo
         Format::Github => style.render(|out| github::print(out, report, paths)),
         Format::Gitlab => gitlab::render(report, paths),
         Format::Sarif => sarif::render(report, paths),
-        Format::Junit => style.render(|out| junit::print(out, report, paths)),
+        Format::Junit => junit::render(report, paths),
         Format::Broker => style.render(|out| broker::print(out, report)),
     }
 }

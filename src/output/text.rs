@@ -2,6 +2,8 @@
 //!
 //! Input errors are printed separately, to standard error.
 
+use itertools::{Itertools, chain};
+
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
 use super::short;
@@ -132,13 +134,18 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }
 
-    if subjects().any(has_acceptable_error) || has_open_error(&report.findings) {
-        let has_fix = subjects().any(has_error_with_fix);
-        let fix_option = if has_fix { " --fix" } else { "" };
+    if let Some(arguments) = &report.accept_arguments
+        && (subjects().any(has_acceptable_error) || has_open_error(&report.findings))
+    {
+        let fix = subjects().any(has_error_with_fix).then_some("--fix");
+        let command = chain!(
+            ["protoward accept"],
+            arguments.iter().map(String::as_str),
+            fix
+        )
+        .join(" ");
         hints.push(format!(
-            "if a change is intended, or repairs an earlier break, \
-             run `protoward accept{fix_option} --reason TEXT` \
-             with the same arguments"
+            "if a change is intended, or repairs an earlier break, run `{command} --reason TEXT`"
         ));
     }
     hints

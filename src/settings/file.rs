@@ -154,8 +154,14 @@ impl SettingsText<'_> {
 
     /// Resolves the revisions in `against` that have no prefix.
     fn resolve_revisions(&self, top: &mut Settings, inputs: &Inputs) -> Result<(), InputError> {
+        top.against = NameResolver::new(inputs, &[])
+            .relative_to(self.directory)
+            .resolve_all(&top.against)?;
         for table in &mut top.subject {
             let subject = table.get_mut();
+            if subject.against.is_empty() {
+                subject.against.clone_from(&top.against);
+            }
             let resolver = NameResolver::new(inputs, &subject.proposed).relative_to(self.directory);
             subject.against = resolver.resolve_all(&subject.against)?;
             if subject.proposed.is_empty() {

@@ -91,7 +91,7 @@ impl SubjectLayers<'_> {
     fn profile_requests(&self) -> [ProfileRequest; 3] {
         let mut command_line = ProfileRequest {
             profile: self.command_line.profile,
-            asks_broker: asks_broker(self.command_line) || self.template.broker.is_some(),
+            asks_broker: asks_broker(self.command_line),
         };
         // An option such as `--as` must not silently switch a subject's profile to `pulsar`.
         // Inherit the subject's profile so that the conflict is reported.

@@ -324,11 +324,15 @@ impl Selection {
         revision: Option<&Source>,
         requested_history: &[Source],
     ) -> Result<Subject, String> {
-        let against = if requested_history.is_empty() {
-            &settings.against
-        } else {
-            requested_history
-        };
+        let layers = [
+            requested_history,
+            &settings.against,
+            &self.top_level.against,
+        ];
+        let against = layers
+            .into_iter()
+            .find(|sources| !sources.is_empty())
+            .unwrap_or_default();
         if against.iter().filter_map(Source::locator).count() > 1 {
             let message = "only one topic or subject per history: give each a `[[subject]]`";
             return Err(message.to_owned());

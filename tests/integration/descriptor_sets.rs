@@ -119,7 +119,7 @@ fn a_topic_with_an_import_cycle_is_undecided() {
     );
     let report = run(&scratch, "check cycle.pb --against set.binpb --as test", 3);
     assert_eq!(
-        report["subjects"][0]["findings"][0]["rule"],
+        report["findings"][0]["rule"],
         "SCHEMA_RECONSTRUCTION_FAILED"
     );
 }
@@ -157,7 +157,7 @@ fn positions_come_from_the_last_file_with_a_name() {
         );
         let report = run(&scratch, "check new.binpb --against old.proto --as test", 1);
         assert_eq!(
-            report["subjects"][0]["findings"][0]["location"]["line"].as_u64(),
+            report["findings"][0]["location"]["line"].as_u64(),
             line,
             "{infos:?}"
         );
@@ -204,9 +204,7 @@ enum E {
 
     let positions = |name: &str| {
         let report = run(&scratch, &format!("check {name} --against old.proto"), 1);
-        let findings = report["subjects"][0]["findings"]
-            .as_array()
-            .expect("findings");
+        let findings = report["findings"].as_array().expect("findings");
         let position =
             |finding: &Value| ["line", "column"].map(|key| finding["location"][key].as_u64());
         let mut all: Vec<_> = findings

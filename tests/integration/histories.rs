@@ -61,13 +61,13 @@ fn check(case: &Path, expect: &Value, profile: &str) -> Value {
     let output = command.output().expect("the program starts");
     let json: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(
-        json["summary"]["errors"],
+        json["summary"]["input_errors"],
         0,
         "{}: {}",
         case.display(),
-        json["subjects"][0]["errors"]
+        json["subjects"][0]["input_errors"]
     );
-    json["subjects"][0].clone()
+    crate::support::only_subject(&json)
 }
 
 /// A rule and an element.
@@ -78,11 +78,7 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     let (mut found, mut undecided) = (BTreeMap::new(), BTreeSet::new());
     for finding in list(&subject["findings"])
         .iter()
-        .filter(|finding| finding["level"] == "error")
-        // These are warnings, unless `pulsar` takes the message for a root.
-        .filter(|finding| {
-            finding["rule"] != "MESSAGE_REMOVED" && finding["rule"] != "PACKAGE_RENAMED"
-        })
+        .filter(|finding| is_break(finding))
     {
         let change = (text(&finding["rule"]), text(&finding["element"]));
         let directions = list(&finding["occurrences"])
@@ -281,4 +277,11 @@ fn texts(value: &Value) -> Vec<String> {
         Value::String(text) => vec![text.clone()],
         value => list(value).iter().map(text).collect(),
     }
+}
+
+/// Removed and renamed messages count as warnings, even if `pulsar` takes them for roots.
+fn is_break(finding: &Value) -> bool {
+    finding["level"] == "error"
+        && finding["rule"] != "MESSAGE_REMOVED"
+        && finding["rule"] != "PACKAGE_RENAMED"
 }

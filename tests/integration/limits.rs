@@ -23,8 +23,8 @@ fn compare(writer: &str, reader: &str) -> Value {
         .args(args.split(' '))
         .output()
         .expect("the program runs");
-    let mut report: Value = serde_json::from_slice(&output.stdout).expect("a report");
-    report["subjects"][0].take()
+    let report: Value = serde_json::from_slice(&output.stdout).expect("a report");
+    crate::support::only_subject(&report)
 }
 
 /// A message with `count` fields, whose numbers are multiples of `apart`.

@@ -14,6 +14,7 @@ mod fixes;
 mod git;
 mod histories;
 mod hostile;
+mod library;
 mod limits;
 mod man;
 mod memory;

@@ -46,9 +46,7 @@ fn a_first_version_is_not_compared_with_git() {
 
     assert_eq!(report.verdict(), Verdict::Compatible);
     assert!(!report.subjects.is_empty());
-    for result in &report.subjects {
-        assert_eq!(result.compared_with, None);
-    }
+    assert!(report.subjects.iter().all(|result| result.is_new));
 }
 
 #[test]

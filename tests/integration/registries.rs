@@ -443,7 +443,7 @@ fn audit_gives_up_on_a_server_that_is_down() {
     let (report, requests) = audit(names, |_, _, out| {
         answer(out, 503, "Retry-After: 0\r\n", "")
     });
-    assert_eq!(report["summary"]["errors"], 500);
+    assert_eq!(report["summary"]["input_errors"], 500);
     assert!(requests.len() < 200, "{} requests", requests.len());
 }
 
@@ -456,7 +456,7 @@ fn nothing_is_asked_unless_a_source_names_a_registry() {
         &[],
         &[("PULSAR_ADMIN_URL", &server.url)],
     )
-    .exits_with(0, &[]);
+    .exits_with(2, &["has no effect"]);
     assert_eq!(server.requests().len(), 0);
 }
 

@@ -311,9 +311,43 @@ impl Sandbox {
             compare_requests(patterns, &requests)?;
         }
 
+        // Documentation, which SARIF includes, has examples, not suggestions.
+        if !matches!(subcommand(&args), Some("explain" | "man" | "completions"))
+            && !run.args.contains("--help")
+            && !run.args.contains("sarif")
+        {
+            self.follow_suggestions(run, &outcome.output)?;
+        }
         if let Some(script) = &run.after {
             self.shell(script)?;
         }
+        Ok(())
+    }
+
+    /// Runs each suggested command. A usage error is the only failure that has no location.
+    fn follow_suggestions(&self, run: &Run, output: &Output) -> Result {
+        for args in suggested_commands(&printed_text(output)) {
+            let follow = || {
+                Ok(Outcome {
+                    output: self.program(run)?.args(&args).output()?,
+                    report: Value::Null,
+                })
+            };
+            let Outcome { output, .. } = if writes_files(&args) || args[0] == "init" {
+                self.on_copy_of_files(follow)?
+            } else {
+                follow()?
+            };
+            let text = printed_text(&output);
+            if output.status.code() == Some(2) && output.stdout.is_empty() && !text.contains("-->")
+            {
+                fail!(
+                    "the suggested `protoward {}` is a usage error: {text}",
+                    args.join(" ")
+                );
+            }
+        }
+        self.take_requests();
         Ok(())
     }
 
@@ -612,19 +646,27 @@ fn compare_requests(patterns: &[String], requests: &[String]) -> Result {
     Ok(())
 }
 
-/// The findings of all subjects in a JSON report, and then the run-level findings.
 fn all_findings(report: &Value) -> Result<Vec<Finding<'_>>> {
-    let subjects = report["subjects"]
+    let findings = report["findings"]
         .as_array()
         .ok_or("there is no JSON report")?;
+    Ok(findings.iter().map(Finding::from_json).collect())
+}
 
-    let mut all = Vec::new();
-    for owner in subjects.iter().chain([report]) {
-        if let Some(findings) = owner["findings"].as_array() {
-            all.extend(findings.iter().map(Finding::from_json));
-        }
-    }
-    Ok(all)
+/// Returns the `protoward` commands that `text` tells the user to run, with their placeholders filled in.
+fn suggested_commands(text: &str) -> Vec<Vec<String>> {
+    let pattern = regex_lite::Regex::new("`protoward ([^`]*)`").expect("a pattern");
+    let commands = pattern
+        .captures_iter(text)
+        .map(|found| found[1].replace(" NEW", " ."));
+    let offline = commands.filter(|command| {
+        !["pulsar:", "confluent:", "--registry"]
+            .iter()
+            .any(|live| command.contains(live))
+    });
+    offline
+        .filter_map(|command| shlex::split(&command))
+        .collect()
 }
 
 /// A finding, in the terms of [`Run::reports`].
@@ -638,7 +680,7 @@ struct Finding<'a> {
 
 impl<'a> Finding<'a> {
     fn from_json(json: &'a Value) -> Self {
-        let kind = if json["allowed"].is_string() {
+        let kind = if json["accepted"].is_string() {
             "accepted"
         } else if json["undecided"] == true {
             "undecided"

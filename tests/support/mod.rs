@@ -3,9 +3,11 @@
 pub(crate) mod json_schema;
 pub(crate) mod page;
 mod process;
+#[path = "../../src/tests/random/numbers.rs"]
 pub(crate) mod random;
 pub(crate) mod scratch;
 pub(crate) mod server;
+#[path = "../../src/tests/snapshot.rs"]
 pub(crate) mod snapshot;
 
 #[cfg(unix)]
@@ -24,4 +26,11 @@ pub(crate) fn protoward() -> Command {
 #[cfg(unix)]
 pub(crate) fn skipped(what: &str) {
     let _ = writeln!(std::io::stderr(), "SKIPPED: {what}");
+}
+
+/// Returns the only subject of a JSON report, with the findings under `findings`.
+pub(crate) fn only_subject(report: &serde_json::Value) -> serde_json::Value {
+    let mut subject = report["subjects"][0].clone();
+    subject["findings"] = report["findings"].clone();
+    subject
 }

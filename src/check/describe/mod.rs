@@ -220,16 +220,18 @@ impl<'a> Describer<'a> {
         }
 
         // Only older versions are affected, so reverting the change may break the latest version.
-        let latest = self.context.version(main.pair.proposed - 1).name();
+        let introduced = main
+            .pair
+            .existing
+            .map_or(main.pair.proposed, |existing| existing + 1);
+        let since = self.context.version(introduced).name();
         let mut violations = group.violations();
         let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
             "use a strategy without `_TRANSITIVE`"
         } else {
             "accept it"
         };
-        description.or(format!(
-            "if {latest} already has this change, {way_out} instead"
-        ))
+        description.or(format!("{way_out}: it was introduced in {since}"))
     }
 
     /// Describes where and how a violation affects one existing version.

@@ -4,16 +4,17 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ColorChoice, ValueHint};
 
-use super::values::{Denial, one_of};
+use super::values::{Denial, one_of, settings_path};
 use crate::check::Subject;
 use crate::cli::terminal::Stream;
 use crate::client::Registries;
 use crate::model::{Level, Profile, Strategy};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
-use crate::source::{FILE_TYPES, InputType, Inputs};
+use crate::source::{FILE_TYPES, InputType, Inputs, Source};
 use crate::vfs::{Environment, MaxSize, Workspace};
 
 // Help headings.
@@ -41,7 +42,7 @@ pub struct ComparisonArgs {
     #[arg(long, value_name = "RULE", value_parser = Denial::parse, help_heading = RULES)]
     pub deny: Vec<Denial>,
 
-    /// Check only this message and the types it uses.
+    /// Check one topic's message; selects `pulsar`.
     #[arg(long, value_name = "MESSAGE", help_heading = RULES)]
     pub root: Vec<String>,
 
@@ -54,7 +55,7 @@ pub struct ComparisonArgs {
 
     /// Read settings from this file instead of protoward.toml.
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, hide_short_help = true)]
-    #[arg(help_heading = INPUTS)]
+    #[arg(value_parser = PathBufValueParser::new().try_map(settings_path), help_heading = INPUTS)]
     pub config: Option<PathBuf>,
 
     /// Ignore protoward.toml.
@@ -157,6 +158,26 @@ impl InputArgs {
             registries,
             ..Inputs::default()
         }
+    }
+
+    /// Fails if there are connection options, but none of `sources` is a live registry.
+    pub fn ensure_registry_is_used<'s>(
+        &self,
+        sources: impl IntoIterator<Item = &'s Source>,
+    ) -> anyhow::Result<()> {
+        let options = [
+            ("--registry", self.registry.is_some()),
+            ("--client-cert", !self.client_cert.is_empty()),
+            ("--timeout", self.timeout.is_some()),
+        ];
+        if let Some((option, _)) = options.iter().find(|(_, is_given)| *is_given)
+            && sources.into_iter().all(|source| source.locator().is_none())
+        {
+            anyhow::bail!(
+                "`{option}` has no effect without a registry: name a `confluent:SUBJECT` or a `pulsar:TOPIC`"
+            );
+        }
+        Ok(())
     }
 }
 

@@ -12,6 +12,19 @@ pub(super) fn parse_reason(text: &str) -> Result<NonBlank, String> {
     NonBlank::try_from(text.to_owned()).map_err(String::from)
 }
 
+/// Rejects buf's configuration as the value of `--config`.
+pub(super) fn settings_path(path: PathBuf) -> Result<PathBuf, &'static str> {
+    if path
+        .extension()
+        .is_some_and(|extension| extension == "yaml" || extension == "yml")
+    {
+        return Err(
+            "settings are in TOML: run `protoward init` to translate buf.yaml, and omit `--config`",
+        );
+    }
+    Ok(path)
+}
+
 /// Parses a `Choice` by name. Shell completions show each variant's doc comment.
 pub(super) fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValueParser<Value = T> {
     let values = T::listed().map(|value| {

@@ -20,6 +20,7 @@ use crate::model::{
 use crate::output::count;
 use crate::source::Source;
 use crate::vfs::path_from_directory;
+use crate::vfs::shell_quote;
 use crate::{source, wording};
 
 pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
@@ -46,7 +47,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         AcceptFile::directory_around(&directory),
     );
     if breaks.is_empty() {
-        print_note(&why_nothing_is_accepted(&run.report));
+        print_note(&why_nothing_is_accepted(&run.report, &args));
         return check::finish(&args, run);
     }
 
@@ -56,7 +57,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 }
 
 /// Explains why no finding was accepted, and how to select the remaining findings.
-fn why_nothing_is_accepted(report: &CheckReport) -> String {
+fn why_nothing_is_accepted(report: &CheckReport, args: &CheckArgs) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
     if report.findings().any(|finding| finding.blocks_deployment) {
@@ -70,10 +71,15 @@ fn why_nothing_is_accepted(report: &CheckReport) -> String {
     let Some(Finding { element, .. }) = report.findings().find(is_left) else {
         return NOTHING_NEW.to_owned();
     };
-    let argument = shlex::try_quote(element).unwrap_or(element.into());
+    let arguments = [
+        vec![shell_quote(element)],
+        args.for_accept().unwrap_or_default(),
+    ]
+    .concat()
+    .join(" ");
     format!(
         "{NOTHING_NEW}; warnings and undecided findings must be named explicitly, as in \
-         `protoward accept {argument}` with the same arguments"
+         `protoward accept {arguments} --reason TEXT`"
     )
 }
 
@@ -136,7 +142,11 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     if is_subject {
         return false;
     }
-    if args.against.contains(argument) || report.findings().any(|finding| finding.element == name) {
+    if args.against.contains(argument)
+        || report
+            .findings()
+            .any(|finding| finding.level >= Level::Warning && finding.element == name)
+    {
         return true;
     }
 

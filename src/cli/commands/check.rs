@@ -117,7 +117,14 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
 
 /// Writes the reports for the final run and returns its verdict.
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
-    let report = run.report;
+    // `accept` writes to a single project.
+    let accept_arguments = args
+        .for_accept()
+        .filter(|_| run.accept_directories.len() == 1);
+    let report = CheckReport {
+        accept_arguments,
+        ..run.report
+    };
     if args.writes(Format::Broker) && !report.subjects.iter().all(is_about_topic) {
         bail!(
             "the `broker` format requires a topic: add `--root MESSAGE` and use the `pulsar` \

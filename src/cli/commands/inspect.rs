@@ -13,6 +13,7 @@ use crate::source::{Inputs, load_all};
 
 /// Prints the given schemas and returns the worst verdict.
 pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
+    args.reading.ensure_registry_is_used(&args.input)?;
     let schemas = load_schemas(args);
 
     // Schema data from Pulsar names its own root message, so `--root` has no effect on it.
@@ -41,7 +42,17 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     };
     files::write(output_file, &text, syntax)?;
 
-    let verdicts = inspections.iter().map(|inspection| inspection.verdict);
+    let verdicts = inspections.iter().map(|inspection| match inspection {
+        Inspection {
+            is_unreadable: true,
+            ..
+        } => Verdict::Invalid,
+        Inspection {
+            has_invalid_data: true,
+            ..
+        } => Verdict::Undecided,
+        _ => Verdict::Compatible,
+    });
     Ok(verdicts.max().unwrap_or(Verdict::Compatible))
 }
 

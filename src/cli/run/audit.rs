@@ -22,6 +22,9 @@ use crate::source::Source;
 /// Fails if the arguments conflict with each other or with the settings. Input errors are recorded
 /// in the report instead.
 pub fn audit(args: &AuditArgs) -> anyhow::Result<AuditReport> {
+    args.comparison
+        .reading
+        .ensure_registry_is_used(&args.history)?;
     let command_line = Settings {
         against: args.history.clone(),
         ..args.comparison.settings()

@@ -1,9 +1,11 @@
 //! Runs `check`: groups the arguments into projects and checks each with its own settings.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail};
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::batch::check_all;
 use super::branch::branch_changes;
@@ -11,7 +13,8 @@ use super::projects::{self, Project};
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::CheckArgs;
-use crate::model::CheckReport;
+use crate::lang::Language;
+use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{Selection, Settings};
 use crate::source::{
@@ -144,6 +147,9 @@ impl ProjectChecker<'_> {
         settings_file: Option<&SettingsFile>,
     ) -> anyhow::Result<CheckReport> {
         let subjects = selection.to_check().map_err(Error::msg)?;
+        self.args.comparison.reading.ensure_registry_is_used(
+            subjects.iter().flat_map(|subject| subject.inputs.sources()),
+        )?;
         for subject in &subjects {
             ensure_separate_schemas(&subject.inputs, &self.args.proposed)?;
         }
@@ -167,7 +173,14 @@ impl ProjectChecker<'_> {
         branch
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
-        Ok(check_all(&subjects, branch, self.args.output.verbosity()))
+        let mut report = check_all(&subjects, branch, self.args.output.verbosity());
+        if settings_file.is_none()
+            && !self.args.comparison.no_config
+            && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)
+        {
+            report.diagnostics.note(format!("the breaking rules in `{file}` are not applied: run `protoward init` to translate them"));
+        }
+        Ok(report)
     }
 }
 
@@ -208,6 +221,42 @@ fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Finds a `buf.yaml` with breaking rules above the checked files, if any schema changed.
+fn untranslated_buf_file(report: &CheckReport, inputs: &Inputs) -> Option<String> {
+    if report
+        .subjects
+        .iter()
+        .all(|result| result.subject.summary == Some(Summary::Unchanged))
+    {
+        return None;
+    }
+    let schemas = report
+        .inputs
+        .files
+        .iter()
+        .filter(|file| Language::Protobuf.owns(file));
+    let directories: BTreeSet<_> = schemas
+        .filter_map(|file| file.parent())
+        .dedup()
+        .flat_map(Path::ancestors)
+        .chain([Path::new("")])
+        .collect();
+    let files = directories
+        .into_iter()
+        .map(|directory| directory.join("buf.yaml"));
+    let has_rules = |file: &PathBuf| {
+        SettingsFile::read(file, inputs).is_ok_and(|read| {
+            String::from_utf8_lossy(&read.bytes)
+                .lines()
+                .any(|line| line.trim_start().starts_with("breaking:"))
+        })
+    };
+    files
+        .filter(|file| file.is_file())
+        .find(has_rules)
+        .map(|file| with_slashes(&file))
 }
 
 /// Fails for standard input and pipes, which can only be read once.

@@ -43,6 +43,9 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
         template,
         |selection, _| {
             let subjects = selection.to_check().map_err(Error::msg)?;
+            args.comparison.reading.ensure_registry_is_used(
+                subjects.iter().flat_map(|subject| subject.inputs.sources()),
+            )?;
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             Ok(check_all(
                 &subjects,

@@ -50,6 +50,8 @@ pub struct Pairing<D> {
     pub ambiguities: Vec<Ambiguity<D>>,
     /// The definitions without a counterpart.
     pub unpaired: OldNew<Vec<D>>,
+    /// Whether several production copies were replaced by fewer.
+    pub has_merges: bool,
 }
 
 impl<D> Default for Pairing<D> {
@@ -58,6 +60,7 @@ impl<D> Default for Pairing<D> {
             pairs: Vec::new(),
             ambiguities: Vec::new(),
             unpaired: OldNew::default(),
+            has_merges: false,
         }
     }
 }
@@ -80,8 +83,30 @@ impl<D: Definition> Pairing<D> {
                 self.unpaired.old.extend(old);
                 self.unpaired.new.extend(new);
             } else {
+                self.has_merges |= role == FileRole::Production && old.len() > new.len();
                 self.add_successors(&old, &new);
             }
+        }
+    }
+
+    /// Compares the moved `copies` of one name with those that stayed. In a change that
+    /// [merges](Self::has_merges) other copies, those may just have been left behind.
+    pub fn add_left_behind(&mut self, copies: &OldNew<Vec<D>>) {
+        let live = copies.as_ref().map(|side| {
+            side.iter()
+                .copied()
+                .filter(|copy| copy.is_selected() && copy.role() == FileRole::Production)
+                .collect_vec()
+        });
+        let displaced = displaced(&live);
+        let gone: HashSet<_> = displaced.old.iter().map(|old| old.path()).collect();
+        if !gone.is_empty() {
+            let stayed = live
+                .old
+                .into_iter()
+                .filter(|old| !gone.contains(&old.path()))
+                .collect_vec();
+            self.add_ambiguity(AmbiguityKind::Added, &stayed, &displaced.new);
         }
     }
 

@@ -3,6 +3,7 @@
 //! A diff lists every change, whether or not a rule handles it, so changes carry no level,
 //! direction or description.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use itertools::Itertools;
@@ -102,6 +103,19 @@ impl Change {
         self.values
             .as_ref()
             .map(|value| value.as_deref().unwrap_or(ABSENT))
+    }
+
+    /// Names the members that a union lost and gained, if at least two others stay.
+    pub(crate) fn describe_union(&self) -> Option<String> {
+        let OldNew { old, new } = self.texts().map(union_members);
+        let kept = old.intersection(&new).count();
+        let changed = [("lost", &old - &new), ("gained", &new - &old)]
+            .into_iter()
+            .filter(|(_, members)| !members.is_empty());
+        let parts: Vec<_> = changed
+            .map(|(verb, members)| format!("{verb} {}", wording::list(&members)))
+            .collect();
+        (kept > 1 && !parts.is_empty()).then(|| parts.join(" and "))
     }
 }
 
@@ -211,4 +225,14 @@ pub struct InnerProperty {
     pub element: String,
     /// The property that differs.
     pub property: Property,
+}
+
+/// Splits `null | array<int | long>` at its outer bars.
+fn union_members(text: &str) -> BTreeSet<&str> {
+    let mut depth = 0;
+    let members = text.split(|c| {
+        depth += i32::from(c == '<') - i32::from(c == '>');
+        c == '|' && depth == 0
+    });
+    members.map(str::trim).collect()
 }

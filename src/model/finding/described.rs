@@ -37,7 +37,7 @@ pub struct Finding {
     /// For a removed method or service, the full names of the first few types it used.
     pub(crate) used_types: Vec<String>,
     /// Whether the finding affects the key or the value of a `KEY_VALUE` schema.
-    pub component: Option<Component>,
+    pub(crate) component: Option<Component>,
     /// The human-readable message and help.
     pub description: Description,
     /// The changes since the newest affected version, most important first. Empty if the schema is
@@ -56,9 +56,9 @@ pub struct Finding {
     pub location: Option<Location>,
     /// The messages that use the element, excluding its parent. Only set when comparing whole
     /// files.
-    pub used_by: Option<UsedBy>,
+    pub(crate) used_by: Option<UsedBy>,
     /// The affected methods. Only set when comparing whole files.
-    pub methods: Option<UsedBy>,
+    pub(crate) methods: Option<UsedBy>,
     /// The affected versions and directions, in comparison order. Never empty.
     pub occurrences: Vec<Occurrence>,
 }
@@ -70,7 +70,7 @@ impl Finding {
     }
 
     /// Classifies the finding by its most important change, regardless of rule and level.
-    pub fn kind(&self) -> ChangeKind {
+    pub(crate) fn kind(&self) -> ChangeKind {
         self.changes.first().map_or(ChangeKind::Other, Change::kind)
     }
 
@@ -115,6 +115,8 @@ pub struct Signature {
     pub noun: &'static str,
     /// The type of a field in the new version, such as `repeated string`.
     pub field_type: Option<String>,
+    /// For a method or service, the full names of the requests and responses that are named as such.
+    pub payloads: Vec<String>,
 }
 
 /// How a finding affects the verdict.
@@ -287,10 +289,10 @@ pub struct Occurrence {
     /// The data that [`Self::example`] needs to demonstrate the impact.
     pub(crate) evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.
-    pub fingerprint: Option<Fingerprint>,
+    pub(crate) fingerprint: Option<Fingerprint>,
     /// The values in the broker's log line. Empty unless the broker check runs and rejects the
     /// change.
-    pub facts: BrokerFacts,
+    pub(crate) facts: BrokerFacts,
     /// The line that Pulsar's broker logs. `None` in other profiles, or if the broker accepts the
     /// change.
     pub broker_line: Option<String>,

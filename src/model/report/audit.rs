@@ -88,7 +88,7 @@ pub struct AuditResult {
     /// The compatibility matrix. `None` if the history is too large or contains no schema.
     pub matrix: Option<Matrix>,
     /// For a topic, the clients that the broker rejects.
-    pub rejected_clients: Option<RejectedClients>,
+    pub(crate) rejected_clients: Option<RejectedClients>,
 }
 
 impl AuditResult {
@@ -126,7 +126,7 @@ impl AuditResult {
     }
 
     /// Returns the versions that the broker rejects. Empty unless a topic was audited.
-    pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
+    pub(crate) fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.rejected_clients
             .iter()
             .flat_map(RejectedClients::rejections)

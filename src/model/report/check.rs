@@ -25,6 +25,8 @@ pub struct CheckReport {
     pub diagnostics: Diagnostics,
     /// The inputs that were read.
     pub inputs: InputLog,
+    /// The arguments with which `protoward accept` repeats this check, if it can.
+    pub(crate) accept_arguments: Option<Vec<String>>,
 }
 
 impl CheckReport {
@@ -93,7 +95,7 @@ pub struct CheckResult {
     /// The settings, comparisons and findings.
     pub subject: SubjectResult,
     /// The baseline commit and why it was selected. `None` if the user specified the baseline.
-    pub compared_with: Option<GitBaseline>,
+    pub(crate) compared_with: Option<GitBaseline>,
     /// Whether the schema is known to have no earlier version.
     pub is_new: bool,
     /// The number of harmless additions that were counted but not listed, because no list was
@@ -104,7 +106,7 @@ pub struct CheckResult {
     pub broker_line: Option<String>,
     /// Set if the broker accepts the schema from a producer but rejects it from a consumer. Does
     /// not affect the verdict.
-    pub rejected_consumer: Option<Rejection>,
+    pub(crate) rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// Whether a declaration was removed, even if no finding reports it.

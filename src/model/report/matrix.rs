@@ -23,14 +23,6 @@ pub struct Matrix {
 }
 
 impl Matrix {
-    /// Returns the first few incompatibilities between a writer version and a reader version. They
-    /// are only collected for the latest versions, as set by `Subject::explained_versions`.
-    pub fn incompatibilities(&self, indices: WriterReader<usize>) -> &[Incompatibility] {
-        self.incompatibilities
-            .get(&indices)
-            .map_or(&[], Vec::as_slice)
-    }
-
     /// Returns the strategies that check at least one direction, unlike `ALWAYS_COMPATIBLE`, for
     /// example.
     pub fn strategies() -> impl Iterator<Item = Strategy> {
@@ -41,7 +33,7 @@ impl Matrix {
     /// history satisfies it.
     ///
     /// Ties go to the pair whose newer version comes first.
-    pub fn worst_pair(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
+    pub(crate) fn worst_pair(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let mut worst_pair = None;
         let mut worst_cell = None;
 
@@ -64,7 +56,7 @@ impl Matrix {
     /// Returns the indices of the latest two versions, adjacent or not, that are not compatible in
     /// a direction checked by `strategy`. All versions after the older of the two are compatible
     /// with each other.
-    pub fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
+    pub(crate) fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let count = self.versions.len();
         for old in (0..count).rev() {
             for new in old + 1..count {

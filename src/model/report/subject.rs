@@ -30,9 +30,9 @@ pub struct SubjectResult {
     /// The broker operation and checker, if the user chose them.
     pub broker: Option<Broker>,
     /// The size of the proposed files. `None` if a root is set or the files could not be read.
-    pub size: Option<SchemaSize>,
+    pub(crate) size: Option<SchemaSize>,
     /// The comparisons required by the strategy, in the order they ran.
-    pub comparisons: Vec<Comparison>,
+    pub(crate) comparisons: Vec<Comparison>,
     /// The findings, errors first. For a topic, the broker reports the first occurrence of the
     /// first error, unless its level was overridden.
     pub findings: Vec<Finding>,
@@ -131,7 +131,7 @@ pub struct Comparison {
     /// In an audit, the later of the two versions.
     pub proposed: Option<Arc<Version>>,
     /// Whether the key or the value of a `KEY_VALUE` schema was compared.
-    pub component: Option<Component>,
+    pub(crate) component: Option<Component>,
     /// The direction of the comparison.
     pub direction: Direction,
     /// Whether the comparison was skipped because the schemas are identical.
@@ -139,8 +139,8 @@ pub struct Comparison {
     /// The verdict under the profile, ignoring per-rule levels and accepted breaks.
     pub verdict: Verdict,
     /// The fingerprint of the existing schema, if Pulsar stores it.
-    pub fingerprint: Option<Fingerprint>,
+    pub(crate) fingerprint: Option<Fingerprint>,
     /// The comparison's cost in the broker's work units. `None` if the broker does not run or does
     /// not finish this comparison.
-    pub work: Option<Work>,
+    pub(crate) work: Option<Work>,
 }

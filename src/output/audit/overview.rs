@@ -13,6 +13,7 @@ use crate::output::parts::verdict::verdict_color;
 use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::words;
 use crate::output::text;
+use crate::vfs::shell_quote;
 
 /// The placeholder for a cell that does not apply.
 const NO_VALUE: &str = "-";
@@ -72,7 +73,7 @@ impl<'a> OverviewTable<'a> {
             .collect();
 
         let counts = describe_counts(report, kind);
-        let command = rows.first().and_then(|row| audit_command(row.result));
+        let command = rows.first().map(|row| audit_command(row.result));
         let summary = match command {
             Some(command) => format!("{counts}. Details: {command}"),
             None => counts,
@@ -227,12 +228,10 @@ fn describe_counts(report: &AuditReport, kind: OverviewKind) -> String {
     parts.join(", ")
 }
 
-/// Returns the command that audits one topic or subject, or `None` if its name cannot be quoted
-/// for a shell.
-fn audit_command(result: &AuditResult) -> Option<String> {
+/// Returns the command that audits one topic or subject.
+fn audit_command(result: &AuditResult) -> String {
     let argument = result.subject.proposed.origin.argument();
-    let quoted = shlex::try_quote(&argument).ok()?;
-    Some(format!("protoward audit {quoted}"))
+    format!("protoward audit {}", shell_quote(&argument))
 }
 
 /// Formats the range of version numbers: `v0-v3`, or `v0` for a single version. Returns `None` if

@@ -78,7 +78,10 @@ enum GroupKey<'a> {
 
 /// Returns the entries of all subjects, sorted by section, level and name.
 pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<Entry<'_>> {
-    let items = unique_items(report);
+    let mut items = unique_items(report);
+    if verbosity != Verbosity::Verbose {
+        drop_payloads(&mut items);
+    }
     let edited = edited_packages(&items);
     let groups = items.into_iter().into_group_map_by(|item| match verbosity {
         Verbosity::Verbose => GroupKey::Ungrouped,
@@ -140,6 +143,25 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
         seen.insert((&finding.element, item.kind(), edit))
     });
     items
+}
+
+/// Drops the requests and responses that were added with their method, unless a whole package counts them.
+fn drop_payloads(items: &mut Vec<Item<'_>>) {
+    let is_addition =
+        |item: &Item<'_>| item.kind() == ChangeKind::Addition && item.whole_package().is_none();
+    let signatures = items
+        .iter()
+        .copied()
+        .filter(is_addition)
+        .filter_map(|item| item.finding.signature.as_ref());
+    let payloads: HashSet<_> = signatures
+        .flat_map(|signature| &signature.payloads)
+        .collect();
+    items.retain(|item| {
+        !(is_addition(item)
+            && item.finding.level == Level::Info
+            && payloads.contains(&item.finding.element))
+    });
 }
 
 /// Returns the packages that were edited rather than added or removed outright, including both

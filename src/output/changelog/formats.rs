@@ -64,10 +64,11 @@ fn empty_message(report: &CheckReport) -> String {
 
 fn print_text(out: &mut Printer, entries: &[Entry<'_>]) {
     let widths = entries.iter().map(|entry| entry.name.chars().count());
-    let width = widths
-        .filter(|width| *width <= MAX_NAME_WIDTH)
-        .max()
-        .unwrap_or(0);
+    let limit = out
+        .style
+        .width
+        .map_or(MAX_NAME_WIDTH, |columns| MAX_NAME_WIDTH.min(columns / 2));
+    let width = widths.filter(|width| *width <= limit).max().unwrap_or(0);
 
     for (section, entries) in &entries.iter().chunk_by(|entry| entry.section) {
         out.paint(color(section), section.to_string()).end_line();
@@ -75,7 +76,8 @@ fn print_text(out: &mut Printer, entries: &[Entry<'_>]) {
             let details = split_at_backticks(&details(entry))
                 .map(|span| span.text)
                 .join("");
-            out.line(format!("  {}  {details}", pad(entry.name, width)).trim_end());
+            out.put(format!("  {}  {details}", pad(entry.name, width)).trim_end())
+                .wrap(width + 4);
         }
     }
 }
@@ -124,8 +126,8 @@ fn render_json(report: &CheckReport, entries: &[Entry<'_>]) -> String {
         tool: json::tool(),
         baselines: baselines(report),
         entries: array(entries, entry_json),
-        notices: ReportView::Check(report).all_notes(),
-        errors: report.all_errors().map(json::error).collect_vec(),
+        notes: ReportView::Check(report).all_notes(),
+        input_errors: report.all_errors().map(json::error).collect_vec(),
     })
 }
 

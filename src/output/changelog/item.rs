@@ -103,6 +103,11 @@ impl<'a> Item<'a> {
             Section::Deprecated => String::new(),
             Section::Removed => self.declaration(),
             Section::Added if finding.level == Level::Info => self.declaration(),
+            Section::Added => format!(
+                "{} (warning: {})",
+                self.declaration(),
+                finding.description.message
+            ),
             Section::Breaking if self.kind() == ChangeKind::Removal => {
                 format!("{} removed", self.declaration())
             }
@@ -193,6 +198,11 @@ fn describe_change(change: &Change) -> String {
         .chain(new)
         .all(|value| value.len() <= MAX_VALUE_LENGTH && !value.contains('`'));
 
+    if change.property == Property::Type
+        && let Some(members) = change.describe_union()
+    {
+        return format!("union {members}");
+    }
     match (old, new) {
         (Some(old), Some(new)) if is_short || !matches!(change.property, Property::Option(_)) => {
             format!("{property} changed from `{old}` to `{new}`")

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use crate::history::LoadedVersion;
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
-use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
+use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin};
 use crate::registry::pulsar::native_checker::Scan;
 use crate::registry::pulsar::{SchemaType, StoredSchema, Unreadable};
 
@@ -25,9 +25,10 @@ pub struct Inspection {
     /// The reason each unsupported schema, such as an Avro schema, cannot be shown.
     pub(super) unsupported: Vec<String>,
     pub(super) errors: Vec<InputError>,
-    /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's
-    /// data is not a schema.
-    pub verdict: Verdict,
+    /// Whether an error prevented reading the input.
+    pub is_unreadable: bool,
+    /// Whether a registry's data is not a schema.
+    pub has_invalid_data: bool,
 }
 
 impl Inspection {
@@ -42,7 +43,8 @@ impl Inspection {
             schemas: Vec::new(),
             unsupported: Vec::new(),
             errors: Vec::new(),
-            verdict: Verdict::Compatible,
+            is_unreadable: false,
+            has_invalid_data: false,
         };
 
         let Some(files) = input.files() else {
@@ -119,7 +121,7 @@ impl Inspection {
                 let message = format!("not a valid schema: {}", unreadable.why);
                 let error = InputError::new(ErrorKind::InvalidSchema, &self.input, message);
                 self.errors.push(error);
-                self.verdict = self.verdict.max(Verdict::Undecided);
+                self.has_invalid_data = true;
             }
         }
     }
@@ -128,7 +130,7 @@ impl Inspection {
     fn add_errors(&mut self, errors: impl IntoIterator<Item = InputError>) {
         for error in errors {
             self.errors.push(error);
-            self.verdict = Verdict::Invalid;
+            self.is_unreadable = true;
         }
     }
 }

@@ -45,6 +45,9 @@ impl Color {
 /// The default indent for the continuation lines of a wrapped sentence.
 pub const HANGING_INDENT: usize = 2;
 
+/// A no-break space.
+const UNBREAKABLE: &str = "\u{a0}";
+
 /// How much detail the text formats show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -153,11 +156,27 @@ impl Printer {
         let line_start = self.text.rfind('\n').map_or(0, |newline| newline + 1);
         let line = self.text.split_off(line_start);
 
+        let room = self.style.width.unwrap_or(0).saturating_sub(indent);
         let indent = " ".repeat(indent);
         let options = wrap_options(self.style.width)
             .word_separator(separator)
             .subsequent_indent(&indent);
-        self.raw_line(&textwrap::fill(&line, options));
+        // A command that fits on a line stays on one, so that it can be pasted.
+        let is_command = |span: &str| {
+            span.len() + "``,".len() <= room
+                && (span.starts_with("protoward ") || span.starts_with("git "))
+        };
+        let spans: Vec<_> = line
+            .split('`')
+            .map(|span| {
+                if is_command(span) {
+                    span.replace(' ', UNBREAKABLE)
+                } else {
+                    span.to_owned()
+                }
+            })
+            .collect();
+        self.raw_line(&textwrap::fill(&spans.join("`"), options).replace(UNBREAKABLE, " "));
     }
 }
 

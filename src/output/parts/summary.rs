@@ -3,8 +3,10 @@
 use std::cmp::Reverse;
 use std::iter;
 
+use itertools::Itertools;
+
 use super::entry::{self, Entry, Severity};
-use super::printer::{Color, Printer, Style};
+use super::printer::{Color, HANGING_INDENT, Printer, Style};
 use super::scope::{self, ComparedScope};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
@@ -24,9 +26,18 @@ use crate::wording;
 /// 2 subjects: 1 incompatible, 1 compatible
 /// ```
 pub fn print(out: &mut Printer, report: ReportView<'_>) {
+    if let Ok(only) = report.results().exactly_one()
+        && !report.run_findings().is_empty()
+        && !report.run_diagnostics().has_errors()
+    {
+        return describe_with_run_findings(report, only)
+            .paint(out)
+            .wrap(HANGING_INDENT);
+    }
+
     let ShownSummaries { summaries, omitted } = ShownSummaries::new(report, out.style);
     for summary in summaries {
-        summary.paint(out).end_line();
+        summary.paint(out).wrap(HANGING_INDENT);
     }
     if let Some(omitted) = omitted {
         out.line(omitted);
@@ -40,6 +51,16 @@ pub fn print(out: &mut Printer, report: ReportView<'_>) {
     if needs_total || !report.run_findings().is_empty() {
         print_total(out, report);
     }
+}
+
+/// Summarizes a run with one result, counting the run-level findings as its own.
+fn describe_with_run_findings(report: ReportView<'_>, only: ResultView<'_>) -> VerdictSentence {
+    let mut sentence = match report.verdict() {
+        Verdict::Compatible => describe_pass(only, report.run_findings()),
+        _ => describe_failure(only, report.run_findings()),
+    };
+    sentence.verdict = report.verdict();
+    with_circumstances(sentence, only, UpgradeAdvice::Withheld)
 }
 
 /// The summaries that fit in a human-readable report.
@@ -103,7 +124,7 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
     if let Some(sentence) = describe_run_findings(report) {
         sentence.paint(out.put("; "));
     }
-    out.end_line();
+    out.wrap(HANGING_INDENT);
 }
 
 /// Counts the run-level findings, if there are any: `1 breaking change outside of any subject`.
@@ -165,15 +186,25 @@ pub fn for_each_result(
 /// ```
 pub fn describe(result: ResultView<'_>, advice: UpgradeAdvice) -> VerdictSentence {
     let subject = result.subject();
-    let mut sentence = match (result.verdict(), subject.summary) {
+    let sentence = match (result.verdict(), subject.summary) {
         (Verdict::Compatible, Some(Summary::Unchanged)) => describe_unchanged(result),
         (
             Verdict::Compatible,
             Some(summary @ (Summary::BrokerRejects | Summary::RegistryRejects)),
         ) => return describe_accepted_rejection(subject, summary),
-        (Verdict::Compatible, _) => describe_pass(result),
-        _ => describe_failure(result),
+        (Verdict::Compatible, _) => describe_pass(result, &[]),
+        _ => describe_failure(result, &[]),
     };
+    with_circumstances(sentence, result, advice)
+}
+
+/// Appends the exclusions, the settings and the next steps.
+fn with_circumstances(
+    mut sentence: VerdictSentence,
+    result: ResultView<'_>,
+    advice: UpgradeAdvice,
+) -> VerdictSentence {
+    let subject = result.subject();
 
     let excluded = subject.size.unwrap_or_default().excluded;
     sentence.rest += &words::trailing_counts(&[(excluded, "excluded file")]);
@@ -231,7 +262,7 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
     }
 }
 
-fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
+fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
     let conflict = describe_distant_conflict(result);
     let start = if conflict.is_some() {
         "each version is compatible"
@@ -254,7 +285,7 @@ fn describe_pass(result: ResultView<'_>) -> VerdictSentence {
         ComparedScope::Nothing => (": nothing was compared".to_owned(), ','),
     };
 
-    let passing = PassingCounts::from_result(result);
+    let passing = PassingCounts::from_result(result, others);
     VerdictSentence {
         verdict: Verdict::Compatible,
         start: start.to_owned(),
@@ -278,11 +309,15 @@ fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
     ))
 }
 
-fn describe_failure(result: ResultView<'_>) -> VerdictSentence {
+fn describe_failure(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
     let subject = result.subject();
     let errors = subject.diagnostics.errors().count();
-    let problems = count_problems(subject.findings.iter(), result.rejections(), errors);
-    let passing = PassingCounts::from_result(result);
+    let problems = count_problems(
+        subject.findings.iter().chain(others),
+        result.rejections(),
+        errors,
+    );
+    let passing = PassingCounts::from_result(result, others);
     let counts = words::counts(&[&problems[..], &passing.serious()].concat());
 
     let verdict = result.verdict();
@@ -402,8 +437,8 @@ impl PassingCounts {
     }
 
     /// Counts a result's non-failing findings, including unlisted additions.
-    fn from_result(result: ResultView<'_>) -> Self {
-        let mut counts = Self::new(result.subject().findings.iter());
+    fn from_result(result: ResultView<'_>, others: &[Finding]) -> Self {
+        let mut counts = Self::new(result.subject().findings.iter().chain(others));
         counts.additions += result.as_check().map_or(0, |check| check.unlisted);
         counts
     }

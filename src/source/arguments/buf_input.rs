@@ -32,6 +32,13 @@ pub fn correction(argument: &str) -> Option<String> {
     let (location, options) = argument.split_once('#').unwrap_or((argument, ""));
     let input = BufInput { location, options };
 
+    if !input.is_repository()
+        && let Some(source) = registry_source(location)
+    {
+        return Some(format!(
+            "use `--against {source} --registry URL`, with the base URL of the registry"
+        ));
+    }
     let advice = if input.is_repository() {
         input.advice_for_repository()
     } else if location.starts_with("buf.build/") {
@@ -46,6 +53,23 @@ pub fn correction(argument: &str) -> Option<String> {
         return None;
     };
     Some(format!("buf input syntax is not supported: {advice}"))
+}
+
+/// Returns the source for a URL that points to a registry rather than to a file.
+fn registry_source(url: &str) -> Option<String> {
+    let (_, address) = url
+        .split_once("://")
+        .filter(|(scheme, _)| scheme.starts_with("http"))?;
+    match address.trim_end_matches('/').split('/').collect::<Vec<_>>()[1..] {
+        ["admin", _, "schemas", tenant, namespace, topic, ..] => {
+            Some(format!("pulsar:{tenant}/{namespace}/{topic}"))
+        }
+        [] | ["subjects"] | ["schemas", "ids", ..] => Some("confluent:SUBJECT".to_owned()),
+        _ => Some(format!(
+            "confluent:{}",
+            address.split_once("/subjects/")?.1.split('/').next()?
+        )),
+    }
 }
 
 impl<'a> BufInput<'a> {

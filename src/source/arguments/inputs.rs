@@ -61,6 +61,10 @@ impl Inputs {
         self.against.iter().find_map(Source::locator)
     }
 
+    pub(crate) fn sources(&self) -> impl Iterator<Item = &Source> {
+        self.proposed.iter().chain(&self.against)
+    }
+
     /// Returns the shared workspace, or else a new one.
     pub(crate) fn workspace(&self) -> Workspace {
         self.workspace

@@ -6,6 +6,7 @@ use std::path::{Component, Path, PathBuf};
 use std::str::FromStr;
 
 use itertools::Itertools;
+use prost_reflect::DescriptorPool;
 
 use super::buf_input;
 use crate::model::{InvalidValue, Origin};
@@ -57,6 +58,11 @@ impl Source {
         Self::Memory { files, path }
     }
 
+    /// Creates an in-memory descriptor set with all files of `pool`. Diagnostics call it `NAME.binpb`.
+    pub fn descriptors(name: &str, pool: &DescriptorPool) -> Self {
+        Self::text(format!("{name}.binpb"), pool.encode_to_vec())
+    }
+
     /// Creates an in-memory directory holding a single version. `name` appears in diagnostics.
     ///
     /// `files` yields each file's relative path and contents. The files can import each other,
@@ -83,7 +89,7 @@ impl Source {
     }
 
     /// Returns the revision if this is a `git:REF` without a path.
-    pub fn bare_revision(&self) -> Option<&Revision> {
+    pub(crate) fn bare_revision(&self) -> Option<&Revision> {
         if let Self::Git {
             revision,
             path: None,
@@ -105,7 +111,7 @@ impl Source {
     }
 
     /// Returns the branch, tag or commit this source is read from, if any.
-    pub fn commit(&self) -> Option<&str> {
+    pub(crate) fn commit(&self) -> Option<&str> {
         if let Self::Git {
             revision: Revision::Commit(name),
             ..
@@ -118,7 +124,7 @@ impl Source {
     }
 
     /// Returns the topic or subject if this source is a live registry.
-    pub fn locator(&self) -> Option<&Locator> {
+    pub(crate) fn locator(&self) -> Option<&Locator> {
         if let Self::Registry(locator) = self {
             Some(locator)
         } else {
@@ -140,7 +146,7 @@ impl Source {
     }
 
     /// Whether this is a topic on a live broker.
-    pub fn is_topic(&self) -> bool {
+    pub(crate) fn is_topic(&self) -> bool {
         matches!(self, Self::Registry(Locator::Topic(_)))
     }
 
@@ -151,7 +157,7 @@ impl Source {
 
     /// Returns the same path at `revision`. Sources that are not on disk are returned unchanged.
     #[must_use]
-    pub fn at_revision(&self, revision: &Revision) -> Self {
+    pub(crate) fn at_revision(&self, revision: &Revision) -> Self {
         let Some(path) = self.path() else {
             return self.clone();
         };
@@ -178,7 +184,7 @@ impl Source {
 
     /// Resolves a relative on-disk path against `base`.
     #[must_use]
-    pub fn under(&self, base: &Path) -> Self {
+    pub(crate) fn under(&self, base: &Path) -> Self {
         let mut source = self.clone();
         if let Self::Path(path)
         | Self::Tree(path)

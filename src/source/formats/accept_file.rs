@@ -48,7 +48,7 @@ pub fn parse(bytes: &[u8], path: &Path, find_rule: RuleLookup) -> Result<AcceptF
     let invalid = |span: Option<Range<usize>>, message: &str| InputError {
         location: span.map(|span| Location::in_text(&origin, bytes, span)),
         ..InputError::new(ErrorKind::Config, &origin, message)
-            .help("restore this file, or delete it and run `protoward accept` again")
+            .help("restore this file, or delete it and run `protoward accept --reason TEXT` again")
     };
 
     let keys: AcceptFileKeys =

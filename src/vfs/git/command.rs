@@ -127,7 +127,7 @@ pub(super) fn needed_unfetched_object(reply: &Reply) -> bool {
 /// Quotes a shell argument if it contains special characters.
 pub fn shell_quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
-    if argument.chars().all(is_plain) {
+    if !argument.is_empty() && argument.chars().all(is_plain) {
         return argument.to_owned();
     }
     format!("'{}'", argument.replace('\'', r"'\''"))

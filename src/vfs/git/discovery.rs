@@ -220,6 +220,14 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
     };
 
     let origin = Origin::from(&*relative_to_here(directory));
+    if reason.starts_with("not a git repository") && repository_top(directory).is_none() {
+        return InputError::new(
+            kind,
+            &origin,
+            "nothing to compare with: this is not a git repository",
+        )
+        .help("pass `--against OLD`, or check a directory of numbered versions");
+    }
     let help = if belongs_to_other_user {
         let top = repository_top(directory).unwrap_or_else(|| directory.to_owned());
         let top = shell_quote(&with_slashes(&top));

@@ -116,7 +116,7 @@ def examples(directory, old, new):
     result = subprocess.run([TARGET / "debug" / "protoward", *arguments], cwd=directory, capture_output=True)
     assert result.returncode in (0, 1), (result, old, new)
 
-    for finding in json.loads(result.stdout)["subjects"][0]["findings"]:
+    for finding in json.loads(result.stdout)["findings"]:
         for occurrence in finding["occurrences"]:
             if occurrence["direction"] and occurrence["impact"] not in (None, "none"):
                 assert occurrence["example"], f"no example: {finding['message']}\n{json.dumps(old)}\n{json.dumps(new)}"

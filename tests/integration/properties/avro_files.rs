@@ -75,14 +75,12 @@ fn findings(scratch: &Scratch, args: &[&str]) -> BTreeSet<String> {
     let output = scratch.run(".", &[args, &["--format=json"]].concat(), &[]);
     let report = output.json();
     let text = output.text;
-    assert_eq!(report["summary"]["errors"], 0, "{text}");
+    assert_eq!(report["summary"]["input_errors"], 0, "{text}");
 
     let mut found = BTreeSet::new();
-    for subject in report["subjects"].as_array().expect(&text) {
-        for finding in subject["findings"].as_array().expect(&text) {
-            let parts = ["level", "rule", "element"].map(|key| finding[key].to_string());
-            found.insert(parts.join(" "));
-        }
+    for finding in report["findings"].as_array().expect(&text) {
+        let parts = ["level", "rule", "element"].map(|key| finding[key].to_string());
+        found.insert(parts.join(" "));
     }
     found
 }

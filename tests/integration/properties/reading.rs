@@ -296,7 +296,7 @@ fn compare_ways_of_reading(scratch: &Scratch, random: &mut Random) -> bool {
     ]);
     let check = |against: &[&str]| {
         let args = [&[directory, option, "--format=json", "--against"], against].concat();
-        scratch.check("repo", &args).json()["subjects"][0].clone()
+        crate::support::only_subject(&scratch.check("repo", &args).json())
     };
 
     // With two versions, all files are read. Only the latest one is compared.
@@ -334,6 +334,6 @@ fn result(subject: &Value) -> Value {
     json!({
         "verdict": subject["verdict"],
         "findings": select("findings", &["level", "rule", "element", "changes"]),
-        "errors": select("errors", &["message"]),
+        "errors": select("input_errors", &["message"]),
     })
 }

@@ -40,7 +40,11 @@ fn counts_are_those_of_the_test_cases() {
             .map(|tag| count(document.root(), tag))
             .iter()
             .sum();
-        assert_eq!(results, errors + reports.all("errors").len(), "{text}");
+        assert_eq!(
+            results,
+            errors + reports.all("input_errors").len(),
+            "{text}"
+        );
         let mut suites = document
             .descendants()
             .filter(|node| node.has_tag_name("testsuite"));

@@ -78,12 +78,15 @@ impl Reports {
         serde_json::from_str(self.text(format)).expect("JSON")
     }
 
-    /// All `findings`, `errors` or `notices` in the JSON report: per subject first, then run-level.
+    /// All `findings`, `input_errors` or `notes` in the JSON report: per subject first, then run-level.
     fn all(&self, key: &str) -> Vec<Value> {
         let report = self.json("json");
 
         let mut items = Vec::new();
-        for subject in list(&report["subjects"]) {
+        for subject in list(&report["subjects"])
+            .iter()
+            .filter(|_| key != "findings")
+        {
             items.extend_from_slice(list(&subject[key]));
         }
         items.extend_from_slice(list(&report[key]));

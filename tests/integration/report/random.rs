@@ -163,11 +163,11 @@ fn all_formats_agree_with_the_exit_code() {
 /// Derives the expected exit code from the JSON report.
 fn exit_code_from_json(reports: &Reports) -> i32 {
     let mut failing = reports.all("findings");
-    failing.retain(|finding| finding["level"] == "error" && finding["allowed"].is_null());
+    failing.retain(|finding| finding["level"] == "error" && finding["accepted"].is_null());
 
     if failing.iter().any(|finding| finding["undecided"] == false) {
         1
-    } else if !reports.all("errors").is_empty() {
+    } else if !reports.all("input_errors").is_empty() {
         2
     } else if failing.iter().any(|finding| finding["undecided"] == true) {
         3

@@ -26,10 +26,14 @@ fn ids(reports: &Reports, format: &str) -> Vec<String> {
     let mut ids: Vec<String> = match format {
         "json" => [
             texts(&reports.all("findings"), "/rule"),
-            texts(&reports.all("errors"), "/kind"),
+            texts(&reports.all("input_errors"), "/kind"),
         ]
         .concat(),
-        "short" => [between("[", "]: "), texts(&reports.all("errors"), "/kind")].concat(),
+        "short" => [
+            between("[", "]: "),
+            texts(&reports.all("input_errors"), "/kind"),
+        ]
+        .concat(),
         "github" => between("title=protoward ", "::"),
         "gitlab" => texts(list(&reports.json(format)), "/check_name"),
         _ => {

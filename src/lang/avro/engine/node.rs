@@ -250,6 +250,7 @@ impl Node for EngineNode {
             _ => self.pair.find_type(&self.element)?.kind.keyword(),
         };
         Some(Signature {
+            payloads: Vec::new(),
             noun,
             field_type: self.pair.new.field_type(&self.element),
         })

@@ -1,6 +1,7 @@
 //! Picks and displays values of logical types. If a unit changes, the raw value stays the same, so
 //! only its interpretation shows the problem.
 
+use chrono::DateTime;
 use serde_json::Value;
 
 use crate::lang::avro::schema::{AvroKind, AvroType, Primitive};
@@ -40,11 +41,9 @@ pub(super) fn display(avro_type: &AvroType, value: &Value) -> Option<String> {
             value.as_str()?,
             avro_type.integer_property("scale").parse().ok()?,
         ),
-        "date" => Some(date(i32::try_from(value.as_i64()?).ok()?.into())),
+        "date" => format_time(value.as_i64()?.checked_mul(SECONDS_PER_DAY)?, "%F"),
         "time-millis" | "time-micros" => Some(format!("{value} ({name})")),
-        _ => Some(timestamp(
-            value.as_i64()?.div_euclid(ticks_per_second(name)?),
-        )),
+        _ => format_time(value.as_i64()?.div_euclid(ticks_per_second(name)?), "%FT%T"),
     }
 }
 
@@ -75,29 +74,11 @@ fn decimal(bytes: &str, scale: u8) -> Option<String> {
     Some(digits)
 }
 
-fn timestamp(seconds: i64) -> String {
-    let day = date(seconds.div_euclid(SECONDS_PER_DAY));
-    let time = seconds.rem_euclid(SECONDS_PER_DAY);
-    format!(
-        "{day}T{:02}:{:02}:{:02}",
-        time / 3600,
-        time / 60 % 60,
-        time % 60
+/// Formats seconds since 1970. Returns `None` for a year beyond ±262,000.
+fn format_time(seconds: i64, format: &str) -> Option<String> {
+    Some(
+        DateTime::from_timestamp(seconds, 0)?
+            .format(format)
+            .to_string(),
     )
-}
-
-/// Formats a number of days since 1970 as a date, using
-/// <https://howardhinnant.github.io/date_algorithms.html#civil_from_days>.
-fn date(days: i64) -> String {
-    let era = (days + 719_468).div_euclid(146_097);
-    let day_of_era = (days + 719_468).rem_euclid(146_097);
-    let year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let months_since_march = (5 * day_of_year + 2) / 153;
-
-    let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
-    let month = (months_since_march + 2) % 12 + 1;
-    let year = era * 400 + year_of_era + i64::from(month <= 2);
-    format!("{year:04}-{month:02}-{day:02}")
 }

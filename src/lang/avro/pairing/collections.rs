@@ -77,6 +77,7 @@ impl<'a> CollectionPairs<'a> {
             pairs,
             ambiguities,
             unpaired,
+            ..
         }: Pairing<Collection<'a>>,
     ) {
         self.pairs.extend(

@@ -4,6 +4,7 @@
 //! unpaired.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use foldhash::{HashMap, HashSet};
@@ -28,6 +29,7 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
     paired: HashSet<usize>,
+    has_merges: bool,
     /// The top-level types that were not paired by full name.
     namesakes: OldNew<ByName<'a>>,
 }
@@ -40,9 +42,13 @@ impl<'a> AvroPairing<'a> {
             ambiguities: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
+            has_merges: false,
             namesakes: OldNew::default(),
         };
         pairing.pair_by_full_name();
+        if pairing.has_merges {
+            pairing.ambiguities.extend(left_behind(types));
+        }
         pairing.drop_paired();
         pairing.namesakes = pairing.left.as_ref().map(|types| {
             types
@@ -134,6 +140,7 @@ impl<'a> AvroPairing<'a> {
         for copy in pairing.unpaired.old.iter().chain(&pairing.unpaired.new) {
             self.paired.remove(&copy.id);
         }
+        self.has_merges |= pairing.has_merges;
         self.pairs.extend(pairing.pairs);
         self.ambiguities.extend(pairing.ambiguities);
     }
@@ -316,6 +323,25 @@ fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'
     } else {
         Some(avro_type)
     }
+}
+
+fn left_behind<'a>(
+    types: &'a OldNew<Vec<VersionedType<'a>>>,
+) -> Vec<Ambiguity<&'a VersionedType<'a>>> {
+    let mut by_name: BTreeMap<_, OldNew<Vec<_>>> = BTreeMap::new();
+    for old in types.old.iter().filter_map(top_level) {
+        by_name.entry(old.name).or_default().old.push(old);
+    }
+    for new in types.new.iter().filter_map(top_level) {
+        by_name.entry(new.name).or_default().new.push(new);
+    }
+    by_name.remove(&None);
+
+    let mut pairing = Pairing::default();
+    for copies in by_name.values() {
+        pairing.add_left_behind(copies);
+    }
+    pairing.ambiguities
 }
 
 /// Returns the possible renames in a group, most similar paths first.

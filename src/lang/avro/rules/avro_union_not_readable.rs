@@ -16,7 +16,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
 
-    let message = format!("`{element}` changed from {old} to {new}");
+    let message = match problem.change.describe_union() {
+        Some(members) => format!("the union `{element}` {members}"),
+        None => format!("`{element}` changed from {old} to {new}"),
+    };
     let help = "keep the type and add a new field with a default";
     let description = Description::new(message, help).label_values(problem.change.texts());
     match problem.direction {

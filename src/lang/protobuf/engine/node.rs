@@ -53,6 +53,27 @@ impl EngineNode {
         Some(format!("{label}{}", pool.type_name(pool.file(id), field)))
     }
 
+    fn payloads(&self) -> Option<Vec<String>> {
+        let pool = self.engine.pool(self.indices.new)?;
+        let methods = match self.node.location.declarations.new? {
+            ElementId::Service(id) => &pool[id].methods[..],
+            id => std::slice::from_ref(pool.method(id)?),
+        };
+        let names = methods
+            .iter()
+            .flat_map(|method| [method.request, method.response])
+            .map(|id| pool[id].name.to_string());
+        Some(
+            names
+                .filter(|name| {
+                    ["Request", "Response", "Reply", "Req", "Resp"]
+                        .iter()
+                        .any(|ending| name.ends_with(ending))
+                })
+                .collect(),
+        )
+    }
+
     /// Whether a violation only reports that a file or one of its declarations was removed or
     /// moved.
     fn leaves_file(&self, violation: &AnyViolation) -> bool {
@@ -141,6 +162,7 @@ impl Node for EngineNode {
         Some(Signature {
             noun: self.node.location.noun(),
             field_type: self.field_type(),
+            payloads: self.payloads().unwrap_or_default(),
         })
     }
 

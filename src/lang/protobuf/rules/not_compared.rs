@@ -2,11 +2,14 @@
 //!
 //! This rule is shared by all languages. See `model/rules/NOT_COMPARED.md`.
 
+use itertools::Itertools;
+
 use super::edited;
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::WireType;
 use crate::lang::protobuf::options::OptionMeaning;
 pub use crate::model::rules::not_compared::RULE;
+use crate::wording;
 
 const SUPPLY_THE_TYPE: &str =
     "check the type names and add any missing import directory with `-I DIR`";
@@ -17,7 +20,11 @@ pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_
         if keeps_unknown_type(diff.pools, edit) {
             for change in changes_that_depend_on_type(edit) {
                 violations.add(diff.violation(&RULE, edit, change, |context| {
-                    describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
+                    describe_change(
+                        context,
+                        &format!("but its type is unknown: {}", describe_missing(context)),
+                        SUPPLY_THE_TYPE,
+                    )
                 }));
             }
         }
@@ -102,7 +109,10 @@ pub fn messages_violation(
 pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let subject = context.subject();
-    let message = format!("{subject} changed from `{old}` to `{new}`, but an import is missing");
+    let message = format!(
+        "{subject} changed from `{old}` to `{new}`, but {}",
+        describe_missing(context)
+    );
     Description::new(message, SUPPLY_THE_TYPE)
 }
 
@@ -110,4 +120,26 @@ fn describe_change(context: &Context<'_, '_>, reason: &str, help: &str) -> Descr
     let mut description = context.describe_change(help);
     description.message = format!("{}, {reason}", description.message);
     description
+}
+
+/// Names the imports that are missing from the element's file.
+fn describe_missing(context: &Context<'_, '_>) -> String {
+    let files = context
+        .pools
+        .zip(context.node.positions())
+        .map(|(pool, id)| Some(&pool[pool.file(id?)]));
+    let imports = files
+        .new
+        .into_iter()
+        .chain(files.old)
+        .flat_map(|file| &file.imports);
+    let missing = imports
+        .filter(|import| import.is_missing)
+        .map(|import| &*import.written)
+        .unique()
+        .collect_vec();
+    match missing[..] {
+        [] => "an import is missing".to_owned(),
+        _ => format!("an import is missing: {}", wording::list(&missing)),
+    }
 }

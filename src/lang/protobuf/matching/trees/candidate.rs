@@ -23,6 +23,12 @@ pub(super) struct Candidate<'p> {
 }
 
 impl<'p> Candidate<'p> {
+    pub(super) fn all(files: &'p FileSet) -> impl Iterator<Item = Self> {
+        [Self::messages, Self::enums, Self::services]
+            .into_iter()
+            .flat_map(|list| list(files))
+    }
+
     /// Returns all messages except map entries, in file order.
     pub(super) fn messages(files: &'p FileSet) -> Vec<Self> {
         let pool = files.pool();

@@ -176,6 +176,7 @@ struct TreeSearch<'s, 'p> {
     /// match them.
     renamed_or_gone: OldNew<Vec<Candidate<'p>>>,
     ambiguities: Vec<Ambiguity<ElementId>>,
+    has_merges: bool,
     budget: SearchBudget,
 }
 
@@ -188,6 +189,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             uses: UseSearch::new(pools, places),
             services: Vec::new(),
             settled: OldNew::default(),
+            has_merges: false,
             moved_outside: Vec::new(),
             methods: MethodMatches::default(),
             renamed_or_gone: OldNew::default(),
@@ -200,6 +202,15 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         self.match_full_names_of(&self.files.map(Candidate::messages));
         self.match_full_names_of(&self.files.map(Candidate::enums));
         self.match_full_names_of(&self.files.map(Candidate::services));
+        if self.has_merges {
+            let mut pairing = Pairing::default();
+            for copies in
+                group_by_name(self.files.map(|files| Candidate::all(files).collect())).values()
+            {
+                pairing.add_left_behind(copies);
+            }
+            self.add_pairing(pairing);
+        }
 
         let sides = self.pools.zip(self.renamed_or_gone.as_ref());
         self.uses.unmatched = sides.map(|(pool, candidates)| {
@@ -226,10 +237,8 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             return;
         }
         let copies = group_by_name(self.files.map(|files| {
-            let all = [Candidate::messages, Candidate::enums, Candidate::services]
-                .into_iter()
-                .flat_map(|list| list(files));
-            all.filter(|copy| left.contains_key(&(copy.id.noun(), copy.name)))
+            Candidate::all(files)
+                .filter(|copy| left.contains_key(&(copy.id.noun(), copy.name)))
                 .collect()
         }));
 
@@ -252,6 +261,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn add_pairing(&mut self, pairing: Pairing<Candidate<'p>>) {
+        self.has_merges |= pairing.has_merges;
         for pair in pairing.pairs {
             self.add_if_selected(pair);
         }

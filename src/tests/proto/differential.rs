@@ -430,7 +430,7 @@ fn single_constructs() {
         std::fs::copy(micro_directory().join(name), directory.join(name)).expect("a copy");
     }
     let mut wrong = Vec::new();
-    let all = include_str!("../../data/proto/constructs.txt")
+    let all = include_str!("../../../tests/data/proto/constructs.txt")
         .lines()
         .filter(|line| !line.starts_with('#'));
     for case in all {

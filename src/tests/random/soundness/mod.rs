@@ -17,6 +17,7 @@ use reader::Reader;
 use writer::Writer;
 
 use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::lang::protobuf::schema;
 use crate::model::Impact;
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::ROOT;
@@ -104,15 +105,7 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
     };
     for (writer, reader, file) in [(&old, &new, &files[1]), (&new, &old, &files[0])] {
         // The broker assumes that all writers validate the strings in maps, as Java does.
-        let entries = writer
-            .0
-            .pool()
-            .messages
-            .iter()
-            .filter(|message| message.map_entry);
-        if entries.flat_map(|entry| &entry.fields).any(|field| {
-            field.kind == crate::lang::protobuf::schema::Kind::String && !field.utf8_validated
-        }) {
+        if has_map_string(writer.0.pool(), false) && has_map_string(reader.0.pool(), true) {
             continue;
         }
         let reading = can_read(&writer.0, &reader.0);
@@ -183,4 +176,11 @@ fn incompatible_readers_lose_values() {
     assert!(tested.pairs > 200 && tested.messages > 3_000, "{all}");
     assert_eq!(lost.len(), 8, "a rule without lost values: {all}");
     assert!(policy > 0 && policy < total, "{all}");
+}
+
+fn has_map_string(pool: &schema::Pool, is_validated: bool) -> bool {
+    let entries = pool.messages.iter().filter(|message| message.map_entry);
+    entries
+        .flat_map(|entry| &entry.fields)
+        .any(|field| field.kind == schema::Kind::String && field.utf8_validated == is_validated)
 }

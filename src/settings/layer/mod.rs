@@ -86,7 +86,7 @@ impl Settings {
 }
 
 /// Keys that are only valid in a `[[subject]]`.
-pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
+pub const SUBJECT_KEYS: [&str; 3] = ["name", "proposed", "root"];
 
 /// A permanent exemption. Requires at least one of `change`, `element`, `kind`, `path` and `property`. All given conditions must match.
 #[derive(Clone, Debug, Deserialize)]
@@ -207,7 +207,7 @@ fn rule_levels<'de, D: Deserializer<'de>>(
         if rule.levels == Levels::Undecided && level != Level::Error {
             return Err(de::Error::custom(format!(
                 "{} cannot be lowered, because it reports an incomplete comparison; \
-                 accept its findings with `protoward accept`, or with `[[allow]]`",
+                 accept its findings with `protoward accept --reason TEXT`, or with `[[allow]]`",
                 rule.id
             )));
         }
@@ -249,5 +249,4 @@ fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error>
 
 /// Generates `docs/protoward.schema.json`.
 #[cfg(test)]
-#[path = "../../tests/unit/settings_schema.rs"]
 mod schema;

@@ -1,4 +1,4 @@
-//! Output snapshots, updated by `UPDATE=1 cargo test`. Also compiled into `tests/unit/`.
+//! Output snapshots, updated by `UPDATE=1 cargo test`. Also compiled into the integration tests.
 
 use std::fs;
 use std::path::Path;

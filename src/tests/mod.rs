@@ -33,7 +33,6 @@ mod proto;
 #[cfg(test)]
 mod random;
 #[cfg(test)]
-#[path = "../support/snapshot.rs"]
 pub(crate) mod snapshot;
 #[cfg(test)]
 mod terminal;

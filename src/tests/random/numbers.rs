@@ -1,4 +1,4 @@
-//! Random numbers and the property test driver. Also compiled into `tests/unit/`.
+//! Random numbers and the property test driver. Also compiled into the integration tests.
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};

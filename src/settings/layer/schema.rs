@@ -1,4 +1,4 @@
-//! Generates the JSON schema of `protoward.toml` from the types in `src/settings/layer.rs`, which includes this file.
+//! Generates the JSON schema of `protoward.toml` from the types of the parent module.
 
 use std::borrow::Cow;
 

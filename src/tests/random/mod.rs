@@ -6,7 +6,6 @@ mod file;
 mod formats;
 mod fuzz;
 mod properties;
-#[path = "../../support/random.rs"]
 mod numbers;
 mod reference;
 mod relative;

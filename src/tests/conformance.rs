@@ -109,7 +109,9 @@ fn decode(text: &str) -> Vec<u8> {
 
 fn to_json(report: &CheckReport) -> Value {
     let json = render(Format::Json, ReportView::Check(report)).stdout;
-    serde_json::from_str::<Value>(&json).expect("JSON")["subjects"][0].take()
+    let mut report: Value = serde_json::from_str(&json).expect("JSON");
+    report["subjects"][0]["findings"] = report["findings"].take();
+    report["subjects"][0].take()
 }
 
 /// Builds a subject for the checker alone, without a registry (contract, section 1).
