@@ -105,7 +105,9 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
     };
     for (writer, reader, file) in [(&old, &new, &files[1]), (&new, &old, &files[0])] {
         // The broker assumes that all writers validate the strings in maps, as Java does.
-        if has_map_string(writer.0.pool(), false) && has_map_string(reader.0.pool(), true) {
+        if map_strings(writer.0.pool()).any(|field| !field.utf8_validated)
+            && map_strings(reader.0.pool()).any(|field| field.utf8_validated)
+        {
             continue;
         }
         let reading = can_read(&writer.0, &reader.0);
@@ -178,9 +180,9 @@ fn incompatible_readers_lose_values() {
     assert!(policy > 0 && policy < total, "{all}");
 }
 
-fn has_map_string(pool: &schema::Pool, is_validated: bool) -> bool {
+fn map_strings(pool: &schema::Pool) -> impl Iterator<Item = &schema::Field> {
     let entries = pool.messages.iter().filter(|message| message.map_entry);
     entries
         .flat_map(|entry| &entry.fields)
-        .any(|field| field.kind == schema::Kind::String && field.utf8_validated == is_validated)
+        .filter(|field| field.kind == schema::Kind::String)
 }
