@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks the tables in docs/guides/buf.md: runs `buf breaking` and `protoward check --profile api` on an example for each rule of buf.
 
-    cargo build --release
+    cargo build --profile dist
     npm install --prefix benches/out @bufbuild/buf
     python3 benches/buf_rules.py
 

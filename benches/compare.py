@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc`, `git grep` and `diff`.
 
-    cargo build --release
+    cargo build --profile dist
     npm install --prefix benches/out @bufbuild/buf google-proto-files
     python3 benches/compare.py [--case NAME]... [--runs N] [--tree DIR] [--write]
     python3 benches/compare.py --previous 'OLD/protoward --every-message'

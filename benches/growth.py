@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how time and memory grow with the size of an input.
 
-    cargo build --release
+    cargo build --profile dist
     python3 benches/growth.py [--curve NAME]... [--size N]... [--runs N] [--write]
 
 Prints one row for each curve and size: wall time, CPU time, peak memory, and the time per unit, which is constant if growth is

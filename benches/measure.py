@@ -17,7 +17,7 @@ from typing import NamedTuple
 HERE = pathlib.Path(__file__).resolve().parent
 OUT = HERE / "out"
 PAGE = HERE.parent / "docs" / "speed.md"
-PROTOWARD = HERE.parent / "target" / "release" / "protoward"
+PROTOWARD = HERE.parent / "target" / "dist" / "protoward"
 TIME = shutil.which("time")
 # If other programs keep more processors busy than this, results are marked as provisional.
 QUIET = 0.3
@@ -96,7 +96,7 @@ def native_protoc():
 def need_tools():
     """Exits if protoward or GNU time is missing."""
     if not PROTOWARD.exists():
-        sys.exit("build first: cargo build --release")
+        sys.exit("build first: cargo build --profile dist")
     if not TIME:
         sys.exit("install GNU time first: the Debian package is named time")
 

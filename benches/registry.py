@@ -3,7 +3,7 @@
 
 usage: registry.py [RUNS]
 
-Build first, with `cargo build --release`. The broker needs Maven, and Java 21 or later.
+Build first, with `cargo build --profile dist`. The broker needs Maven, and Java 21 or later.
 """
 
 import sys

@@ -39,14 +39,14 @@ jobs:
           rustup target add "$TARGET"
           # shellcheck disable=SC2086
           pipx run uv==0.13.15 tool run --from 'maturin[zig]==1.16.0' \
-            maturin build --release --target "$TARGET" --out dist $OPTIONS
+            maturin build --profile dist --target "$TARGET" --out dist $OPTIONS
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
-          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE -C "target/$TARGET/release" "$program"
+          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE -C "target/$TARGET/dist" "$program"
       - name: Run the binary in a git repository
         # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
         if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}
-        run: .ci/test-binary "target/$TARGET/release/protoward"
+        run: .ci/test-binary "target/$TARGET/dist/protoward"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: ${{ matrix.target }}

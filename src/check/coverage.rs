@@ -14,7 +14,7 @@ use crate::model::{
     LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
-use crate::vfs::shell_quote;
+use crate::vfs::{repository_top, shell_quote};
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
@@ -113,6 +113,10 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     {
         let advice = match &context.version(0).origin {
             Origin::Registry(_) | Origin::Stdin => String::new(),
+            Origin::Path(path) if repository_top(path.as_ref()).is_none() => format!(
+                "; list the earlier ones, as in `protoward audit OLD {}`",
+                shell_quote(path)
+            ),
             origin => format!(
                 "; for its releases, run `protoward audit {}`",
                 shell_quote(&origin.at_releases())

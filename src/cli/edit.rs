@@ -9,7 +9,7 @@ use foldhash::HashSet;
 use super::files;
 use super::terminal::print_note;
 use crate::lang::Language;
-use crate::model::{CheckReport, Finding, Fix};
+use crate::model::{CheckReport, Finding, Fix, Levels};
 use crate::vfs::{is_in_git_directory, relative_to_here};
 
 /// Applies all fixes and returns whether any file was edited. Skips files that would no longer
@@ -25,11 +25,13 @@ pub fn fix_schemas(
     // Subjects can refer to the same file by different paths.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
     for finding in report.findings() {
-        // If a removal fails the check even with the fix, the help says to keep the declaration.
+        // If a removal is a break even with the fix, the help says to keep the declaration.
+        let is_open_break = finding.fails()
+            || (finding.rule.levels == Levels::Break && finding.accepted().is_none());
         let Some(fix) = finding
             .fix
             .as_deref()
-            .filter(|fix| fix.is_complete || !finding.fails() || is_intended(finding))
+            .filter(|fix| fix.is_complete || !is_open_break || is_intended(finding))
         else {
             continue;
         };

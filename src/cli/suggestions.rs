@@ -117,6 +117,9 @@ fn correction(typed: &[String]) -> Option<String> {
 fn correct_options(typed: &[String]) -> Vec<String> {
     let mut words = Vec::new();
     let mut baselines = Vec::new();
+    let takes_operands = typed
+        .first()
+        .is_some_and(|command| ["audit", "diff", "inspect"].contains(&&**command));
     let mut typed = typed.iter().map(String::as_str);
     while let Some(word) = typed.next() {
         let (name, value) = word.split_once('=').unzip();
@@ -129,7 +132,7 @@ fn correct_options(typed: &[String]) -> Vec<String> {
         let value = takes_value
             .then(|| value.or_else(|| typed.next()))
             .flatten()
-            .unwrap_or_default();
+            .unwrap_or("VALUE");
         let format = FORMATS
             .iter()
             .find(|(foreign, _)| arguments[0] == "--format" && *foreign == value);
@@ -138,6 +141,7 @@ fn correct_options(typed: &[String]) -> Vec<String> {
             .map(|argument| argument.replace("{}", format.map_or(value, |(_, ours)| ours)));
         // `--against` consumes all paths that follow it.
         match arguments[0] {
+            "--against" if takes_operands => words.insert(1, filled.skip(1).collect()),
             "--against" => baselines.extend(filled),
             "{}" => words.insert(words.len().min(1), value.to_owned()),
             _ => words.extend(filled),

@@ -269,7 +269,13 @@ fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
         // The schema changes from Protobuf to Avro, and any root message is enough to report that.
         return latest_files.roots().into_iter().next();
     }
-    if let Some(root) = only_root(proposed) {
+    // Of several messages, the one that was removed may have been the root.
+    let was_ambiguous = existing
+        .last()
+        .is_some_and(|latest| latest.files().is_some() && latest.roots().len() > 1);
+    if let Some(root) = only_root(proposed)
+        && !was_ambiguous
+    {
         return Some(root);
     }
 

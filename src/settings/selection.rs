@@ -24,8 +24,7 @@ pub struct Selection {
     pub command_line: Settings,
     /// The top level of the settings file, which contains the `[[subject]]` tables.
     pub top_level: Settings,
-    /// The template for all subjects, built from the arguments that have no settings key. Only
-    /// `--format broker` sets its `broker`.
+    /// The template for all subjects, built from the arguments that have no settings key.
     pub template: Subject,
 }
 

@@ -20,7 +20,10 @@ fn random_removals_are_reserved() {
         directory.write("old/a.proto", &old);
         directory.write("new/a.proto", &new);
         // A removal that fails the check is not reserved.
-        directory.write("lenient.toml", "[rules]\nENUM_VALUE_NOT_READABLE = 'warning'\nREQUIRED_FIELD_NOT_GUARANTEED = 'warning'");
+        directory.write(
+            "lenient.toml",
+            "[rules]\nENUM_VALUE_NOT_READABLE = 'off'\nREQUIRED_FIELD_NOT_GUARANTEED = 'off'",
+        );
         let (was, mut before) = (compile(&directory, "old"), compile(&directory, "new"));
         let fix = || {
             let output = directory.check(

@@ -16,13 +16,12 @@ use clap_complete::Shell;
 pub use diff::DiffArgs;
 use itertools::chain;
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs, new_workspace};
-use shared::{OUTPUT, REGISTRIES};
+use shared::{OUTPUT, REGISTRIES, option};
 pub use values::{Denial, InspectFormat, ReportFile};
 use values::{one_of, parse_reason};
 
 use super::examples;
 use crate::lang::protobuf::syntax::PROTOC;
-use crate::model::rules::settings_changed;
 use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
 use crate::settings::{NonBlank, Settings};
@@ -178,27 +177,12 @@ impl CheckArgs {
 
     /// Returns the quoted arguments with which `accept` repeats this check, or `None` if it cannot.
     pub fn for_accept(&self) -> Option<Vec<String>> {
-        let ComparisonArgs {
-            profile,
-            strategy,
-            deny,
-            root,
-            exclude,
-            reading,
-            config,
-            no_config,
-        } = &self.comparison;
-        if *no_config
+        if self.comparison.no_config
             || self.proposed.contains(&Source::Stdin)
             || self.against.contains(&Source::Stdin)
         {
             return None;
         }
-        let denials = deny.iter().filter_map(|denial| match denial {
-            Denial::Warnings => Some("warnings"),
-            Denial::Rule(rule) if **rule != settings_changed::RULE => Some(rule.id),
-            Denial::Rule(_) | Denial::Accepted => None,
-        });
 
         let words = chain!(
             // `accept` would take the name of a baseline for an element.
@@ -210,22 +194,9 @@ impl CheckArgs {
             (!self.against.is_empty()).then(|| "--against".to_owned()),
             self.against.iter().map(ToString::to_string),
             self.staged.then(|| "--staged".to_owned()),
-            option("--profile", profile),
-            option("--strategy", strategy),
-            option("--deny", denials),
-            option("--root", root),
-            option("--exclude", exclude),
-            option("--config", config.iter().map(|path| path.display())),
-            option("-I", reading.proto_path.iter().map(|path| path.display())),
-            option("--input-type", reading.input_type),
+            self.comparison.to_words(),
             option("--as", self.operation),
-            option("--checker", self.checker),
-            // A URL can contain credentials.
-            option("--registry", reading.registry.as_ref().map(|_| "URL")),
-            option(
-                "--client-cert",
-                reading.client_cert.iter().map(|path| path.display())
-            )
+            option("--checker", self.checker)
         );
         Some(words.map(|word| shell_quote(&word)).collect())
     }
@@ -234,16 +205,6 @@ impl CheckArgs {
     pub fn writes(&self, format: Format) -> bool {
         self.format == format || self.report.iter().any(|file| file.format == format)
     }
-}
-
-/// Spells an option once for each of its values.
-fn option(
-    name: &str,
-    values: impl IntoIterator<Item = impl ToString>,
-) -> impl Iterator<Item = String> {
-    values
-        .into_iter()
-        .flat_map(|value| [name.to_owned(), value.to_string()])
 }
 
 /// Accept intentional breaks.

@@ -6,11 +6,13 @@ use std::time::Duration;
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ColorChoice, ValueHint};
+use itertools::chain;
 
 use super::values::{Denial, one_of, settings_path};
 use crate::check::Subject;
 use crate::cli::terminal::Stream;
 use crate::client::Registries;
+use crate::model::rules::settings_changed;
 use crate::model::{Level, Profile, Strategy};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
@@ -92,10 +94,63 @@ impl ComparisonArgs {
     /// Builds the template for all subjects from the options that have no `protoward.toml` key.
     pub fn template(&self) -> Subject {
         Subject {
-            inputs: self.reading.inputs(),
+            inputs: Inputs {
+                options: self.to_words(),
+                ..self.reading.inputs()
+            },
             denies_warnings: self.deny.contains(&Denial::Warnings),
             ..Subject::default()
         }
+    }
+
+    /// Spells these options for a suggested command, without the denials that `accept` refuses.
+    pub(super) fn to_words(&self) -> Vec<String> {
+        let Self {
+            profile,
+            strategy,
+            deny,
+            root,
+            exclude,
+            reading,
+            config,
+            no_config,
+        } = self;
+        let InputArgs {
+            proto_path,
+            input_type,
+            max_input_size,
+            registry,
+            client_cert,
+            timeout,
+            workspace: _,
+        } = reading;
+        let denials = deny.iter().filter_map(|denial| match denial {
+            Denial::Warnings => Some("warnings"),
+            Denial::Rule(rule) if **rule != settings_changed::RULE => Some(rule.id),
+            Denial::Rule(_) | Denial::Accepted => None,
+        });
+        let size = (*max_input_size != MaxSize::default()).then_some(max_input_size);
+
+        chain!(
+            option("--profile", profile),
+            option("--strategy", strategy),
+            option("--deny", denials),
+            option("--root", root),
+            option("--exclude", exclude),
+            option("--config", config.iter().map(|path| path.display())),
+            no_config.then(|| "--no-config".to_owned()),
+            option("-I", proto_path.iter().map(|path| path.display())),
+            option("--input-type", input_type),
+            option("--max-input-size", size),
+            // A URL can contain credentials.
+            option("--registry", registry.as_ref().map(|_| "URL")),
+            option(
+                "--client-cert",
+                client_cert.iter().map(|path| path.display())
+            ),
+            option("--timeout", timeout)
+        )
+        .collect()
     }
 }
 
@@ -225,4 +280,14 @@ impl OutputArgs {
             None => self.style(Stream::Stdout),
         }
     }
+}
+
+/// Spells an option once for each of its values.
+pub(super) fn option(
+    name: &str,
+    values: impl IntoIterator<Item = impl ToString>,
+) -> impl Iterator<Item = String> {
+    values
+        .into_iter()
+        .flat_map(|value| [name.to_owned(), value.to_string()])
 }

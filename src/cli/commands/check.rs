@@ -8,6 +8,7 @@ use super::reports;
 use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
+use crate::model::rules::settings_changed;
 use crate::model::{AcceptFile, CheckReport, CheckResult, Finding, Profile, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
@@ -117,10 +118,14 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
 
 /// Writes the reports for the final run and returns its verdict.
 pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
-    // `accept` writes to a single project.
+    // `accept` writes to a single project, and cannot overrule `--deny SETTINGS_CHANGED`.
+    let is_denied = run
+        .report
+        .findings()
+        .any(|finding| *finding.rule == settings_changed::RULE && finding.fails());
     let accept_arguments = args
         .for_accept()
-        .filter(|_| run.accept_directories.len() == 1);
+        .filter(|_| run.accept_directories.len() == 1 && !is_denied);
     let report = CheckReport {
         accept_arguments,
         ..run.report

@@ -33,7 +33,7 @@ const MAX_CHARS_AFTER_MARK: usize = 400;
 /// 7 |   string id = 1;
 ///   |   ------ string on main
 ///   |
-///   = lost: {"id": "abc"} written on main reads as {} here
+///   = lost (BACKWARD): {"id": "abc"} written on main reads as {} here
 ///   = help: keep `id`, and add a new field, for example `int64 id_int64 = 7;`
 /// ```
 pub fn print(out: &mut Printer, entry: &Entry<'_>) {

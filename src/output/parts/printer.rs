@@ -156,20 +156,17 @@ impl Printer {
         let line_start = self.text.rfind('\n').map_or(0, |newline| newline + 1);
         let line = self.text.split_off(line_start);
 
-        let room = self.style.width.unwrap_or(0).saturating_sub(indent);
         let indent = " ".repeat(indent);
         let options = wrap_options(self.style.width)
             .word_separator(separator)
             .subsequent_indent(&indent);
-        // A command that fits on a line stays on one, so that it can be pasted.
-        let is_command = |span: &str| {
-            span.len() + "``,".len() <= room
-                && (span.starts_with("protoward ") || span.starts_with("git "))
-        };
+        // A command stays on one line, so that it can be pasted.
+        let is_command = |span: &str| span.starts_with("protoward ") || span.starts_with("git ");
         let spans: Vec<_> = line
             .split('`')
-            .map(|span| {
-                if is_command(span) {
+            .zip([false, true].into_iter().cycle())
+            .map(|(span, is_code)| {
+                if is_code && is_command(span) {
                     span.replace(' ', UNBREAKABLE)
                 } else {
                     span.to_owned()

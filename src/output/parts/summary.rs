@@ -12,7 +12,7 @@ use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::{
-    ChangeKind, Diagnostics, Finding, Level, Property, Rejection, SubjectResult, Summary,
+    ChangeKind, Diagnostics, Finding, Level, Origin, Property, Rejection, SubjectResult, Summary,
     UpgradeOrder, Verdict,
 };
 use crate::wording;
@@ -88,7 +88,7 @@ impl ShownSummaries {
 ///
 /// ```text
 /// 3 subjects: 1 incompatible, 2 compatible, 1 other error
-/// 1 subject: 1 compatible; 1 breaking change outside of any subject
+/// 2 subjects: 2 compatible; 1 breaking change outside of any subject
 /// ```
 fn print_total(out: &mut Printer, report: ReportView<'_>) {
     let worst_first = [
@@ -338,7 +338,12 @@ fn next_steps(result: ResultView<'_>, advice: UpgradeAdvice) -> Vec<String> {
     let mut steps = Vec::new();
     let fixable = count_fixable(result);
     if fixable > 0 {
-        steps.push(format!("{fixable} fixable with `--fix`"));
+        // `--fix` does not work with `--staged`.
+        let how = match result.subject().proposed.origin {
+            Origin::Staged(_) => "protoward check --fix",
+            _ => "--fix",
+        };
+        steps.push(format!("{fixable} fixable with `{how}`"));
     }
     match result.subject().summary {
         None | Some(Summary::Unchanged | Summary::NothingCompared) => {}

@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
 use super::input_type::{InputType, is_input_name};
 use super::source::Source;
 use crate::client::Connection;
@@ -10,7 +12,7 @@ use crate::client::Registries;
 use crate::lang::SCHEMA_SUFFIXES;
 use crate::model::{ErrorKind, Exclusions, InputError, Result};
 use crate::registry::Locator;
-use crate::vfs::{Environment, FileTypes, MaxSize, Workspace};
+use crate::vfs::{Environment, FileTypes, MaxSize, Workspace, shell_quote};
 
 /// The files that protoward can read.
 pub const FILE_TYPES: FileTypes = FileTypes {
@@ -31,6 +33,8 @@ pub struct Inputs {
     pub staged: bool,
     /// Whether the run covers every subject rather than an explicit selection.
     pub(crate) covers_branch: bool,
+    /// The command-line options that a suggested command must repeat.
+    pub(crate) options: Vec<String>,
     /// Whether `against` stands for a registry, which can already have the proposed version and later ones.
     pub(crate) is_deployment: bool,
     /// Patterns for packages and paths to treat as import-only.
@@ -63,6 +67,15 @@ impl Inputs {
 
     pub(crate) fn sources(&self) -> impl Iterator<Item = &Source> {
         self.proposed.iter().chain(&self.against)
+    }
+
+    /// Spells a command with the options of this run.
+    pub(crate) fn suggest(&self, arguments: &[&str]) -> String {
+        let words = arguments
+            .iter()
+            .copied()
+            .chain(self.options.iter().map(String::as_str));
+        format!("protoward {}", words.map(shell_quote).join(" "))
     }
 
     /// Returns the shared workspace, or else a new one.

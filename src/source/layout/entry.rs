@@ -7,6 +7,7 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::version_name::VersionName;
+use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
@@ -84,6 +85,26 @@ impl VersionEntry {
     /// Returns the version if it is a single number.
     pub fn number(&self) -> Option<u64> {
         self.name.version.iter().copied().exactly_one().ok()
+    }
+
+    /// Whether this is a directory whose first schema has a package that contains the directory's name.
+    pub(super) fn is_package(&self, context: &LoadContext<'_>) -> bool {
+        let TreePath { tree, path } = &self.place;
+        // After an error, the entry is scanned in full, which reports it.
+        let package = || {
+            let first = tree
+                .files_below(path)
+                .ok()?
+                .into_iter()
+                .find(|file| is_schema(file.name.as_ref()))?;
+            let file = path.join(first.name);
+            Some(
+                Language::of(&file)?
+                    .scan_namespace(&file, &tree.read(&file, context.inputs.max_size).ok()?),
+            )
+        };
+        self.is_dir
+            && package().is_some_and(|package| package.split('.').any(|part| part == self.label))
     }
 
     /// Whether an exclusion matches the path as spelled, from its directory, or from the repository.

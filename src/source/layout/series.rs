@@ -137,6 +137,11 @@ impl Series {
     ) -> Result<Vec<(PathBuf, Self)>> {
         let numbered: HashSet<&Path> = files
             .flat_map(Path::ancestors)
+            .filter(|path| {
+                path.file_name()
+                    .is_some_and(|name| name.as_encoded_bytes().iter().any(u8::is_ascii_digit))
+            })
+            .dedup()
             .filter(|path| VersionName::of_path(path).is_some())
             .collect();
 
@@ -257,6 +262,11 @@ fn scan(
         entries.retain(|entry| !entry.is_excluded(context.exclusions()));
     }
     if entries.len() < 2 && intent != Intent::Versions {
+        return Ok(Vec::new());
+    }
+
+    // Large repositories have hundreds of `v1/` and `v2/`, which one file each can tell apart.
+    if intent == Intent::Discovered && entries.iter().all(|entry| entry.is_package(context)) {
         return Ok(Vec::new());
     }
 

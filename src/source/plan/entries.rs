@@ -12,7 +12,7 @@ use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::source::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
-use crate::vfs::{TreePath, shell_quote};
+use crate::vfs::TreePath;
 use crate::wording;
 
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
@@ -81,9 +81,14 @@ pub fn notes_on_unnumbered(
 
         let types = DeclaredTypes::scan(context, &place)?;
         if !types.has_copies && direct.iter().any(|history| history.overlaps(&types)) {
-            let [schema, history] =
-                [&place, directory].map(|place| shell_quote(&place.origin().argument()));
-            notes.push(format!("`{}` is not a version of the history beside it: run `protoward check {schema} --against {history}`", child.name));
+            let [schema, history] = [&place, directory].map(|place| place.origin().argument());
+            let command = context
+                .inputs
+                .suggest(&["check", &schema, "--against", &history]);
+            notes.push(format!(
+                "`{}` is not a version of the history beside it: run `{command}`",
+                child.name
+            ));
         }
     }
     Ok(notes)

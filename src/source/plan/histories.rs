@@ -15,7 +15,7 @@ use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result, Strateg
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
-use crate::vfs::{FileChange, TreePath, shell_quote};
+use crate::vfs::{FileChange, TreePath};
 
 /// How many predecessors a non-transitive check searches for previously used numbers and names.
 const MAX_SEARCHED_VERSIONS: usize = 100;
@@ -141,10 +141,11 @@ impl<'a> HistoryPlanner<'a> {
             .map(|history| history.entries.len() - 1)
             .sum();
         if pair_count > self.planned.jobs.len() && !self.is_transitive() {
-            let argument = shell_quote(&directory.origin().argument());
-            notes.push(format!(
-                "older versions were not checked: run `protoward audit {argument}`"
-            ));
+            let command = self
+                .context
+                .inputs
+                .suggest(&["audit", &directory.origin().argument()]);
+            notes.push(format!("older versions were not checked: run `{command}`"));
         }
         if let Some(last) = self.planned.jobs.last_mut() {
             last.diagnostics

@@ -97,13 +97,12 @@ impl<'a> VersionChanges<'a> {
             Result::<_>::Ok(found)
         };
 
-        // Outside git, every file is listed as edited.
-        let numbered = diff.files.below(checked).filter(|(file, _)| {
-            file.ancestors()
-                .any(|path| VersionName::of_path(path).is_some())
+        // Outside git, every file is listed as edited. Reading one is cheaper than scanning its series.
+        let changed = diff.files.below(checked).filter(|(file, change)| {
+            *change != FileChange::Edited
+                || VersionName::of_path(file).is_none()
+                || diff.differs(file)
         });
-        let changed =
-            numbered.filter(|(file, change)| *change != FileChange::Edited || diff.differs(file));
         let new = histories_around(&diff.roots.new, changed.map(|(file, _)| file).collect())?;
 
         // A version can have moved here from anywhere.

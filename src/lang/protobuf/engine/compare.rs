@@ -217,9 +217,12 @@ impl ProtobufEngine {
         }
 
         // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen
-        // with a git baseline, where both versions have the same path.
+        // with a git baseline, where both versions have the same path. For the broker, they are
+        // a removed root.
         let files = self.files_of_both(indices);
         if old.origin.is_in_git()
+            || (self.options.levels.profile.mirrors_broker()
+                && files.is_some_and(|files| !files.old.roots().is_empty()))
             || files
                 .is_some_and(|files| files.new.unread_count() > 0 || has_changed_broken_file(files))
         {

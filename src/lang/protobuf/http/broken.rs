@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::route::{Binding, HttpBody, Route, bindings, has_route};
 use super::template::SamplePath;
-use crate::lang::protobuf::schema::{ElementId, MessageId, Method, Pool, Target};
+use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Method, Pool, Target};
 use crate::model::OldNew;
 use crate::wording;
 
@@ -91,18 +91,25 @@ pub fn gains_body(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
             .filter(|route| (route.body != HttpBody::Empty) == has_body)
             .collect_vec()
     };
+    let kept: HashSet<_> = with_body(declarations.new, false)
+        .iter()
+        .map(ToString::to_string)
+        .collect();
     let (old, new) = (
         with_body(declarations.old, false),
         with_body(declarations.new, true),
     );
-    old.iter().cartesian_product(&new).any(|(old, new)| {
-        new.method.covers(&old.method)
-            && old
-                .path
-                .samples(new.path.segment_count())
-                .into_iter()
-                .all(|path| new.path.matches(path))
-    })
+    old.iter()
+        .filter(|old| !kept.contains(&old.to_string()))
+        .cartesian_product(&new)
+        .any(|(old, new)| {
+            new.method.covers(&old.method)
+                && old
+                    .path
+                    .samples(new.path.segment_count())
+                    .into_iter()
+                    .all(|path| new.path.matches(path))
+        })
 }
 
 /// Whether a malformed binding was added or removed. The effect on clients is unknown.
@@ -141,7 +148,7 @@ impl<'r> ResolvedRoute<'r> {
         let unbound = pool[method.request]
             .fields
             .iter()
-            .filter(|field| !route.path.fields().contains(&&*field.name));
+            .filter(|field| !is_bound(pool, route, field));
         Self {
             route,
             unbound: (!pool.is_incomplete(method.request))
@@ -165,6 +172,21 @@ fn resolve_all<'r>(
         }
     }
     routes
+}
+
+/// Whether the path binds a field, or all of the fields inside it.
+fn is_bound(pool: &Pool, route: &Route, field: &Field) -> bool {
+    let name = &*field.name;
+    let is_variable = |name: &str| route.path.fields().any(|variable| variable == name);
+    let inner = field
+        .target
+        .message()
+        .map_or(&[][..], |id| &pool[id].fields);
+    is_variable(name)
+        || (!inner.is_empty()
+            && inner
+                .iter()
+                .all(|inner| is_variable(&format!("{name}.{}", inner.name))))
 }
 
 /// A field referenced by a route, such as `order.id`.

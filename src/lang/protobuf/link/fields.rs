@@ -48,7 +48,9 @@ impl FieldBuilder {
         };
         let features = self.effective_features(descriptor, inherited);
         let is_repeated = descriptor.label == Some(Label::Repeated);
-        let validates_strings = features.utf8_validation || features.java_utf8_validation;
+        // Java always validates the strings in maps, so its options say nothing about them.
+        let validates_strings =
+            features.utf8_validation || (features.java_utf8_validation && !message.map_entry);
 
         let mut field = Field {
             name: descriptor.name.as_ref().into(),

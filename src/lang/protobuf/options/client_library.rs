@@ -60,10 +60,13 @@ pub fn promises(pool: &Pool, id: ElementId, option: &str) -> BTreeSet<Promise> {
             let values = field.map_or_else(|| vec![whole], |field| whole.all(field).collect());
             for text in values.into_iter().filter_map(|value| value.text()) {
                 // A type name can omit its package, and a signature can have spaces.
-                let value = text
-                    .trim_start_matches('.')
-                    .trim_start_matches(&package)
-                    .replace(' ', "");
+                let value = match field {
+                    Some(_) => text
+                        .trim_start_matches('.')
+                        .trim_start_matches(&package)
+                        .to_owned(),
+                    None => text.replace(' ', ""),
+                };
                 promises.insert(Promise {
                     resource: resource.to_owned(),
                     noun,

@@ -51,13 +51,14 @@ fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             let has_moved = |promise: &Promise| {
                 matches!(ids.old, ElementId::File(_)) && resources.contains(promise)
             };
-            if let Some(lost) = old
+            let lost = old
                 .difference(&new)
-                .find(|promise| !has_moved(promise))
+                .filter(|promise| !has_moved(promise))
                 .cloned()
-            {
+                .collect_vec();
+            if !lost.is_empty() {
                 let mut violation = diff.violation(&RULE, edit, change, move |context| {
-                    describe_promise(context, &lost)
+                    describe_promises(context, &lost)
                 });
                 // Deployed clients can fail, too, so this is worth a warning in every profile.
                 violation.levels = Levels::Risk;
@@ -67,16 +68,22 @@ fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-fn describe_promise(
-    context: &Context<'_, '_>,
-    Promise { noun, value, .. }: &Promise,
-) -> Description {
+fn describe_promises(context: &Context<'_, '_>, lost: &[Promise]) -> Description {
+    let by_noun = lost.chunk_by(|one, other| one.noun == other.noun);
+    let values = by_noun
+        .map(|alike| {
+            format!(
+                "the {} {}",
+                alike[0].noun,
+                wording::list(alike.iter().map(|promise| &promise.value))
+            )
+        })
+        .join(" and ");
     let message = format!(
-        "{} no longer has the {noun} `{}`, which generated clients use",
-        context.subject(),
-        wording::cut(value)
+        "{} no longer has {values}, which generated clients use",
+        context.subject()
     );
-    Description::new(message, format!("keep the {noun}")).or(ALTERNATIVE)
+    Description::new(wording::shorten(message), "restore the annotation").or(ALTERNATIVE)
 }
 
 /// Reports files that were split or merged, with one violation per file instead of one per moved

@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::prelude::*;
 use crate::lang::protobuf::http;
-use crate::lang::protobuf::options::OptionMeaning;
+use crate::lang::protobuf::options::{ENUM_VALUE_JSON, OptionMeaning};
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
 
@@ -15,7 +15,12 @@ pub use crate::model::rules::option_changed::RULE;
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
-            if is_unknown(diff, edit, meaning) && !violations.understands(edit.node, change) {
+            let is_understood = violations.understands(edit.node, change);
+            // A schema that chooses its JSON names is used with JSON, even if the profile ignores that.
+            let hides_json_break = is_understood
+                && change.property == Property::option(ENUM_VALUE_JSON)
+                && !violations.reports(edit.node, change);
+            if hides_json_break || (is_unknown(diff, edit, meaning) && !is_understood) {
                 violations.add(violation(diff.pools, edit.node_of(change), change.clone()));
             }
         }

@@ -15,7 +15,7 @@ use crate::lang::protobuf::{
     Collector, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation, Reading, Renames, RuleOptions,
     RuleResults,
 };
-use crate::model::{Levels, OldNew, Property, Side, WriterReader};
+use crate::model::{Levels, OldNew, Property, Side};
 
 /// Compares all matched declarations and marks the violations the broker would reject. Unsupported
 /// constructs are only reported in changed messages.
@@ -39,7 +39,7 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
     }
 
     let changed = changed_messages(diff);
-    let added = newly_used_messages(diff, &changed);
+    let one_sided = used_on_one_side(diff, &changed);
     for &direction in request.directions {
         let reading = Reading::new(
             matching,
@@ -49,7 +49,7 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
         );
         for violation in unsupported_in(&reading, &changed)
             .into_iter()
-            .chain(unsupported_in_new(&reading, &added))
+            .chain(unsupported_in_each(&reading, &one_sided))
         {
             violations.add(violation);
         }
@@ -77,15 +77,17 @@ fn lost_roots(diff: &Diff<'_>) -> Vec<NodePair> {
     let OldNew { old, new } = diff.pools;
     let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
     let mut lost = Vec::new();
-    for id in outermost_messages(old)
-        .into_iter()
+    let outermost = outermost_messages(old);
+    for id in outermost
+        .iter()
+        .copied()
         .filter(|&id| !kept.contains(&*old[id].name))
         .sorted()
     {
-        // A nested message has no edit of its own if it is lost with its parent.
+        // A nested message has no edit of its own if it is lost with its parent, which may be reported already.
         let mut parents = std::iter::successors(old[id].parent, |&parent| old[parent].parent);
         let inherited = parents
-            .find_map(|parent| nodes.get(&parent))
+            .find_map(|parent| nodes.get(&parent).filter(|_| !outermost.contains(&parent)))
             .map(|outer| NodePair {
                 declarations: OldNew::only_old(ElementId::Message(id)),
                 containers: outer.positions(),
@@ -95,42 +97,52 @@ fn lost_roots(diff: &Diff<'_>) -> Vec<NodePair> {
     lost
 }
 
-/// Returns the messages without an old version that the `changed` ones lead to.
-fn newly_used_messages(diff: &Diff<'_>, changed: &[OldNew<MessageId>]) -> Vec<MessageId> {
-    let known: HashSet<_> = diff
+/// Returns the messages that the `changed` ones lead to in only one version.
+fn used_on_one_side(diff: &Diff<'_>, changed: &[OldNew<MessageId>]) -> OldNew<Vec<MessageId>> {
+    let (old, new): (Vec<_>, Vec<_>) = changed.iter().map(|ids| (ids.old, ids.new)).unzip();
+    let mut reached = diff
+        .pools
+        .zip(OldNew { old, new })
+        .map(|(pool, starts)| HashSet::from_iter(pool.nearest_types(starts, usize::MAX)));
+    let on_both = diff
         .matching
         .compared_types()
-        .map(|types| types.new)
-        .collect();
-    let reached = diff
-        .pools
-        .new
-        .nearest_types(changed.iter().map(|ids| ids.new).collect_vec(), usize::MAX);
-    reached
-        .into_iter()
-        .filter(|target| !known.contains(target))
-        .filter_map(Target::message)
-        .filter(|&id| !diff.pools.new.is_incomplete(id))
-        .collect()
+        .filter(|types| reached.old.contains(&types.old) && reached.new.contains(&types.new))
+        .collect_vec();
+    for types in on_both {
+        reached.old.remove(&types.old);
+        reached.new.remove(&types.new);
+    }
+
+    diff.pools.zip(reached).map(|(pool, types)| {
+        types
+            .into_iter()
+            .filter_map(Target::message)
+            .filter(|&id| !pool.is_incomplete(id))
+            .sorted()
+            .collect()
+    })
 }
 
-fn unsupported_in_new(reading: &Reading<'_>, messages: &[MessageId]) -> Vec<ProtobufViolation> {
+fn unsupported_in_each(
+    reading: &Reading<'_>,
+    messages: &OldNew<Vec<MessageId>>,
+) -> Vec<ProtobufViolation> {
     let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
-    let mut scanner = Scanner::new(reading.matching.pools.new, &mut budget);
-    for &id in messages {
-        scanner.scan_message(id);
+    let mut violations = Vec::new();
+    for side in [Side::Writer, Side::Reader] {
+        let mut scanner = Scanner::new(reading.pools.of(side), &mut budget);
+        for &id in reading.roles(messages.as_ref()).of(side) {
+            scanner.scan_message(id);
+        }
+        violations.extend(
+            scanner
+                .objections
+                .into_iter()
+                .map(|objection| objection.into_violation(reading, side)),
+        );
     }
-    let side = reading
-        .versions(WriterReader {
-            writer: Side::Writer,
-            reader: Side::Reader,
-        })
-        .new;
-    scanner
-        .objections
-        .into_iter()
-        .map(|objection| objection.into_violation(reading, side))
-        .collect()
+    violations
 }
 
 /// Whether the broker implements the violation's rule and would reach its declaration.
