@@ -283,8 +283,7 @@ impl<'a> HistoryPlanner<'a> {
         let mut separate = SeparateSchemas::default();
         let mut has_changed_import = false;
         for (file, change) in diff
-            .files
-            .below(checked)
+            .differing_below(checked)
             .filter(|(file, _)| is_schema(file))
         {
             let reason = match change {
@@ -310,7 +309,7 @@ impl<'a> HistoryPlanner<'a> {
         for entry in entries {
             let path = in_diff(&entry);
             let old = diff.roots.old.join(&path);
-            let is_affected = has_changed_import || diff.files.below(&path).next().is_some();
+            let is_affected = has_changed_import || diff.differing_below(&path).next().is_some();
             if is_affected && old.exists()? && self.declares_root(&old)? {
                 separate.compared.push(entry);
             }

@@ -65,6 +65,16 @@ impl TreeDiff {
         texts.both().is_none_or(|texts| texts.old != texts.new)
     }
 
+    /// Lists the changed files at or below a path, without those that were only touched.
+    pub fn differing_below<'a>(
+        &'a self,
+        path: &'a Path,
+    ) -> impl Iterator<Item = (&'a Path, FileChange)> {
+        self.files
+            .below(path)
+            .filter(|(file, change)| *change != FileChange::Edited || self.differs(file))
+    }
+
     /// Whether the contents of any schema source differ.
     pub fn changes_schemas(&self) -> bool {
         let file_types = self.roots.new.tree.repositories().file_types;

@@ -2,7 +2,6 @@
 //!
 //! This rule is shared by all languages. See `model/rules/GENERATED_CODE_CHANGED.md`.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use foldhash::HashSet;
@@ -11,10 +10,9 @@ use itertools::Itertools;
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::Visibility;
 use crate::lang::protobuf::diff::{Replacement, changed_types};
-use crate::lang::protobuf::options::client_library::{self, Promise};
+use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect, Promise};
 use crate::lang::protobuf::options::{self, OptionMeaning};
 use crate::lang::protobuf::schema::FileId;
-use crate::model::Levels;
 pub use crate::model::rules::generated_code_changed::RULE;
 use crate::wording;
 
@@ -36,33 +34,16 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 
 /// Reports annotations that lose a value which generated clients depend on.
 fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    let resources = LazyCell::new(|| client_library::all_resources(diff.pools.new));
+    let libraries = ClientLibraries::new(diff.pools);
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
-            let (OptionMeaning::ClientLibrary, Property::Option(option), Some(ids)) =
-                (meaning, &change.property, edit.kept())
-            else {
-                continue;
-            };
-            let OldNew { old, new } = diff
-                .pools
-                .zip(ids)
-                .map(|(pool, id)| client_library::promises(pool, id, option));
-            let has_moved = |promise: &Promise| {
-                matches!(ids.old, ElementId::File(_)) && resources.contains(promise)
-            };
-            let lost = old
-                .difference(&new)
-                .filter(|promise| !has_moved(promise))
-                .cloned()
-                .collect_vec();
-            if !lost.is_empty() {
-                let mut violation = diff.violation(&RULE, edit, change, move |context| {
+            if meaning == OptionMeaning::ClientLibrary
+                && let (Property::Option(option), Some(ids)) = (&change.property, edit.kept())
+                && let Effect::Breaks(lost) = libraries.effect(ids, option)
+            {
+                violations.add(diff.violation(&RULE, edit, change, move |context| {
                     describe_promises(context, &lost)
-                });
-                // Deployed clients can fail, too, so this is worth a warning in every profile.
-                violation.levels = Levels::Risk;
-                violations.add(violation);
+                }));
             }
         }
     }

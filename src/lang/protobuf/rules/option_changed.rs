@@ -6,6 +6,7 @@ use foldhash::HashMap;
 
 use super::prelude::*;
 use crate::lang::protobuf::http;
+use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect};
 use crate::lang::protobuf::options::{ENUM_VALUE_JSON, OptionMeaning};
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
@@ -13,14 +14,20 @@ pub use crate::model::rules::option_changed::RULE;
 /// Reports option changes that no other rule handles, whether on the declaration itself, on the
 /// file it moved to, or inside a replacement type.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    let libraries = ClientLibraries::new(diff.pools);
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
             let is_understood = violations.understands(edit.node, change);
-            // A schema that chooses its JSON names is used with JSON, even if the profile ignores that.
-            let hides_json_break = is_understood
-                && change.property == Property::option(ENUM_VALUE_JSON)
-                && !violations.reports(edit.node, change);
-            if hides_json_break || (is_unknown(diff, edit, meaning) && !is_understood) {
+            let needs_review = match &change.property {
+                // A schema that chooses its JSON names is used with JSON, even if the profile ignores that.
+                Property::Option(option) if &**option == ENUM_VALUE_JSON => is_understood,
+                // Deployed clients can fail, too, even if the profile ignores generated code.
+                Property::Option(option) if meaning == OptionMeaning::ClientLibrary => edit
+                    .kept()
+                    .is_some_and(|ids| libraries.effect(ids, option) != Effect::Safe),
+                _ => !is_understood && is_unknown(diff, edit, meaning),
+            };
+            if needs_review && !violations.reports(edit.node, change) {
                 violations.add(violation(diff.pools, edit.node_of(change), change.clone()));
             }
         }
@@ -57,10 +64,15 @@ fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Ch
         .collect()
 }
 
-/// Returns the changes to options that no rule interprets.
+/// Returns the changes to options that no rule interprets in a replacement type or file.
 fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
     edit.option_changes()
-        .filter(|(_, meaning)| *meaning == OptionMeaning::Unknown)
+        .filter(|(_, meaning)| {
+            matches!(
+                meaning,
+                OptionMeaning::Unknown | OptionMeaning::ClientLibrary
+            )
+        })
         .map(|(change, _)| change)
 }
 
