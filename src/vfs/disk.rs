@@ -15,6 +15,15 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 /// could block.
 pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
     let metadata = fs::metadata(path).map_err(|why| failure(&why, path))?;
+    read_with_metadata(path, &metadata, max_size)
+}
+
+/// Like [`read`], but saves a system call. For a symlink, `metadata` must describe its target.
+pub(super) fn read_with_metadata(
+    path: &Path,
+    metadata: &fs::Metadata,
+    max_size: MaxSize,
+) -> Result<Vec<u8>> {
     let origin = Origin::from(path);
     if !metadata.is_file() && !is_from_shell(path) {
         let message = "is not a regular file";
@@ -91,7 +100,12 @@ pub fn is_dir(path: &Path) -> Result<bool> {
 
 /// Returns the file type of `path` without following symlinks, or `None` if it does not exist.
 pub fn file_type(path: &Path) -> Result<Option<FileType>> {
-    Ok(found(fs::symlink_metadata(path), path)?.map(|metadata| metadata.file_type()))
+    Ok(symlink_metadata(path)?.map(|metadata| metadata.file_type()))
+}
+
+/// Returns `None` if `path` does not exist.
+pub(super) fn symlink_metadata(path: &Path) -> Result<Option<fs::Metadata>> {
+    found(fs::symlink_metadata(path), path)
 }
 
 /// Returns the unresolved target of a symlink, or `None` if `path` is not a symlink.

@@ -59,7 +59,7 @@ impl FileSystem {
     }
 
     pub(super) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-        let Some(file_type) = disk::file_type(path)? else {
+        let Some(metadata) = disk::symlink_metadata(path)? else {
             self.repositories.reject_escaping_symlinks(path)?;
             return self
                 .read_stand_in(path, max_size)?
@@ -67,11 +67,15 @@ impl FileSystem {
         };
 
         let directory = self.facts_around(path)?;
-        if file_type.is_symlink() || directory.is_behind_symlink {
+        if metadata.is_symlink() || directory.is_behind_symlink {
             self.repositories.reject_escaping_symlinks(path)?;
             self.repositories.reject_symlinks_to_secrets(path)?;
         }
-        let bytes = disk::read(path, max_size)?;
+        let bytes = if metadata.is_symlink() {
+            disk::read(path, max_size)?
+        } else {
+            disk::read_with_metadata(path, &metadata, max_size)?
+        };
         if may_be_symlink_text(&bytes)
             && let Some(target) = self.read_stand_in(path, max_size)?
         {
@@ -81,7 +85,7 @@ impl FileSystem {
         // The attributes of a symlink's target are not among the facts.
         if directory
             .checkout
-            .is_some_and(|checkout| checkout.may_rewrite_files || file_type.is_symlink())
+            .is_some_and(|checkout| checkout.may_rewrite_files || metadata.is_symlink())
             && let Some(real) = disk::real(path)?
         {
             return attributes::undo_rewrites(&self.repositories, &real, bytes, max_size);

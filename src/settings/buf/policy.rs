@@ -17,7 +17,6 @@ use super::workspace::BufModule;
 use crate::lang::protobuf::rules::{
     field_behavior_changed, http_route_changed, validation_tightened,
 };
-use crate::model::rules::generated_code_changed;
 use crate::model::rules::{name_reused, number_reused};
 use crate::model::{ChangeClass, Level, Levels, Profile, Rule};
 use crate::wording;
@@ -271,12 +270,11 @@ impl Policy {
             }
         }
 
-        if self.level(&generated_code_changed::RULE) == Level::Error {
+        if self.profile == Profile::Api {
             notes.add(
                 "unlike buf, changed Google API signatures, resources and operation types fail",
             );
-        }
-        if self.profile != Profile::Api {
+        } else {
             notes.add("unlike buf, type changes that can lose data fail, such as int32 to int64");
         }
         if self.profile == Profile::Wire {

@@ -92,12 +92,11 @@ impl VersionEntry {
         let TreePath { tree, path } = &self.place;
         // After an error, the entry is scanned in full, which reports it.
         let package = || {
-            let first = tree
-                .files_below(path)
-                .ok()?
-                .into_iter()
-                .find(|file| is_schema(file.name.as_ref()))?;
-            let file = path.join(first.name);
+            let children = tree.list(path).ok()?;
+            let file = match children.into_iter().find(|child| is_schema(&child.path)) {
+                Some(child) => child.path,
+                None => path.join(&tree.files_below(path).ok()?.first()?.name),
+            };
             Some(
                 Language::of(&file)?
                     .scan_namespace(&file, &tree.read(&file, context.inputs.max_size).ok()?),

@@ -145,26 +145,34 @@ impl Series {
             .filter(|path| VersionName::of_path(path).is_some())
             .collect();
 
-        let mut histories = Vec::new();
-        let mut majors = HashSet::default();
-        for parent in numbered
+        let parents = numbered
             .iter()
             .filter_map(|path| path.parent())
             .sorted()
-            .dedup()
-        {
+            .dedup();
+        let searched = parents
+            .filter_map(|parent| Some((parent, intent(parent)?)))
+            .collect_vec();
+        let search = |parent: &Path, intent| {
             let directory = root.join(parent);
-            let Some(intent) = intent(parent) else {
-                continue;
-            };
-            if majors.contains(parent) || !directory.is_dir()? {
+            if !directory.is_dir()? {
+                return Ok(Vec::new());
+            }
+            Self::in_directory(context, &directory, intent, |entry| {
+                numbered.contains(&*parent.join(&entry.label))
+            })
+        };
+        let results = parallel::map(searched, MANY_ENTRIES, |(parent, intent)| {
+            (parent, search(parent, intent))
+        });
+
+        let mut histories = Vec::new();
+        let mut majors = HashSet::default();
+        for (parent, found) in results {
+            if majors.contains(parent) {
                 continue;
             }
-
-            let found = Self::in_directory(context, &directory, intent, |entry| {
-                numbered.contains(&*parent.join(&entry.label))
-            })?;
-            for series in found
+            for series in found?
                 .into_iter()
                 .filter(|series| series.kind != SeriesKind::Unrelated)
             {

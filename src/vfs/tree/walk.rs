@@ -51,7 +51,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
             if name.starts_with('.') || (is_dir && tree.is_symlink(&path)?) {
                 continue;
             }
-            let relative = format!("{}{name}", directory.prefix);
+            let relative = [&*directory.prefix, &name].concat();
             if is_dir {
                 let prefix = relative + "/";
                 let depth = directory.depth + 1;

@@ -45,11 +45,11 @@ pub struct Promise {
 }
 
 /// What a changed annotation does to generated clients.
-#[derive(PartialEq, Eq)]
 pub enum Effect {
     /// Values were only appended, or a resource moved out of its file's options.
     Safe,
-    Breaks(Vec<Promise>),
+    /// Holds the values that only one version has. The old one has at least one.
+    Breaks(OldNew<Vec<Promise>>),
     /// A field outside the table changed, or the order did. Generators prefer the first value.
     Unknown,
 }
@@ -88,7 +88,11 @@ impl<'a> ClientLibraries<'a> {
             .cloned()
             .collect_vec();
         if !lost.is_empty() {
-            Effect::Breaks(lost)
+            let gained = Vec::from_iter(&declared - &BTreeSet::from_iter(old));
+            Effect::Breaks(OldNew {
+                old: lost,
+                new: gained,
+            })
         } else if old != new
             && keeps_order(OldNew {
                 old: &old,

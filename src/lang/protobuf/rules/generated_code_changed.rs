@@ -10,7 +10,6 @@ use itertools::Itertools;
 use super::prelude::*;
 use crate::lang::protobuf::descriptor::Visibility;
 use crate::lang::protobuf::diff::{Replacement, changed_types};
-use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect, Promise};
 use crate::lang::protobuf::options::{self, OptionMeaning};
 use crate::lang::protobuf::schema::FileId;
 pub use crate::model::rules::generated_code_changed::RULE;
@@ -29,42 +28,6 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_declarations(diff, violations);
     check_unknown_types(diff, violations);
     check_replacements(diff, violations);
-    check_client_libraries(diff, violations);
-}
-
-/// Reports annotations that lose a value which generated clients depend on.
-fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    let libraries = ClientLibraries::new(diff.pools);
-    for edit in diff.edits() {
-        for (change, meaning) in edit.option_changes() {
-            if meaning == OptionMeaning::ClientLibrary
-                && let (Property::Option(option), Some(ids)) = (&change.property, edit.kept())
-                && let Effect::Breaks(lost) = libraries.effect(ids, option)
-            {
-                violations.add(diff.violation(&RULE, edit, change, move |context| {
-                    describe_promises(context, &lost)
-                }));
-            }
-        }
-    }
-}
-
-fn describe_promises(context: &Context<'_, '_>, lost: &[Promise]) -> Description {
-    let by_noun = lost.chunk_by(|one, other| one.noun == other.noun);
-    let values = by_noun
-        .map(|alike| {
-            format!(
-                "the {} {}",
-                alike[0].noun,
-                wording::list(alike.iter().map(|promise| &promise.value))
-            )
-        })
-        .join(" and ");
-    let message = format!(
-        "{} no longer has {values}, which generated clients use",
-        context.subject()
-    );
-    Description::new(wording::shorten(message), "restore the annotation").or(ALTERNATIVE)
 }
 
 /// Reports files that were split or merged, with one violation per file instead of one per moved

@@ -6,28 +6,26 @@ use foldhash::HashMap;
 
 use super::prelude::*;
 use crate::lang::protobuf::http;
-use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect};
+use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect, Promise};
 use crate::lang::protobuf::options::{ENUM_VALUE_JSON, OptionMeaning};
+use crate::model::Levels;
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
+use crate::wording;
 
 /// Reports option changes that no other rule handles, whether on the declaration itself, on the
 /// file it moved to, or inside a replacement type.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    let libraries = ClientLibraries::new(diff.pools);
+    check_client_libraries(diff, violations);
+
     for edit in diff.edits() {
         for (change, meaning) in edit.option_changes() {
             let is_understood = violations.understands(edit.node, change);
-            let needs_review = match &change.property {
-                // A schema that chooses its JSON names is used with JSON, even if the profile ignores that.
-                Property::Option(option) if &**option == ENUM_VALUE_JSON => is_understood,
-                // Deployed clients can fail, too, even if the profile ignores generated code.
-                Property::Option(option) if meaning == OptionMeaning::ClientLibrary => edit
-                    .kept()
-                    .is_some_and(|ids| libraries.effect(ids, option) != Effect::Safe),
-                _ => !is_understood && is_unknown(diff, edit, meaning),
-            };
-            if needs_review && !violations.reports(edit.node, change) {
+            // A schema that chooses its JSON names is used with JSON, even if the profile ignores that.
+            let hides_json_break = is_understood
+                && change.property == Property::option(ENUM_VALUE_JSON)
+                && !violations.reports(edit.node, change);
+            if hides_json_break || (is_unknown(diff, edit, meaning) && !is_understood) {
                 violations.add(violation(diff.pools, edit.node_of(change), change.clone()));
             }
         }
@@ -45,6 +43,54 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             violations.add(violation(diff.pools, replacement.node, change.clone()));
         }
     }
+}
+
+/// Reports changes to the annotations that generated clients depend on. A lost value fails `api`.
+fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    let libraries = ClientLibraries::new(diff.pools);
+    for edit in diff.edits() {
+        for (change, meaning) in edit.option_changes() {
+            let (OptionMeaning::ClientLibrary, Property::Option(option), Some(ids)) =
+                (meaning, &change.property, edit.kept())
+            else {
+                continue;
+            };
+            match libraries.effect(ids, option) {
+                Effect::Safe => {}
+                Effect::Unknown => {
+                    violations.add(violation(diff.pools, edit.node_of(change), change.clone()));
+                }
+                Effect::Breaks(promises) => {
+                    let mut violation = diff.violation(&RULE, edit, change, move |context| {
+                        describe_promises(context, &promises)
+                    });
+                    violation.levels = Levels::Risk;
+                    violations.add(violation);
+                }
+            }
+        }
+    }
+}
+
+fn describe_promises(context: &Context<'_, '_>, promises: &OldNew<Vec<Promise>>) -> Description {
+    let OldNew { old, new } = promises.as_ref().map(|promises| list_promises(promises));
+    let subject = context.subject();
+    let message = if new.is_empty() {
+        format!("{subject} no longer has {old}, which generated clients use")
+    } else {
+        format!("{subject} now has {new}, but generated clients use {old}")
+    };
+    Description::new(wording::shorten(message), "restore the annotation")
+        .or("notify users of the generated code, then accept the change")
+}
+
+fn list_promises(promises: &[Promise]) -> String {
+    let mut phrases = Vec::new();
+    for alike in promises.chunk_by(|one, other| one.noun == other.noun) {
+        let values = wording::list(alike.iter().map(|promise| &promise.value));
+        phrases.push(format!("the {} {values}", alike[0].noun));
+    }
+    phrases.join(" and ")
 }
 
 /// Returns the changes to unknown options inside replacement types, keyed by the old and new type.

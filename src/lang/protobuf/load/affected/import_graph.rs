@@ -149,6 +149,7 @@ impl GraphBuilder<'_> {
         for file in sources.new {
             by_name.entry(file.name).or_default().new = Some(file.place);
         }
+        self.files.reserve(by_name.len());
         for (name, places) in by_name {
             self.add_file(Some(name), places);
         }
