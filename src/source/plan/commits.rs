@@ -3,13 +3,14 @@
 //! Old commits cannot be fixed, so a missing or invalid schema is only an error if the user
 //! requested that exact version.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+use super::moves::is_merge;
 use super::renames::old_paths;
 use crate::history::NewSchema;
-use crate::model::{ErrorKind, Result, with_slashes};
+use crate::model::{ErrorKind, OldNew, Result, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::vfs::{Revision, Snapshot, TrackedPath};
@@ -34,7 +35,7 @@ impl CommitPlanner<'_> {
             return Ok(());
         };
         let paths = if self.is_followed() {
-            old_paths(self.tracked, snapshots)?
+            self.followed_paths(snapshots)?
         } else {
             vec![self.tracked.path.clone(); snapshots.len()]
         };
@@ -79,6 +80,26 @@ impl CommitPlanner<'_> {
             None => {}
         }
         Ok(())
+    }
+
+    /// Returns the path in each commit. A merge of copies has no single old path, so its types are
+    /// matched among the files beside it.
+    fn followed_paths(&self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
+        let new = &*self.tracked.path;
+        let mut paths = old_paths(self.tracked, snapshots)?;
+        for (snapshot, old) in snapshots.iter().zip(&mut paths) {
+            if old != new
+                && self.job.beside.iter().any(|file| !file.starts_with(&old))
+                && is_merge(
+                    self.context,
+                    &self.tracked.diff_since(snapshot)?,
+                    OldNew { old, new },
+                )?
+            {
+                new.clone_into(old);
+            }
+        }
+        Ok(paths)
     }
 
     fn is_followed(&self) -> bool {

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use crate::lang::{Language, is_schema};
-use crate::model::{ErrorKind, Result};
+use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
@@ -45,6 +45,28 @@ pub fn crossing_files(
         }
     }
     Ok(crossing)
+}
+
+/// Whether an apparent move between two paths is a merge: the new path gained all that the old one
+/// lost, and a file elsewhere lost a copy of it.
+pub fn is_merge(context: &LoadContext<'_>, diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool> {
+    let (mut moved, mut elsewhere) = (TypeFlow::default(), TypeFlow::default());
+    for (file, _) in diff.files.all() {
+        let Some(language) = Language::of(file) else {
+            continue;
+        };
+        let flow = TypeFlow::scan(context, diff, file, language)?;
+        if file.starts_with(paths.new) {
+            moved.gained.extend(flow.gained);
+        } else if file.starts_with(paths.old) {
+            moved.lost.extend(flow.lost);
+        } else {
+            elsewhere.lost.extend(flow.lost);
+            elsewhere.gained.extend(flow.gained);
+        }
+    }
+    let deleted = &elsewhere.lost - &elsewhere.gained;
+    Ok(moved.lost.is_subset(&moved.gained) && !moved.lost.is_disjoint(&deleted))
 }
 
 /// Returns the files outside `checked` that compete for its imports: a file changed, and two or more
