@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use itertools::{EitherOrBoth, Itertools};
+
 use super::git::{ChangedPath, Snapshot};
 use crate::model::{OldNew, Result};
 
@@ -57,21 +59,24 @@ impl ChangedFiles {
         Ok(changes)
     }
 
-    /// Compares two listings.
-    pub(super) fn between(names: OldNew<&[String]>) -> Self {
-        let paths = names
-            .old
-            .iter()
-            .map(|name| (name.into(), FileChange::Deleted))
-            .collect();
-        let mut changes = Self {
-            paths,
+    /// Compares two sorted listings.
+    pub(super) fn between(names: OldNew<Vec<String>>) -> Self {
+        let merged = names.old.into_iter().merge_join_by(names.new, Ord::cmp);
+        let paths = merged.map(|sides| match sides {
+            EitherOrBoth::Left(old) => (old.into(), FileChange::Deleted),
+            EitherOrBoth::Right(new) => (new.into(), FileChange::Added),
+            EitherOrBoth::Both(_, new) => (new.into(), FileChange::Edited),
+        });
+        Self {
+            paths: paths.collect(),
             links: Vec::new(),
-        };
-        for name in names.new {
-            changes.add_new(name.into());
         }
-        changes
+    }
+
+    /// Keeps only added and deleted files.
+    pub(super) fn without_edits(mut self) -> Self {
+        self.paths.retain(|_, change| *change != FileChange::Edited);
+        self
     }
 
     /// Records a file of the new version, which may have counted as deleted so far.

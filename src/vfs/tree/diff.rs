@@ -22,26 +22,13 @@ pub struct TreeDiff {
 impl TreeDiff {
     /// Compares the listings of two directories. Every file that both have counts as edited.
     pub fn of_directories(roots: OldNew<TreePath>) -> Result<Self> {
-        let files = Arc::new(ChangedFiles::between(OldNew {
-            old: &file_names(&roots.old)?,
-            new: &file_names(&roots.new)?,
-        }));
+        let files = Arc::new(compare_listings(&roots)?);
         Ok(Self { roots, files })
     }
 
     /// Like [`Self::of_directories`], but only lists added and deleted files.
     pub fn of_names(roots: OldNew<TreePath>) -> Result<Self> {
-        let (old, new) = (file_names(&roots.old)?, file_names(&roots.new)?);
-        let only_in = |side: &[String], other: &[String]| {
-            side.iter()
-                .filter(|name| other.binary_search(name).is_err())
-                .cloned()
-                .collect::<Vec<_>>()
-        };
-        let files = Arc::new(ChangedFiles::between(OldNew {
-            old: &only_in(&old, &new),
-            new: &only_in(&new, &old),
-        }));
+        let files = Arc::new(compare_listings(&roots)?.without_edits());
         Ok(Self { roots, files })
     }
 
@@ -82,6 +69,13 @@ impl TreeDiff {
             .all()
             .any(|(file, _)| file_types.is_schema(file) && self.differs(file))
     }
+}
+
+fn compare_listings(roots: &OldNew<TreePath>) -> Result<ChangedFiles> {
+    Ok(ChangedFiles::between(OldNew {
+        old: file_names(&roots.old)?,
+        new: file_names(&roots.new)?,
+    }))
 }
 
 fn file_names(root: &TreePath) -> Result<Vec<String>> {

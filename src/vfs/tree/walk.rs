@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::FileTree;
 use crate::model::{ErrorKind, InputError, Result};
+use crate::parallel;
 use crate::vfs::disk;
 use crate::vfs::paths::{Child, FileFilter};
 
@@ -12,6 +13,12 @@ const MAX_DEPTH: usize = 64;
 
 /// The maximum number of directory entries visited for one schema.
 const MAX_NAMES: usize = 1_000_000;
+
+/// The number of directories to list before checking the limits.
+const BATCH_SIZE: usize = 64;
+
+/// The number of directories per parallel task.
+const DIRECTORIES_PER_TASK: usize = 16;
 
 /// A directory that [`walk_files`] has yet to list.
 struct PendingDirectory {
@@ -32,10 +39,19 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         depth: 0,
     }];
 
-    while let Some(directory) = pending.pop() {
-        let children = tree.list(&directory.path)?;
-        name_count += children.len();
-        if directory.depth > MAX_DEPTH || name_count > MAX_NAMES {
+    while !pending.is_empty() {
+        let batch = pending.split_off(pending.len().saturating_sub(BATCH_SIZE));
+        let is_too_deep = batch.iter().any(|directory| directory.depth > MAX_DEPTH);
+        for contents in parallel::map(batch, DIRECTORIES_PER_TASK, |directory| {
+            directory.list(tree, filter)
+        }) {
+            let contents = contents?;
+            name_count += contents.name_count;
+            found.extend(contents.files);
+            pending.extend(contents.directories);
+        }
+
+        if is_too_deep || name_count > MAX_NAMES {
             let message = format!(
                 "contains more than {MAX_NAMES} entries or more than {MAX_DEPTH} nested \
                  directories"
@@ -46,34 +62,45 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
                 message,
             ));
         }
+    }
+    found.sort_unstable();
+    Ok(found)
+}
 
-        for Child { name, path, is_dir } in children {
+/// What one directory contributes to the walk.
+#[derive(Default)]
+struct DirectoryContents {
+    files: Vec<String>,
+    directories: Vec<PendingDirectory>,
+    /// Includes the skipped entries.
+    name_count: usize,
+}
+
+impl PendingDirectory {
+    fn list(&self, tree: &FileTree, filter: FileFilter) -> Result<DirectoryContents> {
+        let mut contents = DirectoryContents::default();
+        for Child { name, path, is_dir } in tree.list(&self.path)? {
+            contents.name_count += 1;
             if name.starts_with('.') || (is_dir && tree.is_symlink(&path)?) {
                 continue;
             }
-            let relative = [&*directory.prefix, &name].concat();
-            if is_dir {
-                let prefix = relative + "/";
-                let depth = directory.depth + 1;
-                pending.push(PendingDirectory {
-                    path,
-                    prefix,
-                    depth,
-                });
-                continue;
-            }
 
-            if !filter(&path) {
-                continue;
+            let relative = [&*self.prefix, &name].concat();
+            if is_dir {
+                contents.directories.push(Self {
+                    path,
+                    prefix: relative + "/",
+                    depth: self.depth + 1,
+                });
+            } else if filter(&path) {
+                // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
+                // converted lossily.
+                if !path.ends_with(&relative) {
+                    return Err(disk::not_utf8(&tree.origin(&path)));
+                }
+                contents.files.push(relative);
             }
-            // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
-            // converted lossily.
-            if !path.ends_with(&relative) {
-                return Err(disk::not_utf8(&tree.origin(&path)));
-            }
-            found.push(relative);
         }
+        Ok(contents)
     }
-    found.sort();
-    Ok(found)
 }
