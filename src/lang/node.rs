@@ -133,7 +133,7 @@ impl Node for FileNode {
     }
 
     fn old_location(&self) -> Option<Location> {
-        None
+        self.old_location.clone()
     }
 
     fn new_location(&self) -> Option<Location> {

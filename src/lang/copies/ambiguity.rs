@@ -39,7 +39,6 @@ pub enum AmbiguityKind {
 pub struct Variant<D> {
     pub definition: D,
     pub(super) digest: u64,
-
     pub(super) count: usize,
 }
 
@@ -281,6 +280,7 @@ impl<C: CopyComparer> Readings<'_, C> {
             && let Some(first) = self.first_break(reading)
             && let Some(mut sites) = self.unreported(variants)
         {
+            sites.old.location = first.node.old_location().or(sites.old.location);
             sites.new.location = first.node.new_location().or(sites.new.location);
             self.report(copy_conflict::conflict(
                 sites,

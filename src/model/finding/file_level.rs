@@ -21,6 +21,8 @@ pub struct FileNode {
     pub description: Description,
     /// The location to report.
     pub location: Option<Location>,
+    /// The corresponding place in the existing version.
+    pub old_location: Option<Location>,
     /// The affected existing version. If set, the violation applies only to strategies that select
     /// this version.
     pub existing: Option<Arc<Version>>,
@@ -38,6 +40,7 @@ impl FileViolation {
         let node = FileNode {
             description,
             location: None,
+            old_location: None,
             existing: None,
             affected_files: Vec::new(),
         };
@@ -47,6 +50,12 @@ impl FileViolation {
     /// Sets the location of the violation.
     pub(crate) fn located(mut self, location: Option<Location>) -> Self {
         self.node.location = location;
+        self
+    }
+
+    /// Sets the corresponding place in the existing version.
+    pub(crate) fn formerly_at(mut self, location: Option<Location>) -> Self {
+        self.node.old_location = location;
         self
     }
 

@@ -64,6 +64,7 @@ fn violation(
 ) -> FileViolation {
     FileViolation::file_level(&RULE, new.name, description)
         .located(new.location)
+        .formerly_at(old.location)
         .with_content(OldNew {
             old: old.file.path.clone(),
             new: problem.to_owned(),

@@ -10,7 +10,6 @@ mod moves;
 mod services;
 mod files;
 mod moved_files;
-
 mod leftovers;
 
 use std::collections::BTreeMap;
@@ -138,6 +137,7 @@ fn match_declarations<'p>(
         files,
         places,
         history,
+        known: moves::known_moves(search.pools, &search.uses.pairs.declared),
     });
     search.match_renamed_services();
     search.match_only_messages();

@@ -9,9 +9,11 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget};
+use crate::lang::copies::Definition;
+use crate::lang::protobuf::files::Package;
 use crate::lang::protobuf::matching::members::Members;
 use crate::lang::protobuf::matching::places::Places;
-use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::lang::protobuf::schema::{ElementId, Pool, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 use crate::wording::simple_name;
@@ -21,13 +23,43 @@ pub(super) struct MoveSearch<'s, 'p> {
     pub(super) files: OldNew<&'p FileSet>,
     pub(super) places: &'s Places<'p>,
     pub(super) history: &'s PackageHistory,
+    /// The moves that fields and methods have already revealed.
+    pub(super) known: KnownMoves<'p>,
 }
 
-/// The similarity of two full names. Greater is more similar.
+/// The old full names of the types that moved between each pair of packages.
+type KnownMoves<'p> = HashMap<OldNew<&'p str>, HashSet<&'p str>>;
+
+/// Finds the `matched` types that changed their package, but kept their simple name.
+pub(super) fn known_moves<'p>(
+    pools: OldNew<&'p Pool>,
+    matched: &[OldNew<Target>],
+) -> KnownMoves<'p> {
+    let mut moves = KnownMoves::default();
+    for &types in matched {
+        let names = pools
+            .zip(types)
+            .map(|(pool, target)| pool.target_name(target));
+        if let Some(OldNew { old, new }) = names.both()
+            && old != new
+            && simple_name(old) == simple_name(new)
+            && let Some(ids) = types.map(ElementId::from_target).both()
+        {
+            let packages = pools.files(ids).map(|file| &*file.package);
+            moves.entry(packages).or_default().insert(old);
+        }
+    }
+    moves
+}
+
+/// The similarity of two declarations with the same simple name. Greater is more similar.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct NameSimilarity {
+struct Similarity {
+    same_role: bool,
     equal_parts_at_end: usize,
     only_package_differs: bool,
+    /// Whether other types are known to have moved between the two packages.
+    follows_others: bool,
     equal_parts_at_start: usize,
 }
 
@@ -49,7 +81,10 @@ impl<'p> MoveSearch<'_, 'p> {
             if !budget.try_spend(same_named.old.len(), same_named.new.len()) {
                 continue;
             }
-            likely.extend(most_similar(self.possible_moves(&same_named, &packages)));
+            likely.extend(most_similar(
+                self.possible_moves(&same_named, &packages),
+                &self.known,
+            ));
         }
 
         let renamed_packages = self.renamed_packages(&likely);
@@ -69,7 +104,7 @@ impl<'p> MoveSearch<'_, 'p> {
     fn possible_moves<'c>(
         &self,
         same_named: &OldNew<Vec<&'c Candidate<'p>>>,
-        packages: &OldNew<HashSet<&str>>,
+        packages: &OldNew<HashSet<Package>>,
     ) -> Vec<OldNew<&'c Candidate<'p>>> {
         let mut possible = Vec::new();
         for &old in &same_named.old {
@@ -92,12 +127,12 @@ impl<'p> MoveSearch<'_, 'p> {
     fn may_be_renamed(
         &self,
         pair: OldNew<&Candidate<'_>>,
-        packages: &OldNew<HashSet<&str>>,
+        packages: &OldNew<HashSet<Package>>,
     ) -> bool {
-        let OldNew { old, new } = pair.map(Candidate::package);
-        !packages.new.contains(old)
-            && !packages.old.contains(new)
-            && !self.history.existed_together(old, new)
+        let OldNew { old, new } = pair.map(|candidate| Package::of(candidate.file));
+        !packages.new.contains(&old)
+            && !packages.old.contains(&new)
+            && !self.history.existed_together(&old, &new)
     }
 
     /// Returns the package pairs where most of the old package's declarations moved to the new
@@ -115,11 +150,9 @@ impl<'p> MoveSearch<'_, 'p> {
         let mut renamed = HashSet::default();
         for (packages, pairs) in by_packages {
             let size = sizes.get(packages.old).copied().unwrap_or_default();
-            let is_convincing = match pairs[..] {
-                [only] => self.keeps_most_members(*only),
-                _ => true,
-            };
-            if 2 * pairs.len() > size && is_convincing {
+            let mut moved = self.known.get(&packages).cloned().unwrap_or_default();
+            moved.extend(pairs.iter().map(|pair| pair.old.name));
+            if 2 * moved.len() > size && (moved.len() > 1 || self.keeps_most_members(*pairs[0])) {
                 renamed.insert(packages);
             }
         }
@@ -154,13 +187,15 @@ fn group_by_name<'c, 'p>(
     groups.into_values()
 }
 
-/// Greedily selects the most similar of the `possible` pairs. Ties are left unmatched.
+/// Greedily selects the most similar of the `possible` pairs. Ties between different full names are
+/// left unmatched.
 fn most_similar<'c, 'p>(
     possible: Vec<OldNew<&'c Candidate<'p>>>,
+    known: &KnownMoves<'p>,
 ) -> Vec<OldNew<&'c Candidate<'p>>> {
-    let mut by_similarity: BTreeMap<NameSimilarity, Vec<_>> = BTreeMap::new();
+    let mut by_similarity: BTreeMap<Similarity, Vec<_>> = BTreeMap::new();
     for pair in possible {
-        let equally_similar = by_similarity.entry(name_similarity(pair)).or_default();
+        let equally_similar = by_similarity.entry(similarity(pair, known)).or_default();
         equally_similar.push(pair);
     }
 
@@ -170,8 +205,10 @@ fn most_similar<'c, 'p>(
         rivals.retain(|pair| {
             !decided.old.contains(&pair.old.id) && !decided.new.contains(&pair.new.id)
         });
-        let old_counts = rivals.iter().counts_by(|pair| pair.old.id);
-        let new_counts = rivals.iter().counts_by(|pair| pair.new.id);
+        let new_names = rivals.iter().map(|pair| (pair.old.id, pair.new.name));
+        let old_names = rivals.iter().map(|pair| (pair.new.id, pair.old.name));
+        let old_counts = new_names.unique().counts_by(|(old, _)| old);
+        let new_counts = old_names.unique().counts_by(|(new, _)| new);
 
         for pair in rivals {
             decided.old.insert(pair.old.id);
@@ -184,31 +221,33 @@ fn most_similar<'c, 'p>(
     chosen
 }
 
-fn name_similarity(pair: OldNew<&Candidate<'_>>) -> NameSimilarity {
+fn similarity<'p>(pair: OldNew<&Candidate<'p>>, known: &KnownMoves<'p>) -> Similarity {
     let OldNew { old, new } = pair;
     let from_end = old.name.rsplit('.').zip(new.name.rsplit('.'));
     let from_start = old.name.split('.').zip(new.name.split('.'));
 
-    NameSimilarity {
+    Similarity {
+        same_role: old.role() == new.role(),
         equal_parts_at_end: from_end.take_while(|(old, new)| old == new).count(),
         only_package_differs: old.name_in_package() == new.name_in_package(),
+        follows_others: known.contains_key(&pair.map(Candidate::package)),
         equal_parts_at_start: from_start.take_while(|(old, new)| old == new).count(),
     }
 }
 
-fn own_packages(files: &FileSet) -> HashSet<&str> {
+fn own_packages(files: &FileSet) -> HashSet<Package> {
     let own_files = files.own_files().iter();
-    own_files.map(|id| &*files.pool()[*id].package).collect()
+    own_files
+        .map(|id| Package::of(&files.pool()[*id]))
+        .collect()
 }
 
-/// Counts the messages, enums and services per package, ignoring imports.
+/// Counts the messages, enums and services per package, ignoring imports and copies.
 fn package_sizes(files: &FileSet) -> HashMap<&str, usize> {
-    let pool = files.pool();
+    let declared = Candidate::all(files).filter(|candidate| candidate.is_own);
     let mut sizes = HashMap::default();
-    for &file in files.own_files() {
-        let messages = pool.messages_of(file).filter(|id| !pool[*id].map_entry);
-        let count = messages.count() + pool.enums_of(file).len() + pool.services_of(file).len();
-        *sizes.entry(&*pool[file].package).or_default() += count;
+    for candidate in declared.unique_by(|candidate| candidate.name) {
+        *sizes.entry(candidate.package()).or_default() += 1;
     }
     sizes
 }
