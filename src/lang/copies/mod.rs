@@ -18,4 +18,4 @@ mod ambiguity;
 mod pairing;
 
 pub use ambiguity::{Ambiguity, AmbiguityKind, CopyComparer};
-pub use pairing::{Definition, FileRole, Pairing, is_archived};
+pub use pairing::{Definition, FileRole, Pairing, gains_version, is_archived};

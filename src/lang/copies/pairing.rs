@@ -9,6 +9,7 @@ use itertools::Itertools;
 
 use super::ambiguity::{Ambiguity, AmbiguityKind, Variant};
 use crate::model::OldNew;
+use crate::wording::simple_name;
 
 /// Conventional names for directories of retired files.
 const ARCHIVES: [&str; 4] = ["archive", "attic", "deprecated", "legacy"];
@@ -285,6 +286,13 @@ fn displaced<D: Definition>(copies: &OldNew<Vec<D>>) -> OldNew<Vec<D>> {
 pub fn is_archived(path: &Path) -> bool {
     path.iter()
         .any(|name| ARCHIVES.iter().any(|archive| name == *archive))
+}
+
+/// Whether only the new package ends in a version, like `shop.v2` after `shop`. A major version
+/// usually starts as a copy, so any other package is the more likely destination of a move.
+pub fn gains_version(packages: OldNew<&str>) -> bool {
+    let has_version = |package| matches!(simple_name(package).as_bytes(), [b'v', b'0'..=b'9', ..]);
+    !has_version(packages.old) && has_version(packages.new)
 }
 
 /// The paths at which a gone definition appeared unchanged, in an archive. Like a fixture, such a

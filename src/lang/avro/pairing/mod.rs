@@ -6,7 +6,6 @@
 
 mod types;
 mod renames;
-
 mod pairs;
 mod changes;
 mod collections;

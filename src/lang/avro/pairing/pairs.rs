@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::renames;
 use super::types::VersionedType;
-use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing};
+use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing, gains_version};
 use crate::model::{OldNew, shared_parts};
 
 /// The maximum number of candidate pairs to rank by path. Larger groups are paired in order.
@@ -177,7 +177,9 @@ impl<'a> AvroPairing<'a> {
             .iter()
             .map(|pair| pair.map(VersionedType::namespace));
         let moves: HashSet<_> = namespaces.filter(|names| names.old != names.new).collect();
-        for group in self.groups(|avro_type| top_level(avro_type)?.simple_name()) {
+        for group in
+            self.groups(|avro_type| avro_type.simple_name().filter(|_| avro_type.is_movable))
+        {
             for pair in ranked_pairs(&group) {
                 if moves.contains(&pair.map(VersionedType::namespace)) {
                     self.add(pair);
@@ -358,6 +360,11 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<Versioned
             || (pair.old.role() == pair.new.role()
                 && (pair.old.name.is_none() || pair.old.name != pair.new.name))
     });
-    pairs.sort_by_cached_key(|pair| Reverse(shared_parts(pair.old.path, pair.new.path)));
+    pairs.sort_by_cached_key(|pair| {
+        (
+            gains_version(pair.map(VersionedType::namespace)),
+            Reverse(shared_parts(pair.old.path, pair.new.path)),
+        )
+    });
     pairs
 }

@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
 use crate::lang::avro::parse::FieldKey;
-use crate::lang::copies::{Definition, FileRole, is_archived};
+use crate::lang::copies::{Definition, FileRole, gains_version, is_archived};
 use crate::model::{OldNew, shared_parts};
 
 /// The maximum number of field comparisons.
@@ -103,7 +103,7 @@ pub(super) fn find<'a>(
             types
                 .iter()
                 .copied()
-                .filter(move |avro_type| !avro_type.is_nested && is_among(avro_type, names))
+                .filter(move |avro_type| avro_type.is_movable && is_among(avro_type, names))
         });
     let mut search = RenameSearch {
         added: candidates.new.collect(),
@@ -170,7 +170,8 @@ impl<'a> RenameSearch<'a> {
 
     fn is_rename(&mut self, pair: OldNew<TypeRef<'a>>) -> bool {
         let fields = pair.map(VersionedType::fields);
-        if !keeps_most_fields(fields) {
+        let is_within_union = pair.old.is_nested && pair.old.path == pair.new.path;
+        if is_within_union || !keeps_most_fields(fields) {
             return false;
         }
 
@@ -201,6 +202,7 @@ fn rank(pair: OldNew<TypeRef<'_>>) -> impl Ord + use<> {
     (
         names.old != names.new,
         !extends_name,
+        gains_version(pair.map(VersionedType::namespace)),
         differing,
         Reverse(shared_parts(old.path, new.path)),
     )

@@ -18,7 +18,6 @@ use crate::wording::simple_name;
 pub struct VersionedType<'a> {
     /// A sequential ID, unique across both versions.
     pub id: usize,
-
     /// The full name. `None` for a file that has errors or is more than a list of named types.
     pub name: Option<&'a str>,
     /// The file path, relative to the paired directory. Empty if the file is the whole version.
@@ -27,6 +26,9 @@ pub struct VersionedType<'a> {
     pub definition: Option<AvroDefinition<'a>>,
     /// Whether the type is defined inside another type.
     pub is_nested: bool,
+    /// Whether the type is at the top level, or in a union that can be read as a list of types.
+    /// Renames of other types are only found through their parents.
+    pub(super) is_movable: bool,
     /// Whether the name is defined more than once in this version.
     pub(super) has_copies: bool,
     /// See [`PairedFile::checked_path`].
@@ -199,7 +201,7 @@ impl<'a> PairedFile<'a> {
     }
 }
 
-/// Returns the files that take part in pairing: every file in scope .
+/// Returns the files that take part in pairing: every file in scope.
 pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
     let index = set.index();
     let is_excluded =
@@ -317,6 +319,7 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         path: Path::new(""),
         definition: None,
         is_nested: false,
+        is_movable: true,
         has_copies: false,
         checked_path: Some(Path::new("")),
         is_excluded: false,
@@ -327,7 +330,6 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
 /// an unnamed type.
 fn add_file<'a>(
     types: &mut Vec<VersionedType<'a>>,
-
     file: &PairedFile<'a>,
     whole_paths: &HashSet<&Path>,
 ) {
@@ -342,6 +344,7 @@ fn add_file<'a>(
             shape,
         }),
         is_nested: false,
+        is_movable: true,
         has_copies: false,
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
@@ -354,14 +357,14 @@ fn add_file<'a>(
     }
 
     // With `schema array<Order>;`, the types are siblings of the schema rather than nested in it.
-    let mut top_level: HashSet<&String> = HashSet::default();
-    if !is_whole || outline.has_schema_statement() {
-        top_level.extend(&outline.names.defined);
-    }
+    let has_top_level_types = !is_whole || outline.has_schema_statement();
+    let outermost: HashSet<&String> = outline.names.defined.iter().collect();
 
     for (name, shape) in &outline.types {
+        let is_outermost = outermost.contains(name);
         types.push(VersionedType {
-            is_nested: !top_level.contains(name),
+            is_nested: !(is_outermost && has_top_level_types),
+            is_movable: is_outermost && (has_top_level_types || outline.is_named),
             ..new_type(Some(name), shape)
         });
     }

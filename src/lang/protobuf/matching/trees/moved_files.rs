@@ -13,9 +13,9 @@ use itertools::Itertools;
 use super::candidate::{Candidate, SearchBudget};
 use super::files::last_part;
 use super::moves::MoveSearch;
+use crate::lang::copies::gains_version;
 use crate::lang::protobuf::schema::{ElementId, FileId};
 use crate::model::{OldNew, shared_parts};
-use crate::wording::simple_name;
 
 /// The declarations that an old and a new file have in common. Never empty.
 type Shared<'c, 'p> = Vec<OldNew<&'c Candidate<'p>>>;
@@ -105,14 +105,12 @@ fn keeps_most<'p>(search: &MoveSearch<'_, 'p>, shared: &Shared<'_, 'p>, size: us
 }
 
 /// Selects one move for each file, by the number of shared declarations and then by path.
-/// Another major version is the less likely destination, because it usually starts as a copy.
 fn best_moves(mut moves: Vec<Shared<'_, '_>>) -> Vec<OldNew<ElementId>> {
     moves.sort_by_cached_key(|shared| {
         let paths = shared[0].map(|candidate| Path::new(candidate.path()));
-        let versions = shared[0].map(|candidate| package_version(candidate.package()));
         Reverse((
             shared.len(),
-            versions.old == versions.new,
+            !gains_version(shared[0].map(Candidate::package)),
             shared_parts(paths.old, paths.new),
         ))
     });
@@ -128,12 +126,6 @@ fn best_moves(mut moves: Vec<Shared<'_, '_>>) -> Vec<OldNew<ElementId>> {
         }
     }
     pairs
-}
-
-/// Returns `v2` for `shop.v2`.
-fn package_version(package: &str) -> Option<&str> {
-    let last = simple_name(package);
-    matches!(last.as_bytes(), [b'v', b'0'..=b'9', ..]).then_some(last)
 }
 
 fn is_top_level(candidate: &Candidate<'_>) -> bool {
