@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::lang::avro::document::AvroFile;
 use crate::lang::avro::parse::{AvroForm, AvroImport, AvroOutline};
@@ -178,19 +179,23 @@ impl AvroIndex {
     /// directory prefix, then the shortest path. A test copy is a last resort, unless `user` is in
     /// the same test directory.
     pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
-        let candidates = self.defining(name);
-        if let [only] = candidates {
+        if let [only] = self.defining(name) {
             return Some(only);
         }
 
-        let nearest = candidates.iter().min_by_key(|file| {
+        self.equally_near(name, user)
+            .min_by_key(|file| file.iter().count())
+    }
+
+    /// Returns the files that [`Self::nearest`] can only tell apart by the length of their paths.
+    pub fn equally_near(&self, name: &str, user: &Path) -> impl Iterator<Item = &Path> + use<'_> {
+        let nearest = self.defining(name).iter().min_set_by_key(|file| {
             let shared = file.ancestors().find(|around| user.starts_with(around));
             let shared = shared.unwrap_or(Path::new(""));
             let is_foreign_fixture = is_for_tests(file) && !is_for_tests(shared);
-            let closeness = shared.iter().count();
-            (is_foreign_fixture, Reverse(closeness), file.iter().count())
+            (is_foreign_fixture, Reverse(shared.iter().count()))
         });
-        nearest.map(PathBuf::as_path)
+        nearest.into_iter().map(PathBuf::as_path)
     }
 
     /// Returns the files that define a type at the top level, falling back to nested definitions.

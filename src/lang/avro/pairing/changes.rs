@@ -12,7 +12,10 @@ use super::pairs::VersionedTypePair;
 use super::types::{AvroDefinition, VersionedType};
 use crate::lang::avro::AvroShape;
 use crate::lang::avro::load::AvroIndex;
-use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
+use crate::lang::copies::{Definition, FileRole};
+use crate::model::{
+    ErrorKind, InputError, OldNew, Origin, Result, is_test_or_third_party, with_slashes,
+};
 
 /// The maximum number of definitions to visit. Many types can share one long dependency chain.
 const MAX_STEPS: usize = 50_000_000;
@@ -36,8 +39,7 @@ pub struct AvroChanges<'a> {
     steps: usize,
 }
 
-/// A used name that now resolves to a new copy, although its old file still defines it. The build
-/// may well resolve it as before.
+/// A used name that gained a copy, so that the build may resolve it to another file than we do.
 pub struct RedirectedUse<'a> {
     pub name: &'a str,
     /// The old file and its other successor, as paths in the indexes.
@@ -191,6 +193,48 @@ fn definitions(pair: VersionedTypePair<'_>) -> Option<OldNew<AvroDefinition<'_>>
 
 fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {
     pair.map(|definition| ptr::from_ref(definition.shape))
+}
+
+/// Finds the production types that may use an `added` copy of a vendored type. Plain schemas have no
+/// imports that would tell.
+pub fn uses_of_added_copies<'a>(
+    pairs: &[VersionedTypePair<'a>],
+    added: &[&'a VersionedType<'a>],
+) -> Vec<RedirectedUse<'a>> {
+    let mut copies: HashSet<_> = added
+        .iter()
+        .filter(|copy| copy.has_copies && copy.role() == FileRole::Auxiliary)
+        .filter_map(|copy| Some((copy.name?, copy.definition?.file)))
+        .collect();
+    let names: HashSet<_> = copies.iter().map(|(name, _)| *name).collect();
+
+    let mut uses = Vec::new();
+    for &pair in pairs {
+        let Some(OldNew { old, new }) = definitions(pair) else {
+            continue;
+        };
+        for name in &new.shape.uses {
+            if names.contains(name.as_str())
+                && pair.new.role() == FileRole::Production
+                && !new.index.is_collection(new.file)
+                && !new.index.outline(new.file).types.contains_key(name)
+                && old.shape.uses.contains(name)
+                && let Some(old) = old.index.nearest(name, old.file)
+                && is_test_or_third_party(&with_slashes(old), "")
+            {
+                let rivals = new.index.equally_near(name, new.file);
+                for new in rivals.filter(|file| copies.remove(&(name.as_str(), *file))) {
+                    let files = OldNew { old, new };
+                    uses.push(RedirectedUse {
+                        name,
+                        files,
+                        user: pair.new,
+                    });
+                }
+            }
+        }
+    }
+    uses
 }
 
 /// If a name now resolves to a new copy, returns the other files that the build may use.
