@@ -505,7 +505,7 @@ fn only_schemas<'a>(
             }
             _ => false,
         };
-        let top_level = types.iter().filter(|avro_type| !avro_type.is_nested);
+        let top_level = types.iter().filter(|avro_type| !avro_type.is_nested());
         if is_single {
             top_level.exactly_one().ok()
         } else {

@@ -44,7 +44,7 @@ impl<'a> TypeChanges<'a> {
         } = AvroPairing::new(types).ok_or_else(|| too_many_renames(origin))?;
         pairs.retain(|pair| pair.old.is_selected() || pair.new.is_selected());
         for unpaired in [&mut left.old, &mut left.new] {
-            unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested);
+            unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested());
         }
 
         let uses = changes::uses_of_added_copies(&pairs, &left.new);
@@ -77,7 +77,7 @@ fn changed_pairs<'a>(
     mut pairs: Vec<VersionedTypePair<'a>>,
     origin: &'a Origin,
 ) -> Result<TypeChanges<'a>> {
-    let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested && pair.new.is_nested;
+    let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested() && pair.new.is_nested();
 
     // Types in test directories are not independent: the types that use them are also compared, to
     // reveal whether production schemas are affected.

@@ -69,7 +69,7 @@ impl<'a> AvroPairing<'a> {
 
     /// Pairs types by full name, starting with types that did not move.
     fn pair_by_full_name(&mut self) {
-        self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested)));
+        self.pair_in_file(|avro_type| Some((avro_type.name, avro_type.is_nested())));
 
         for copies in self.groups(|avro_type| top_level(avro_type)?.name) {
             self.pair_copies(&copies);
@@ -88,7 +88,7 @@ impl<'a> AvroPairing<'a> {
         self.pair_in_file(|avro_type| avro_type.name);
         for copies in self.groups(|avro_type| avro_type.name) {
             let mut all = copies.old.iter().chain(&copies.new);
-            if all.clone().any(|copy| !copy.is_nested) || !all.any(|copy| copy.has_copies) {
+            if all.clone().any(|copy| !copy.is_nested()) || !all.any(|copy| copy.has_copies) {
                 self.pair_copies(&copies);
             }
         }
@@ -177,9 +177,11 @@ impl<'a> AvroPairing<'a> {
             .iter()
             .map(|pair| pair.map(VersionedType::namespace));
         let moves: HashSet<_> = namespaces.filter(|names| names.old != names.new).collect();
-        for group in
-            self.groups(|avro_type| avro_type.simple_name().filter(|_| avro_type.is_movable))
-        {
+        for group in self.groups(|avro_type| {
+            avro_type
+                .simple_name()
+                .filter(|_| avro_type.is_rename_candidate())
+        }) {
             for pair in ranked_pairs(&group) {
                 if moves.contains(&pair.map(VersionedType::namespace)) {
                     self.add(pair);
@@ -320,7 +322,7 @@ impl<'a> AvroPairing<'a> {
 }
 
 fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'a>> {
-    if avro_type.is_nested {
+    if avro_type.is_nested() {
         None
     } else {
         Some(avro_type)

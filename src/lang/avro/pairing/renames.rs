@@ -100,10 +100,9 @@ pub(super) fn find<'a>(
         .as_ref()
         .zip(exclusive.as_ref())
         .map(|(types, names)| {
-            types
-                .iter()
-                .copied()
-                .filter(move |avro_type| avro_type.is_movable && is_among(avro_type, names))
+            types.iter().copied().filter(move |avro_type| {
+                avro_type.is_rename_candidate() && is_among(avro_type, names)
+            })
         });
     let mut search = RenameSearch {
         added: candidates.new.collect(),
@@ -170,7 +169,7 @@ impl<'a> RenameSearch<'a> {
 
     fn is_rename(&mut self, pair: OldNew<TypeRef<'a>>) -> bool {
         let fields = pair.map(VersionedType::fields);
-        let is_within_union = pair.old.is_nested && pair.old.path == pair.new.path;
+        let is_within_union = pair.old.is_nested() && pair.old.path == pair.new.path;
         if is_within_union || !keeps_most_fields(fields) {
             return false;
         }

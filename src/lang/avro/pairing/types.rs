@@ -24,16 +24,21 @@ pub struct VersionedType<'a> {
     pub path: &'a Path,
     /// `None` if the version is a single schema.
     pub definition: Option<AvroDefinition<'a>>,
-    /// Whether the type is defined inside another type.
-    pub is_nested: bool,
-    /// Whether the type is at the top level, or in a union that can be read as a list of types.
-    /// Renames of other types are only found through their parents.
-    pub(super) is_movable: bool,
+    nesting: Nesting,
     /// Whether the name is defined more than once in this version.
     pub(super) has_copies: bool,
     /// See [`PairedFile::checked_path`].
     checked_path: Option<&'a Path>,
     is_excluded: bool,
+}
+
+/// Where in its file a type is defined.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Nesting {
+    TopLevel,
+    /// In a top-level union of named types that is compared as one schema.
+    UnionMember,
+    Inner,
 }
 
 /// The definition of a type, or the top level of a file.
@@ -75,6 +80,16 @@ impl<'a> VersionedType<'a> {
             with_slashes(self.checked_path.unwrap_or(self.path)),
             self.namespace(),
         )
+    }
+
+    /// Whether the type is defined inside another schema.
+    pub fn is_nested(&self) -> bool {
+        self.nesting != Nesting::TopLevel
+    }
+
+    /// Whether the type is searched for under another name. Inner types follow their parents.
+    pub(super) fn is_rename_candidate(&self) -> bool {
+        self.nesting != Nesting::Inner
     }
 
     pub(super) fn fields(&self) -> &'a [FieldKey] {
@@ -318,8 +333,7 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         name,
         path: Path::new(""),
         definition: None,
-        is_nested: false,
-        is_movable: true,
+        nesting: Nesting::TopLevel,
         has_copies: false,
         checked_path: Some(Path::new("")),
         is_excluded: false,
@@ -343,8 +357,7 @@ fn add_file<'a>(
             file: file.file,
             shape,
         }),
-        is_nested: false,
-        is_movable: true,
+        nesting: Nesting::TopLevel,
         has_copies: false,
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
@@ -357,14 +370,23 @@ fn add_file<'a>(
     }
 
     // With `schema array<Order>;`, the types are siblings of the schema rather than nested in it.
-    let has_top_level_types = !is_whole || outline.has_schema_statement();
+    let outer_nesting = if !is_whole || outline.has_schema_statement() {
+        Nesting::TopLevel
+    } else if outline.is_named {
+        Nesting::UnionMember
+    } else {
+        Nesting::Inner
+    };
     let outermost: HashSet<&String> = outline.names.defined.iter().collect();
 
     for (name, shape) in &outline.types {
-        let is_outermost = outermost.contains(name);
+        let nesting = if outermost.contains(name) {
+            outer_nesting
+        } else {
+            Nesting::Inner
+        };
         types.push(VersionedType {
-            is_nested: !(is_outermost && has_top_level_types),
-            is_movable: is_outermost && (has_top_level_types || outline.is_named),
+            nesting,
             ..new_type(Some(name), shape)
         });
     }
