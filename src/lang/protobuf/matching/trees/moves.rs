@@ -55,7 +55,6 @@ pub(super) fn known_moves<'p>(
 /// The similarity of two declarations with the same simple name. Greater is more similar.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Similarity {
-    same_role: bool,
     equal_parts_at_end: usize,
     only_package_differs: bool,
     /// Whether other types are known to have moved between the two packages.
@@ -130,7 +129,8 @@ impl<'p> MoveSearch<'_, 'p> {
         packages: &OldNew<HashSet<Package>>,
     ) -> bool {
         let OldNew { old, new } = pair.map(|candidate| Package::of(candidate.file));
-        !packages.new.contains(&old)
+        pair.old.role() == pair.new.role()
+            && !packages.new.contains(&old)
             && !packages.old.contains(&new)
             && !self.history.existed_together(&old, &new)
     }
@@ -227,7 +227,6 @@ fn similarity<'p>(pair: OldNew<&Candidate<'p>>, known: &KnownMoves<'p>) -> Simil
     let from_start = old.name.split('.').zip(new.name.split('.'));
 
     Similarity {
-        same_role: old.role() == new.role(),
         equal_parts_at_end: from_end.take_while(|(old, new)| old == new).count(),
         only_package_differs: old.name_in_package() == new.name_in_package(),
         follows_others: known.contains_key(&pair.map(Candidate::package)),
