@@ -402,13 +402,15 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
         .iter()
         .flat_map(|entry| &entry.types.names)
         .all_unique();
-    // An invalid file may share a name. Loading reports its errors.
-    let has_invalid = entries
-        .iter()
-        .any(|entry| !entry.is_dir && entry.types.has_sources && entry.types.names.is_empty());
+    // A file without types may be an invalid version, unless the others are unrelated too.
+    let with_types = entries.iter().filter(|entry| !entry.types.names.is_empty());
+    let may_hide_name = with_types.count() < 2
+        && entries
+            .iter()
+            .any(|entry| !entry.is_dir && entry.types.has_sources && entry.types.names.is_empty());
     if entries.len() < 2
         || !(shares_name
-            || (has_invalid && intent != Intent::Discovered)
+            || (may_hide_name && intent != Intent::Discovered)
             || entries.iter().all(is_evident))
     {
         return SeriesKind::Unrelated;
